@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
 	{"config", "docs", "region/keyring", "region/transport"},
 	{"region/commitlog/logpb", "region/storage"},
-	{"region/clock", "region/event", "region/fanout", "region/markdown", "region/retry"},
+	{"region/clock", "region/event", "region/fanout", "region/fold", "region/markdown", "region/retry"},
 }
 
 // goPackage is a package of this module, with paths relative to the module's root.

@@ -57,19 +57,29 @@ func (d *Directory) Profiles(ctx context.Context, users []string) ([]*logpb.Prof
 	})
 }
 
-// FindProfiles returns the profiles whose words begin with the given ones, sorted by name: at most limit from each
-// shard.
-func (d *Directory) FindProfiles(ctx context.Context, words []string, limit int) ([]*logpb.Profile, error) {
-	if len(words) == 0 {
-		return nil, nil
+// FindProfiles returns the profiles of active users that match the words in a text, as state.Reader.FindProfiles does,
+// sorted by name. Each shard contributes at most limit.
+func (d *Directory) FindProfiles(ctx context.Context, text string, limit int) ([]*logpb.Profile, error) {
+	words := nameWords(text)
+	found, err := d.findWords(ctx, words, limit)
+	if unfolded := unfoldedWords(text); err == nil && !slices.Equal(unfolded, words) {
+		var more []*logpb.Profile
+		more, err = d.findWords(ctx, unfolded, limit)
+		found = append(found, more...)
 	}
-	found, err := d.profiles(ctx, fanout.Numbers(len(d.shards)), func(int) *querypb.ProfilesQuery {
-		return &querypb.ProfilesQuery{Words: words, Limit: uint32(limit)} //nolint:gosec // a small count
-	})
 	slices.SortFunc(found, func(a, b *logpb.Profile) int {
 		return cmp.Or(cmp.Compare(a.GetName(), b.GetName()), cmp.Compare(a.GetUser(), b.GetUser()))
 	})
-	return found, err
+	return slices.CompactFunc(found, func(a, b *logpb.Profile) bool { return a.GetUser() == b.GetUser() }), err
+}
+
+func (d *Directory) findWords(ctx context.Context, words []string, limit int) ([]*logpb.Profile, error) {
+	if len(words) == 0 {
+		return nil, nil
+	}
+	return d.profiles(ctx, fanout.Numbers(len(d.shards)), func(int) *querypb.ProfilesQuery {
+		return &querypb.ProfilesQuery{Words: words, Limit: uint32(limit)} //nolint:gosec // a small count
+	})
 }
 
 // profiles sends some shards the query that queryFor returns. With an error, it returns what the other shards have.

@@ -59,7 +59,7 @@ func documentOf(e *event.Event, text string) *document {
 }
 
 func (d *document) addWords(text string) {
-	for _, w := range wordsOf(text) {
+	for _, w := range readingsOf(text) {
 		d.words = append(d.words, w.text)
 	}
 }

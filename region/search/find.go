@@ -1,7 +1,6 @@
 package search
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"math"
@@ -12,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 const (
@@ -144,17 +144,8 @@ func (q *query) includes(v *state.View, user string) bool {
 	return len(q.in) == 0 || slices.ContainsFunc(q.in, func(name string) bool {
 		other := strings.TrimPrefix(name, "@")
 		return name == v.ID.String() || v.Kind == event.ConvDM && v.ID == event.Direct(user, other) ||
-			v.Kind != event.ConvDM && foldName(strings.TrimPrefix(name, "#")) == foldName(strings.TrimPrefix(v.Name, "#"))
+			v.Kind != event.ConvDM && fold.Name(name) == fold.Name(v.Name)
 	})
-}
-
-// foldName returns a name in the form in which it is compared.
-func foldName(name string) string {
-	var folded []byte
-	for _, r := range name {
-		folded = fold(folded, r)
-	}
-	return string(bytes.TrimSpace(folded))
 }
 
 // message reads the message of a hit. It returns nil if that was deleted, or if the user was removed meanwhile.

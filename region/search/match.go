@@ -89,7 +89,7 @@ func Spans(text, search string) []Span {
 	if err != nil {
 		return nil
 	}
-	found := wordsOf(text)
+	found := readingsOf(text)
 	words := make([]string, len(found))
 	for i, w := range found {
 		words[i] = w.text

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // quotes are the double quotation marks that keyboards substitute for the straight one. Languages differ in which of
@@ -37,7 +39,7 @@ func partsOf(text string) (parts []part) {
 		}
 		var p part
 		if name, value, ok := strings.Cut(text, ":"); ok && operators[strings.ToLower(name)] != nil {
-			p.operator, text = strings.ToLower(name), strings.TrimLeftFunc(value, isInvisible)
+			p.operator, text = strings.ToLower(name), strings.TrimLeftFunc(value, fold.IsInvisible)
 		}
 		p.text, text, p.isQuoted = nextPart(text)
 		switch p.operator {
@@ -50,16 +52,16 @@ func partsOf(text string) (parts []part) {
 	}
 }
 
-func isBlank(r rune) bool { return unicode.IsSpace(r) || isInvisible(r) }
+func isBlank(r rune) bool { return unicode.IsSpace(r) || fold.IsInvisible(r) }
 
 func isQuote(r rune) bool { return strings.ContainsRune(quotes, r) }
 
 // foldDate maps a character of a date to the one that parseTime expects, or to -1 for none.
 func foldDate(r rune) rune {
-	if isInvisible(r) {
+	if fold.IsInvisible(r) {
 		return -1
 	}
-	return asciiDigit(r)
+	return fold.Digit(r)
 }
 
 // nextPart returns the text up to the next space or, if it begins with a quote, up to the next one. Text between

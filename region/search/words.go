@@ -1,11 +1,14 @@
 package search
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // maxWord is the maximum length of a word in the index, in bytes. Longer ones are cut.
@@ -22,7 +25,33 @@ type word struct {
 }
 
 // wordsOf returns the words of a text in their order.
-func wordsOf(text string) []word {
+func wordsOf(text string) []word { return split(text, false) }
+
+// readingsOf returns the words by which a text is found. Persian has a non-joiner between the parts of a word, which
+// people leave out or replace with a space. So further readings may follow, each after an empty word: the text with
+// these parts as words, and each word together with an affix that stands beside it.
+func readingsOf(text string) []word {
+	words, gap := wordsOf(text), word{start: len(text), end: len(text)}
+	for i := range len(words) - 1 {
+		if a, b := words[i], words[i+1]; a.text[0] >= utf8.RuneSelf && b.text[0] >= utf8.RuneSelf &&
+			(slices.Contains(persianPrefixes, a.text) || slices.Contains(persianSuffixes, b.text)) &&
+			len(a.text+b.text) <= maxWord {
+			words = append(words, gap, word{text: a.text + b.text, start: a.start, end: b.end})
+		}
+	}
+	if strings.ContainsRune(text, nonJoiner) {
+		words = append(append(words, gap), split(text, true)...)
+	}
+	return words
+}
+
+// The folded affixes that Persian most often sets off with a non-joiner.
+var (
+	persianPrefixes = strings.Fields("مي نمي بي")
+	persianSuffixes = strings.Fields("ها هاي هايي تر ترين اي ام ات اش ايم ايد اند")
+)
+
+func split(text string, atNonJoiners bool) []word {
 	s := splitter{text: text, words: make([]word, 0, len(text)/6+1)}
 	for i := 0; i < len(text); {
 		if c := text[i]; c < utf8.RuneSelf {
@@ -31,8 +60,8 @@ func wordsOf(text string) []word {
 			continue
 		}
 		r, size := firstCharacter(text[i:])
-		if r == nonJoiner && s.endsInArabic() {
-			s.endWord() // Persian writes it instead of a space between the parts of a word
+		if r == nonJoiner && atNonJoiners && s.endsInArabic() {
+			s.endWord()
 		} else {
 			s.add(r, i, i+size)
 		}
@@ -77,7 +106,7 @@ func (s *splitter) extend(c byte, at int) {
 
 func (s *splitter) add(r rune, start, end int) {
 	var buf [32]byte
-	folded := fold(buf[:0], r)
+	folded := fold.AppendRune(buf[:0], r)
 	first, _ := utf8.DecodeRune(folded)
 	switch {
 	case len(folded) == 0 || unicode.Is(unicode.M, first): // belongs to the character before it
@@ -161,66 +190,6 @@ var japaneseMarks = &unicode.RangeTable{R16: []unicode.Range16{
 
 // nonJoiner is the zero-width non-joiner.
 const nonJoiner = '\u200c'
-
-// isInvisible reports whether a character has no shape, such as a soft hyphen, a zero-width space or a direction mark.
-func isInvisible(r rune) bool {
-	return unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
-}
-
-// asciiDigit returns the ASCII digit for a decimal digit of any script, and any other character as it is.
-func asciiDigit(r rune) rune {
-	if !unicode.IsDigit(r) {
-		return r
-	}
-	first := r // Unicode encodes digits in runs from 0 to 9, and some runs are adjacent
-	for unicode.IsDigit(first - 1) {
-		first--
-	}
-	return '0' + (r-first)%10
-}
-
-// accents are the marks that a search ignores: accents of Latin, Greek and Cyrillic letters, points of Hebrew and Arabic
-// ones. In other scripts, marks are vowels.
-var accents = &unicode.RangeTable{R16: []unicode.Range16{
-	{Lo: 0x0300, Hi: 0x036f, Stride: 1}, {Lo: 0x0591, Hi: 0x05c7, Stride: 1}, {Lo: 0x0610, Hi: 0x061a, Stride: 1},
-	{Lo: 0x0640, Hi: 0x0640, Stride: 1}, {Lo: 0x064b, Hi: 0x065f, Stride: 1}, {Lo: 0x0670, Hi: 0x0670, Stride: 1},
-	{Lo: 0x06d6, Hi: 0x06dc, Stride: 1}, {Lo: 0x06df, Hi: 0x06e8, Stride: 1}, {Lo: 0x06ea, Hi: 0x06ed, Stride: 1},
-}}
-
-// replacements are what users type instead of letters that Unicode does not decompose.
-var replacements = map[rune]string{
-	'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'đ': "d", 'ł': "l", 'ı': "i", 'þ': "th", 'ð': "d", 'ς': "σ",
-	'ى': "ي", 'ی': "ي", 'ة': "ه", 'ک': "ك",
-}
-
-// fold appends a character in the form in which it is compared. It appends nothing for an accent or an invisible
-// character.
-func fold(dst []byte, r rune) []byte {
-	if unicode.Is(accents, r) || isInvisible(r) {
-		return dst
-	}
-	var buf [utf8.UTFMax]byte
-	parts := norm.NFKD.Properties(buf[:utf8.EncodeRune(buf[:], r)]).Decomposition()
-	if parts == nil {
-		return appendLower(dst, r)
-	}
-	for len(parts) > 0 {
-		part, size := utf8.DecodeRune(parts)
-		parts = parts[size:]
-		if !unicode.Is(accents, part) {
-			dst = appendLower(dst, part)
-		}
-	}
-	return dst
-}
-
-func appendLower(dst []byte, r rune) []byte {
-	r = asciiDigit(unicode.ToLower(r))
-	if other, ok := replacements[r]; ok {
-		return append(dst, other...)
-	}
-	return utf8.AppendRune(dst, r)
-}
 
 // firstCharacter returns the first character of a text, and its length in bytes. Korean syllables and Japanese letters may be
 // written in parts, as in the file names of macOS.

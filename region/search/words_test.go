@@ -28,6 +28,11 @@ func TestWordsMatchAsTheyLook(t *testing.T) {
 		{"葛\U000e0100城", "葛城", true},
 		{"Auf\u200clage", "auflage", true},
 		{"می\u200cخواهم", `"می خواهم"`, true},
+		{"می\u200cخواهم", "میخواهم", true},
+		{"می\u200cخواهم", "می\u200cخواهم", true},
+		{"میخواهم", "می\u200cخواهم", true},
+		{"من می خواهم", "می\u200cخواهم", true},
+		{"کتاب ها", "کتابها", true},
 		{"خطأ ٥٠٠", "500", true},
 		{"error 509", "۵۰۹", true},
 		{"त्रुटि ४०४", "404", true},
@@ -40,6 +45,7 @@ func TestWordsMatchAsTheyLook(t *testing.T) {
 		require.Equal(t, c.want, q.matches(documentOf(&event.Event{}, c.text)), "%q in %q", c.query, c.text)
 	}
 	require.Equal(t, []Span{{3, 6}}, Spans("エラー500", "500"))
+	require.Equal(t, []Span{{0, 8}}, Spans("می\u200cخواهم", "میخواهم"))
 	require.Equal(t, []Span{{0, 9}}, Spans("pass\u00adword", "password"))
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // maxSuggested is how many completions are listed above the input, from the current one on.
@@ -128,12 +129,12 @@ func (m *model) completeUser(typed, prefix string, users []string, usesDirectory
 // userSuggestions returns the users whose username, or a word of whose display name, starts with typed. This user
 // comes last.
 func (m *model) userSuggestions(typed, prefix string, users []string) []suggestion {
-	query := " " + foldName(strings.TrimLeft(typed, `@"`))
+	query := " " + fold.Text(strings.TrimLeft(typed, `@"`))
 	var found, own []suggestion
 	for _, user := range users {
 		handle := strings.TrimPrefix(user, "@")
 		s := suggestion{prefix + handle + " ", m.fullName(user)}
-		switch names := foldName(" " + handle + "\n " + m.people.profiles[user].Name); {
+		switch names := fold.Text(" " + handle + "\n " + m.people.profiles[user].Name); {
 		case !strings.Contains(names, query) || slices.Contains(found, s):
 		case user == m.user:
 			own = []suggestion{s}

@@ -10,6 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 const (
@@ -136,7 +137,7 @@ func (m *model) joinRoom(words []string) (tea.Cmd, error) {
 		if err != nil {
 			return nil, err
 		}
-		named := slices.DeleteFunc(page.Rooms, func(r wire.Room) bool { return !strings.EqualFold(r.Name, name) })
+		named := slices.DeleteFunc(page.Rooms, func(r wire.Room) bool { return fold.Name(r.Name) != fold.Name(name) })
 		if len(named) != 1 || len(page.Unreachable) > 0 {
 			return nil, errNoSingleRoom
 		}

@@ -7,9 +7,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/region/fold"
 	"github.com/parley-chat/parley/region/markdown"
 )
 
@@ -21,16 +20,6 @@ var (
 	// everyone has the names that mention all members.
 	everyone = []string{"room", "here", "channel"}
 )
-
-// foldName returns a name in the form in which it is compared: in lowercase, and without invisible characters.
-func foldName(name string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, norm.NFKC.String(name))
-}
 
 // mentionsIn returns whom a text mentions. Display names count if all members of the conversation are known.
 func (m *model) mentionsIn(t *thread, text string) []string {
@@ -117,7 +106,7 @@ func (m *model) matchName(text string, users []string) (user string, length int)
 		case name == "" || continuesWord(text[len(typed):]):
 		case typed == name:
 			consider(candidate, len(typed), 1)
-		case foldName(typed) == foldName(name):
+		case fold.Text(typed) == fold.Text(name):
 			consider(candidate, len(typed), 0)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // typedName is a word, or several in quotes.
@@ -39,7 +40,7 @@ func (m *model) usersNamed(names, users []string) (found []string, err error) {
 	for _, name := range names {
 		user := userAmong(users, name)
 		called := slices.DeleteFunc(slices.Clone(users), func(x string) bool {
-			return name == "" || foldName(m.people.profiles[x].Name) != foldName(name)
+			return name == "" || fold.Text(m.people.profiles[x].Name) != fold.Text(name)
 		})
 		switch {
 		case slices.Contains(users, user) || len(called) == 0:

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 const (
@@ -89,7 +90,7 @@ func (m *model) learn(profiles ...wire.Profile) {
 }
 
 // nameKey returns the same text for names that differ only in case, spacing or invisible characters.
-func nameKey(name string) string { return oneLine(foldName(name)) }
+func nameKey(name string) string { return oneLine(fold.Text(name)) }
 
 // isMisleading reports whether the name with a key is blank, passes for a username or a room, or is what the screen
 // calls someone else.

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // A thread holds the events of an encrypted conversation as the server has sent them. Its rows are made only from what
@@ -262,7 +263,7 @@ func (r *row) has(words []string) bool {
 		if user, ok := strings.CutPrefix(word, "from:"); ok {
 			return !strings.EqualFold(strings.TrimPrefix(user, "@"), r.From)
 		}
-		return !strings.Contains(foldName(text), foldName(strings.Trim(word, `"`)))
+		return !strings.Contains(fold.Text(text), fold.Text(strings.Trim(word, `"`)))
 	})
 }
 

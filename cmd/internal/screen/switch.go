@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // choice is an entry of the switcher: one of the user's conversations, a user to write to, or a public room.
@@ -43,7 +44,7 @@ func (m *model) listChoices(p *panel) {
 		if partner != "" && strings.HasPrefix(name, "#") {
 			continue // a display name may start with # too
 		}
-		if strings.Contains(foldName(m.title(conv)+"\n@"+partner), foldName(name)) {
+		if strings.Contains(fold.Text(m.title(conv)+"\n@"+partner), fold.Text(name)) {
 			p.choices = append(p.choices, choice{conv: conv})
 			partners[partner] = partners[partner] || !conv.IsEncrypted() // the plain one is separate
 		}

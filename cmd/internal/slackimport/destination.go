@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 	"github.com/parley-chat/parley/region/markdown"
 	"github.com/parley-chat/parley/region/markdown/slack"
 )
@@ -134,7 +135,7 @@ func (r *run) roomName(c *conversation, d *destination) string {
 
 func (r *run) isNameTaken(name string, by event.Conv) bool {
 	for id, other := range r.target.PublicRooms {
-		if strings.EqualFold(name, other) && id != by.String() {
+		if fold.Name(name) == fold.Name(other) && id != by.String() {
 			return true
 		}
 	}

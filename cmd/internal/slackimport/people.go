@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // standing is what someone is in the workspace. Only a member gets an active account.
@@ -151,6 +151,6 @@ var notInUsername = regexp.MustCompile(`[^a-z0-9._@-]+`)
 
 // usernameFrom returns the closest thing to a name that can be a username, or "".
 func usernameFrom(name string) string {
-	name = notInUsername.ReplaceAllString(accounts.Unaccented(name), "-")
+	name = notInUsername.ReplaceAllString(fold.Text(name), "-")
 	return strings.Trim(name[:min(len(name), maxDerivedName)], "._@-")
 }

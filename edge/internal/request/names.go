@@ -7,14 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/cases"
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // maxDirectoryLookups is how many names of one request are looked up in the directory, which asks every shard.
@@ -95,20 +93,15 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 		return nil, refusal(state.BadRequest,
 			"More than %d of these names aren't exact usernames. Enter fewer at a time.", maxDirectoryLookups)
 	}
-	found, err := r.Region.Directory.FindProfiles(ctx, accounts.NameWords(name), maxCandidates)
-	folded := foldName(name)
+	found, err := r.Region.Directory.FindProfiles(ctx, name, maxCandidates)
+	folded := fold.Name(name)
 	found = slices.DeleteFunc(found, func(x *logpb.Profile) bool {
-		return !strings.EqualFold(x.GetUser(), name) && (!r.hasDisplayNames || foldName(x.GetName()) != folded)
+		return !strings.EqualFold(x.GetUser(), name) && (!r.hasDisplayNames || fold.Name(x.GetName()) != folded)
 	})
 	if err != nil || r.directory == DirectoryAll {
 		return found, err
 	}
 	return r.onlyContacts(found)
-}
-
-// foldName returns a display name in the form in which it is compared.
-func foldName(name string) string {
-	return strings.Join(strings.Fields(cases.Fold().String(norm.NFKC.String(name))), " ")
 }
 
 // membersNamed returns the users whom names mean as members, each once and in their order.

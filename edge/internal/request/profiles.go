@@ -199,7 +199,7 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	if directory != DirectoryAll {
 		limit = maxCandidates
 	}
-	found, err := s.Region.Directory.FindProfiles(ctx, accounts.NameWords(f.Text), limit)
+	found, err := s.Region.Directory.FindProfiles(ctx, f.Text, limit)
 	if err == nil && directory != DirectoryAll {
 		found, err = s.onlyContacts(found)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 // The directory sorts a shard's rooms by name, once for each scope of a query that may select them. A page without
@@ -36,10 +37,11 @@ func positionKey(id event.Conv) []byte {
 }
 
 // position returns what a room is sorted by.
-func (c *conversation) position() []byte { return append(append(fold(c.name), 0), c.id[:]...) }
+func (c *conversation) position() []byte { return append(append(indexed(c.name), 0), c.id[:]...) }
 
-// fold returns a text in lower case and without accents.
-func fold(text string) []byte {
+// indexed returns a text as the directory stores it. That is part of the state, so it cannot follow package fold,
+// which a search applies on top.
+func indexed(text string) []byte {
 	return bytes.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1
@@ -105,7 +107,7 @@ func (t *txn) indexRoom(c *conversation) error {
 		}
 		var topic []byte
 		if scope == logpb.RoomsQuery_PUBLIC {
-			topic = fold(c.topic.GetText())
+			topic = indexed(c.topic.GetText())
 		}
 		if c.matchesScope(scope) {
 			errs = append(errs, t.set(directoryKey(scope, position), topic))
@@ -149,13 +151,14 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 		}
 		return page, err
 	}
-	words := bytes.Fields(fold(q.GetText()))
+	words := searchWords(q.GetText())
 	prefix, from := directoryKey(q.GetScope(), nil), append(directoryKey(q.GetScope(), q.GetAfter()), 0)
 	err = r.scan(from, keyAfter(prefix), func(key, topic []byte) (bool, error) {
 		position := key[len(prefix):]
 		name, id := position[:len(position)-len(event.Conv{})], event.Conv(position[len(position)-len(event.Conv{}):])
-		for _, word := range words {
-			if !bytes.Contains(name, word) && !bytes.Contains(topic, word) {
+		if len(words) > 0 {
+			text := fold.Text(string(name) + " " + string(topic))
+			if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) }) {
 				return true, nil
 			}
 		}
@@ -189,6 +192,9 @@ func (r Reader) isHandingOver(id event.Conv) (bool, error) {
 	last, err := r.Event(id, c.lastListed)
 	return last != nil && last.Kind == event.KindJoin, err
 }
+
+// searchWords returns the words of a search in the directory. People type a # before the name of a room.
+func searchWords(text string) []string { return strings.Fields(fold.Name(string(indexed(text)))) }
 
 // listedRoom describes a room, without its position. It returns nil if the query may not have it.
 func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.ListedRoom, err error) {

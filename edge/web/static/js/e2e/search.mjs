@@ -1,6 +1,7 @@
 // Answers the searches in an encrypted conversation, like the server does in others. It decrypts the history into
 // memory, from the latest message back, and stores nothing.
 
+import { fold as foldText } from '../shared/fold.mjs';
 import { itemsOf } from '../state/items.mjs';
 import { compare, idOf } from '../state/log.mjs';
 
@@ -22,8 +23,8 @@ const TERM = /(?:(from|in|before|after|on|has):)?(?:["“”„«»]([^"“”�
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}]/u;
 const IN_WORD = /[\p{L}\p{N}]/u;
 
-/** @param {string} text */
-const fold = (text) => text.normalize('NFKD').replace(/[\p{M}\p{Cf}]/gu, '').toLowerCase().replace(/\s/g, ' ');
+/** @param {string} text decomposed, so that folding each character gives the same result */
+const fold = (text) => foldText(text).normalize('NFD').replace(/\s/g, ' ');
 
 /**
  * Returns where a folded term starts a word of a text, in UTF-16 code units.

@@ -1,5 +1,6 @@
 // The files that were shared in a conversation, the latest first.
 
+import { fold } from '../shared/fold.mjs';
 import { compare, idOf } from '../state/log.mjs';
 import { Lookup } from '../state/lookup.mjs';
 
@@ -57,7 +58,7 @@ export class FileList {
     const held = this.#c.log.events;
     const deleted = new Set([...this.#deleted, ...held.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref)]);
     const oldest = hasMore && results.at(-1); // older files would leave a gap above them
-    const isNamed = (/** @type {File} */ { name }) => name.toLowerCase().includes((query ?? '').toLowerCase());
+    const isNamed = (/** @type {File} */ { name }) => fold(name).includes(fold(query ?? ''));
     const recent = held.filter((event) => event.files?.some(isNamed) && !(oldest && compare(event, oldest) < 0));
     const messages = [...results, ...recent].sort((a, b) => compare(b, a));
     // Of the copies of a message that two regions have accepted, the first stands.

@@ -1,8 +1,8 @@
 // The Members tab: who is in a room, and the ways to add, promote and remove people.
 
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { fold } from '../shared/fold.mjs';
 import { count, hue } from '../shared/format.mjs';
-import { foldName } from '../shared/mentions.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { form, menu } from '../views/view_dialog.mjs';
 import { confirmBan, confirmSignedRemoval } from '../views/view_moderation.mjs';
@@ -75,8 +75,8 @@ function memberList(client, c) {
     firstPage = c.people;
     /** @type {Member[]} */
     const all = pages > 1 && !c.isEncrypted && lookup.results.length > 0 ? lookup.results : c.people;
-    const query = foldName(search.value.trim());
-    const shown = all.filter(({ user }) => foldName(`${client.profiles.name(user)} ${user}`).includes(query));
+    const query = fold(search.value.trim());
+    const shown = all.filter(({ user }) => fold(`${client.profiles.name(user)} ${user}`).includes(query));
     const hasMore = all.length > 0 && all.length < c.count;
     const none = hasMore ? `No match among the first ${all.length} members` : 'No members found';
     setText(title, count(c.count, 'member'));

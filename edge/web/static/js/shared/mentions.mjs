@@ -1,5 +1,6 @@
 // Mentions: @ and a name, as text of a message, and in its field `mentions`.
 
+import { fold } from './fold.mjs';
 import { parse } from './markdown.mjs';
 
 // ROOM mentions all members.
@@ -20,12 +21,6 @@ const IN_WORD = /^(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}\p{scx=Thai
 
 /** @typedef {Map<string, string>} People the display names of those who can be mentioned, by username or ROOM */
 /** @typedef {{user: string, length: number}} Match whom the first characters after an @ mean */
-
-/**
- * Returns a name in the form in which it is compared.
- * @param {string} name
- */
-export const foldName = (name) => name.normalize('NFKC').toLowerCase();
 
 /**
  * Returns a word, and what remains of it as each punctuation mark at its end is removed.
@@ -64,7 +59,7 @@ function bestMatch(rest, word, people) {
     if (user === ROOM || (exact && user !== exact.user)) continue;
     if (!exact && readings.includes(user.toLowerCase())) matches.push({ user, length: user.length, rank: 0 });
     const typed = rest.slice(0, name.length);
-    if (name && foldName(typed) === foldName(name) && !IN_WORD.test(rest.slice(name.length))) {
+    if (name && fold(typed) === fold(name) && !IN_WORD.test(rest.slice(name.length))) {
       matches.push({ user, length: name.length, rank: name === user ? 0 : typed === name ? 1 : 2 });
     }
   }

@@ -377,8 +377,7 @@ export class Client {
     const spellings = new Set([word, lower, word[0].toUpperCase() + lower.slice(1)]); // the server sorts by case
     const pageAfter = (user) => this.membersOf(c, user).catch(() => ({ members: [] }));
     const pages = await Promise.all([...spellings].map(pageAfter));
-    const known = c.people.filter(({ user }) => user.toLowerCase().startsWith(lower));
-    const all = [...known, ...pages.flatMap(({ members }) => members)];
+    const all = [...c.people, ...pages.flatMap(({ members }) => members)];
     return [...new Map(all.map((member) => [member.user, member])).values()];
   }
 

@@ -1,8 +1,8 @@
 // Profiles: the names, pictures, statuses and time zones of users. They are requested when a view needs them, many at
 // once.
 
+import { fold } from '../shared/fold.mjs';
 import { ownZone, timeIn } from '../shared/format.mjs';
-import { foldName } from '../shared/mentions.mjs';
 import { isEncrypted } from './encrypted.mjs';
 
 const USERNAMES = /^[\w.:@-]+( [\w.:@-]+)+$/;
@@ -135,7 +135,7 @@ export class Profiles {
   async namesIn(text) {
     const names = [];
     for (const entry of text.split(/[,;，、]/).map((part) => part.trim().replace(/\s+/g, ' ')).filter(Boolean)) {
-      const isNamed = ({ name = '' }) => foldName(name) === foldName(entry);
+      const isNamed = ({ name = '' }) => fold(name) === fold(entry);
       const isList = USERNAMES.test(entry) && !(await this.find(entry).catch(() => [])).some(isNamed);
       names.push(...(isList ? entry.split(' ') : [entry]));
     }

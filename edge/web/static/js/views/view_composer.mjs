@@ -3,6 +3,7 @@
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
+import { fold } from '../shared/fold.mjs';
 import { clip, count } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { EVERYONE } from '../shared/mentions.mjs';
@@ -94,8 +95,8 @@ export class ComposerView {
   async #people(word) {
     const c = this.client.get(this.conv);
     const { profiles, me } = this.client;
-    const begun = word.toLowerCase();
-    const names = ({ user }) => [user.toLowerCase(), ...profiles.of(user).name.toLowerCase().split(/\s+/)];
+    const begun = fold(word);
+    const names = ({ user }) => [user.toLowerCase(), ...fold(profiles.of(user).name).split(/\s+/)];
     const begins = (person) => names(person).some((name) => name.startsWith(begun));
     const all = (await this.client.membersLike(c, word)).filter(({ user }) => user !== me);
     const everyone = !c.direct && EVERYONE.find((name) => name.startsWith(begun));

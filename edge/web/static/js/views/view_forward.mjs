@@ -1,6 +1,7 @@
 // The dialog that forwards a message to other conversations, or to people.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { fold } from '../shared/fold.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
@@ -71,8 +72,8 @@ export function forward(client, c, item) {
 
   /** Returns the user's conversations that match the search, and then people with whom there is none. */
   const find = () => {
-    const words = typed().toLowerCase().split(/\s+/).filter(Boolean);
-    const matches = ({ title, user = '' }) => words.every((word) => `${title}\n${user}`.toLowerCase().includes(word));
+    const words = fold(typed()).split(/\s+/).filter(Boolean);
+    const matches = ({ title, user = '' }) => words.every((word) => fold(`${title}\n${user}`).includes(word));
     const isListed = ({ user }) => directory.results.some((profile) => profile.user === user); // it ignores accents
     const isOpen = (to) => to.canPost && !to.blocked && !to.isUnidentified
       && (!c.zone || to.zone === c.zone) && (!c.isEncrypted || to.isEncrypted);

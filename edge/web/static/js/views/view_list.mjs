@@ -1,5 +1,6 @@
 // The sidebar: the search, the conversations, and below them who the user is and how well this tab is connected.
 
+import { fold } from '../shared/fold.mjs';
 import { allow, isOpen } from './alerts.mjs';
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { count, duration, hue } from '../shared/format.mjs';
@@ -183,14 +184,13 @@ export class ListView {
   #found() {
     const { me } = this.client;
     if (this.within) return [];
-    const query = this.search.value.trim().toLowerCase();
+    const query = fold(this.search.value).trim();
     const words = query.replace(/^[@#]/, '').split(/\s+/).filter(Boolean);
     return this.client.list().filter((c) => {
       if (query.startsWith(c.direct ? '#' : '@')) return false;
       const people = c.direct ? c.people.filter(({ user }) => user !== me || !c.other(me)) : [];
-      const names = [c.title(me), ...people.flatMap(({ user }) => [user, this.client.profiles.of(user).name])]
-        .join('\n').toLowerCase();
-      return words.every((word) => names.includes(word));
+      const names = [c.title(me), ...people.flatMap(({ user }) => [user, this.client.profiles.of(user).name])];
+      return words.every((word) => fold(names.join('\n')).includes(word));
     });
   }
 
