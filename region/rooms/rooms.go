@@ -88,6 +88,11 @@ func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.C
 	if room == nil {
 		return state.NoSuchRoom(conv)
 	}
+	if EntersDirectory(room.GetSettings(), change.GetSettings()) {
+		if err := r.CheckName(ctx, conv, room.GetName(), room.GetZone() != ""); err != nil {
+			return err
+		}
+	}
 	return r.changeIn(ctx, room.GetRegion(), &logpb.Command{AdministerRoom: change})
 }
 

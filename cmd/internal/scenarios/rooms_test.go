@@ -136,3 +136,33 @@ func TestAnEmptyPublicRoomStaysOpenInItsLastRegion(t *testing.T) {
 		require.Equal(t, []string{"one", "two", "three"}, aa.user("ann").Messages(tea.id))
 	})
 }
+
+func TestPublicRoomsAreFoundAndToldApartByHowTheirNamesLook(t *testing.T) {
+	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		w.publicRoom("ann", "dev-ops", "")
+		street := w.publicRoom("ann", "Straße", "")
+		ben := w.bb.user("ben")
+		for query, want := range map[string]string{"#dev-ops": "dev-ops", "strasse": "Straße", "STRAß": "Straße"} {
+			found, err := ben.Rooms(w.ctx, wire.ListRooms{Query: query})
+			require.NoError(t, err)
+			require.Len(t, found.Rooms, 1, query)
+			require.Equal(t, want, found.Rooms[0].Name)
+		}
+
+		const taken = "A public room named “Straße” already exists"
+		_, err := ben.Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: "#strasse", Public: true})
+		require.ErrorContains(t, err, taken)
+		require.ErrorContains(t, ben.Rename(w.ctx, w.publicRoom("ben", "road", "").id, "STRASSE"), taken)
+		private := ben.CreateRoom("Strásse")
+		require.ErrorContains(t, ben.Configure(w.ctx, wire.Configure{Conv: private, Public: new(true)}), taken)
+		require.NoError(t, w.aa.user("ann").Rename(w.ctx, street.id, "strasse"))
+
+		old := w.publicRoom("ben", "lane", "").id
+		require.NoError(t, ben.Configure(w.ctx, wire.Configure{Conv: old, Archived: new(true)}))
+		w.publicRoom("ann", "Lane", "")
+		require.ErrorContains(t, ben.Configure(w.ctx, wire.Configure{Conv: old, Archived: new(false)}), "“Lane”")
+
+		w.Isolate("aa")
+		require.NoError(t, ben.Configure(w.ctx, wire.Configure{Conv: private, Public: new(true)}))
+	})
+}

@@ -2,10 +2,12 @@ package request
 
 import (
 	"context"
+	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/rooms"
 )
 
 // Archiving a room or limiting it to announcements ends a flood, so these are not shed with the room's events.
@@ -26,6 +28,15 @@ func configure(ctx context.Context, s *Session, f *wire.Configure) (wire.ServerF
 	add(f.Public, event.SettingPublic, event.SettingPrivate)
 	add(f.Announcement, event.SettingAnnouncement, event.SettingDiscussion)
 	add(f.Archived, event.SettingArchived, event.SettingUnarchived)
+	if slices.Contains(settings, event.SettingPublic) || slices.Contains(settings, event.SettingUnarchived) {
+		v, err := s.view(ctx, f.Conv)
+		if err == nil && v.Role == event.RoleOwner && rooms.EntersDirectory(v.Settings, settings) {
+			err = s.Region.Rooms.CheckName(ctx, f.Conv, v.Name, v.Zone != nil)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
 	return configureRoom(ctx, s, f.ID, f.Conv, settings...)
 }
 
@@ -46,6 +57,9 @@ func configureRoom(
 // firstSettings returns the settings with which a room is created.
 func firstSettings(ctx context.Context, s *Session, f *wire.Create, conv event.Conv) (settings []string, err error) {
 	if f.Public {
+		if err := s.Region.Rooms.CheckName(ctx, conv, f.Name, f.Zone != ""); err != nil {
+			return nil, err
+		}
 		settings = append(settings, event.SettingPublic)
 	}
 	if f.Announcement {

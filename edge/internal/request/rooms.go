@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
 )
 
 var roomRecords = []declaration{
@@ -100,6 +101,13 @@ func createCommand(s *Session, zone string, m *logpb.ConversationChange) (_ *log
 }
 
 func rename(ctx context.Context, s *Session, f *wire.Rename) (wire.ServerFrame, error) {
+	v, err := s.view(ctx, f.Conv)
+	if err == nil && v.Settings.IsPublic() && fold.Name(v.Name) != fold.Name(f.Name) {
+		err = s.Region.Rooms.CheckName(ctx, f.Conv, f.Name, v.Zone != nil)
+	}
+	if err != nil {
+		return nil, err
+	}
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: event.KindRename, Name: f.Name})
 }
 

@@ -1,0 +1,53 @@
+package rooms
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/fold"
+)
+
+// nameTimeout is how long CheckName waits for other regions.
+const nameTimeout = 2 * time.Second
+
+// CheckName returns a Refusal if another public room has a name that looks the same. It considers the regions that
+// respond, so two that are cut off from each other can still choose the same name.
+func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isPinned bool) error {
+	folded := fold.Name(name)
+	if folded == "" {
+		return nil
+	}
+	q := Query{Scope: logpb.RoomsQuery_PUBLIC, Text: name}
+	if isPinned { // its name must not leave the zone
+		q.Text = ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, nameTimeout)
+	defer cancel()
+	page, _ := r.ListAll(ctx, q) // after the timeout, it has the rooms of the regions that responded
+	i := slices.IndexFunc(page.Rooms, func(room *logpb.ListedRoom) bool {
+		return fold.Name(room.GetName()) == folded && !bytes.Equal(room.GetConv(), conv[:])
+	})
+	if i < 0 {
+		return nil
+	}
+	return &state.Refusal{
+		Code: state.Conflict,
+		Message: fmt.Sprintf("A public room named “%s” already exists. Choose another name, or make this room private.",
+			page.Rooms[i].GetName()),
+	}
+}
+
+// EntersDirectory reports whether some changes of a room's settings make the directory list it.
+func EntersDirectory(old *logpb.RoomSettings, changes []string) bool {
+	becomes := func(is bool, on, off string) bool {
+		return slices.Contains(changes, on) || is && !slices.Contains(changes, off)
+	}
+	return (!old.IsPublic() || old.IsArchived()) && becomes(old.IsPublic(), event.SettingPublic, event.SettingPrivate) &&
+		!becomes(old.IsArchived(), event.SettingArchived, event.SettingUnarchived)
+}
