@@ -1016,6 +1016,7 @@ components:
         name: { type: string, description: The display name. Empty if the user has not set one. }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
         bot: { type: boolean, description: The user is or was a bot. Omitted for people. }
+        deactivated: { type: boolean, description: The user's account is deactivated. }
         status: { type: string, description: The user's status text. }
         status_until: { type: integer, description: 'When the status expires, in Unix milliseconds. No frame announces the expiry.' }
         time_zone: { type: string, description: 'An IANA time zone, for showing the user''s local time.' }
@@ -1866,6 +1867,7 @@ components:
         name: { type: string }
         picture: { type: string, description: 'The path of the profile image, relative to any region''s URL. The path changes when the image does.' }
         bot: { type: boolean, description: 'May be omitted even for a bot, so keep the value from `profiles`.' }
+        deactivated: { type: boolean, description: 'May be omitted even for a deactivated user, so keep the value from `profiles`.' }
         status: { type: string, description: The user's status text. }
         status_until: { type: integer, description: 'When the status expires, in Unix milliseconds. No frame announces the expiry.' }
         time_zone: { type: string, description: 'An IANA time zone, for showing the user''s local time.' }

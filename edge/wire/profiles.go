@@ -82,6 +82,8 @@ type Profile struct {
 	Name    string // "" if the user has set none
 	Picture string // the path of the image at the URL of any region; "" for none
 	IsBot   bool   // servers set it only in Profiles
+	// IsDeactivated means that the user can't sign in. Servers set it only in Profiles.
+	IsDeactivated bool
 
 	Status      string // "" for none
 	StatusUntil int64  // when Status expires, in Unix milliseconds; 0 for never. No frame announces that
@@ -104,6 +106,7 @@ func (f *Profile) appendAfterUser(dst []byte) []byte {
 	dst = strField(dst, "name", f.Name)
 	dst = optStrField(dst, "picture", f.Picture)
 	dst = optBoolField(dst, "bot", f.IsBot)
+	dst = optBoolField(dst, "deactivated", f.IsDeactivated)
 	dst = optStrField(dst, "status", f.Status)
 	dst = optIntField(dst, "status_until", f.StatusUntil)
 	dst = optStrField(dst, "time_zone", f.TimeZone)
@@ -210,6 +213,8 @@ func (r *reader) profile() Profile {
 		Name:    r.str("name", anySize),
 		Picture: r.optStr("picture", anySize),
 		IsBot:   r.boolean("bot"),
+
+		IsDeactivated: r.boolean("deactivated"),
 
 		Status:      r.optStr("status", anySize),
 		StatusUntil: r.number("status_until"),

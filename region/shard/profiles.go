@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -26,7 +27,7 @@ var profilesQuery = register(query[*querypb.ProfilesQuery, []*logpb.Profile]{
 		if err == nil && q.GetPictures() {
 			err = l.AddPictures(found)
 		}
-		return found, err
+		return found, cmp.Or(err, l.MarkDeactivated(found))
 	},
 	encodeReply:        func(found []*logpb.Profile) *reply { return &reply{Profiles: found} },
 	decodeReply:        field((*reply).GetProfiles),

@@ -6,7 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // Both sides of a cut change profiles and find people. When it heals, all regions know only the latest names.
@@ -55,5 +57,32 @@ func TestProfilesAreFoundEverywhereAfterACut(t *testing.T) {
 			require.Equal(t, []string{"ann", "cid"}, find(s, "mil"), s.Name())
 			require.Empty(t, find(s, "smi"), s.Name())
 		}
+	})
+}
+
+func TestADeactivatedUserIsMarkedAndNeitherFoundNorAdded(t *testing.T) {
+	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		tea, ann := w.createRoom("ann", "ben"), w.aa.user("ann")
+		other := ann.CreateRoom("other")
+		isActive := func(want bool) func() bool {
+			return func() bool {
+				profiles, err := ann.Profiles(w.ctx, "ben")
+				found, findErr := ann.Find(w.ctx, "ben", 5)
+				return err == nil && findErr == nil && profiles[0].IsDeactivated != want && len(found) > 0 == want
+			}
+		}
+		w.aa.waitFor(tea)
+		w.Eventually("ann finds ben", isActive(true))
+		_, err := w.bb.nodes.Admin().Deactivate(w.ctx, "ben")
+		require.NoError(t, err)
+		w.Eventually("ben is marked", isActive(false))
+		require.ErrorContains(t, ann.Add(w.ctx, other, "ben"), "The account of ben is deactivated.")
+		_, err = ann.Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: "new", Members: []string{"ben"}})
+		require.ErrorContains(t, err, "The account of ben is deactivated.")
+
+		_, err = w.bb.nodes.Admin().Reactivate(w.ctx, "ben")
+		require.NoError(t, err)
+		w.Eventually("ben is back", isActive(true))
+		require.NoError(t, ann.Add(w.ctx, other, "ben"))
 	})
 }

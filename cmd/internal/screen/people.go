@@ -105,6 +105,8 @@ func (m *model) name(user string) string {
 	x := m.people.profiles[user]
 	name := m.cells.clip(x.Name, maxNameWidth)
 	switch key := nameKey(name); {
+	case x.IsDeactivated && !x.IsBot:
+		return oneLine(user) + " (deactivated)"
 	case name == "":
 		return oneLine(user)
 	case m.people.holders[key] > 1 || isMisleading(key):

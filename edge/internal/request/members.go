@@ -59,6 +59,9 @@ func addMembers(ctx context.Context, s *Session, f *wire.Add) (wire.ServerFrame,
 	if err != nil {
 		return nil, err
 	}
+	if err := s.checkActive(ctx, members); err != nil {
+		return nil, err
+	}
 	if err := s.Region.Zones.CheckJoin(ctx, f.Conv, logpb.FromMembers(members)...); err != nil {
 		return nil, err
 	}

@@ -168,3 +168,17 @@ func (s *Session) isKnownHere(ctx context.Context, user string) (bool, error) {
 	home, err := s.Region.Shards()[event.UserShard(user, len(s.Region.Shards()))].Home(ctx, user)
 	return home != "", err
 }
+
+// checkActive refuses to add a deactivated user to a room. A user whose profile cannot be read passes: adding them
+// grants nothing.
+func (s *Session) checkActive(ctx context.Context, members []event.Member) error {
+	users := make([]string, len(members))
+	for i, m := range members {
+		users[i] = m.User
+	}
+	profiles, _ := s.Region.Directory.Profiles(ctx, users)
+	if i := slices.IndexFunc(profiles, (*logpb.Profile).GetIsDeactivated); i >= 0 {
+		return refusal(state.Forbidden, "The account of %s is deactivated.", profiles[i].GetUser())
+	}
+	return nil
+}

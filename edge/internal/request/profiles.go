@@ -132,7 +132,7 @@ func decodePicture(url string) (kind string, picture []byte, err error) {
 
 // DescribeProfile returns a profile as clients receive it.
 func DescribeProfile(x *logpb.Profile) wire.Profile {
-	p := wire.Profile{User: x.GetUser(), Name: x.GetName()}
+	p := wire.Profile{User: x.GetUser(), Name: x.GetName(), IsDeactivated: x.GetIsDeactivated()}
 	if len(x.GetPictureHash()) > 0 {
 		p.Picture = PicturesPath + x.GetUser() + "/" + hex.EncodeToString(x.GetPictureHash())
 	}

@@ -43,6 +43,9 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	conv := conversationOf(s, f, members)
 	if f.Kind == event.ConvRoom {
 		members[0].Role = event.RoleOwner
+		if err := s.checkActive(ctx, members[1:]); err != nil {
+			return nil, err
+		}
 	}
 	settings, err := firstSettings(ctx, s, f, conv)
 	if err != nil {

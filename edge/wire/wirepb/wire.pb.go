@@ -5705,6 +5705,7 @@ type Profile struct {
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	Picture       *string                `protobuf:"bytes,3,opt,name=picture,proto3,oneof" json:"picture,omitempty"`
 	Bot           *bool                  `protobuf:"varint,1200,opt,name=bot,proto3,oneof" json:"bot,omitempty"`
+	Deactivated   *bool                  `protobuf:"varint,2600,opt,name=deactivated,proto3,oneof" json:"deactivated,omitempty"`
 	Status        *string                `protobuf:"bytes,1800,opt,name=status,proto3,oneof" json:"status,omitempty"`
 	StatusUntil   *uint64                `protobuf:"varint,1801,opt,name=status_until,json=statusUntil,proto3,oneof" json:"status_until,omitempty"`
 	TimeZone      *string                `protobuf:"bytes,1802,opt,name=time_zone,json=timeZone,proto3,oneof" json:"time_zone,omitempty"`
@@ -5767,6 +5768,13 @@ func (x *Profile) GetPicture() string {
 func (x *Profile) GetBot() bool {
 	if x != nil && x.Bot != nil {
 		return *x.Bot
+	}
+	return false
+}
+
+func (x *Profile) GetDeactivated() bool {
+	if x != nil && x.Deactivated != nil {
+		return *x.Deactivated
 	}
 	return false
 }
@@ -9597,19 +9605,21 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_changed\"7\n" +
 	"\vLevelOfConv\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x14\n" +
-	"\x05level\x18\x02 \x01(\tR\x05level\"\xc1\x02\n" +
+	"\x05level\x18\x02 \x01(\tR\x05level\"\xf9\x02\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1d\n" +
 	"\apicture\x18\x03 \x01(\tH\x00R\apicture\x88\x01\x01\x12\x16\n" +
-	"\x03bot\x18\xb0\t \x01(\bH\x01R\x03bot\x88\x01\x01\x12\x1c\n" +
-	"\x06status\x18\x88\x0e \x01(\tH\x02R\x06status\x88\x01\x01\x12'\n" +
-	"\fstatus_until\x18\x89\x0e \x01(\x04H\x03R\vstatusUntil\x88\x01\x01\x12!\n" +
-	"\ttime_zone\x18\x8a\x0e \x01(\tH\x04R\btimeZone\x88\x01\x01\x12!\n" +
-	"\thide_time\x18\x8b\x0e \x01(\bH\x05R\bhideTime\x88\x01\x01B\n" +
+	"\x03bot\x18\xb0\t \x01(\bH\x01R\x03bot\x88\x01\x01\x12&\n" +
+	"\vdeactivated\x18\xa8\x14 \x01(\bH\x02R\vdeactivated\x88\x01\x01\x12\x1c\n" +
+	"\x06status\x18\x88\x0e \x01(\tH\x03R\x06status\x88\x01\x01\x12'\n" +
+	"\fstatus_until\x18\x89\x0e \x01(\x04H\x04R\vstatusUntil\x88\x01\x01\x12!\n" +
+	"\ttime_zone\x18\x8a\x0e \x01(\tH\x05R\btimeZone\x88\x01\x01\x12!\n" +
+	"\thide_time\x18\x8b\x0e \x01(\bH\x06R\bhideTime\x88\x01\x01B\n" +
 	"\n" +
 	"\b_pictureB\x06\n" +
-	"\x04_botB\t\n" +
+	"\x04_botB\x0e\n" +
+	"\f_deactivatedB\t\n" +
 	"\a_statusB\x0f\n" +
 	"\r_status_untilB\f\n" +
 	"\n" +

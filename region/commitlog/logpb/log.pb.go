@@ -4409,8 +4409,9 @@ type Profile struct {
 	KeepsPicture bool                   `protobuf:"varint,972,opt,name=keeps_picture,json=keepsPicture,proto3" json:"keeps_picture,omitempty"` // likewise
 	// The details, from version 4 on. Only a ProfileChange sets them.
 	Status        *UserStatus `protobuf:"bytes,1800,opt,name=status,proto3" json:"status,omitempty"`
-	TimeZone      string      `protobuf:"bytes,1801,opt,name=time_zone,json=timeZone,proto3" json:"time_zone,omitempty"`     // an IANA name
-	HidesTime     bool        `protobuf:"varint,1802,opt,name=hides_time,json=hidesTime,proto3" json:"hides_time,omitempty"` // the user doesn't share their local time
+	TimeZone      string      `protobuf:"bytes,1801,opt,name=time_zone,json=timeZone,proto3" json:"time_zone,omitempty"`                 // an IANA name
+	HidesTime     bool        `protobuf:"varint,1802,opt,name=hides_time,json=hidesTime,proto3" json:"hides_time,omitempty"`             // the user doesn't share their local time
+	IsDeactivated bool        `protobuf:"varint,2600,opt,name=is_deactivated,json=isDeactivated,proto3" json:"is_deactivated,omitempty"` // only in the answer to a query
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4532,6 +4533,13 @@ func (x *Profile) GetTimeZone() string {
 func (x *Profile) GetHidesTime() bool {
 	if x != nil {
 		return x.HidesTime
+	}
+	return false
+}
+
+func (x *Profile) GetIsDeactivated() bool {
+	if x != nil {
+		return x.IsDeactivated
 	}
 	return false
 }
@@ -7639,7 +7647,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"record_set\x18\xd0\x0f \x01(\v2\x18.parley.log.v1.RecordSetR\trecordSet\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
-	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xa4\x03\n" +
+	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\"\xcc\x03\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
@@ -7655,7 +7663,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06status\x18\x88\x0e \x01(\v2\x19.parley.log.v1.UserStatusR\x06status\x12\x1c\n" +
 	"\ttime_zone\x18\x89\x0e \x01(\tR\btimeZone\x12\x1e\n" +
 	"\n" +
-	"hides_time\x18\x8a\x0e \x01(\bR\thidesTime\"6\n" +
+	"hides_time\x18\x8a\x0e \x01(\bR\thidesTime\x12&\n" +
+	"\x0eis_deactivated\x18\xa8\x14 \x01(\bR\risDeactivated\"6\n" +
 	"\n" +
 	"UserStatus\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x14\n" +

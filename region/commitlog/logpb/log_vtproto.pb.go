@@ -4553,6 +4553,20 @@ func (m *Profile) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsDeactivated {
+		i--
+		if m.IsDeactivated {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xa2
+		i--
+		dAtA[i] = 0xc0
+	}
 	if m.HidesTime {
 		i--
 		if m.HidesTime {
@@ -9162,6 +9176,9 @@ func (m *Profile) SizeVT() (n int) {
 	}
 	if m.HidesTime {
 		n += 3
+	}
+	if m.IsDeactivated {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -22829,6 +22846,26 @@ func (m *Profile) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.HidesTime = bool(v != 0)
+		case 2600:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsDeactivated", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsDeactivated = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

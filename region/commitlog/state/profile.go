@@ -75,6 +75,19 @@ func (r Reader) Profiles(users []string) ([]*logpb.Profile, error) {
 	return found, err
 }
 
+// MarkDeactivated sets IsDeactivated in profiles.
+func (r Reader) MarkDeactivated(profiles []*logpb.Profile) error {
+	users := make([]string, len(profiles))
+	for i, x := range profiles {
+		users[i] = x.GetUser()
+	}
+	isDeactivated, err := r.deactivatedAmong(users...)
+	for _, x := range profiles {
+		x.IsDeactivated = isDeactivated[x.GetUser()]
+	}
+	return err
+}
+
 // AddPictures adds the pictures to profiles.
 func (r Reader) AddPictures(profiles []*logpb.Profile) error {
 	for _, x := range profiles {
@@ -89,8 +102,8 @@ func (r Reader) AddPictures(profiles []*logpb.Profile) error {
 	return nil
 }
 
-// FindProfiles returns at most limit profiles that match all given words. A word matches if a word of the profile
-// begins with it or, from minInnerLetters letters on, contains it.
+// FindProfiles returns at most limit profiles of active users that match all given words. A word matches if a word of
+// the profile begins with it or, from minInnerLetters letters on, contains it.
 func (r Reader) FindProfiles(words []string, limit int) ([]*logpb.Profile, error) {
 	if len(words) == 0 {
 		return nil, nil
@@ -109,10 +122,11 @@ func (r Reader) FindProfiles(words []string, limit int) ([]*logpb.Profile, error
 		if _, err := r.get(profileKey(user), x); err != nil {
 			return false, err
 		}
-		if !slices.ContainsFunc(words, func(word string) bool { return !hasWord(x, word) }) {
+		isDeactivated, err := r.isDeactivated(user)
+		if !isDeactivated && !slices.ContainsFunc(words, func(word string) bool { return !hasWord(x, word) }) {
 			found = append(found, x)
 		}
-		return len(found) < limit && len(examined) < maxFoundUsers, nil
+		return len(found) < limit && len(examined) < maxFoundUsers, err
 	})
 	return found, err
 }

@@ -247,6 +247,12 @@ step('a deactivated user is signed out, and can’t sign in until they are react
   await adminConsole.refreshUntil(adminConsole.row('ken').getByText('Deactivated'));
   await ken.signIn(PASSWORDS.ken);
   await ken.sees('Your account is deactivated.');
+  await grace.start('ken');
+  await eventually(async () => {
+    await grace.page.reload();
+    await grace.page.getByText('ken’s account is deactivated.').waitFor({ timeout: 3000 });
+  });
+  await grace.choose('General');
 
   await adminConsole.act('ken', 'Reactivate…');
   await adminConsole.answer('Reactivate');

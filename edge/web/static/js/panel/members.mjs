@@ -94,7 +94,7 @@ function memberList(client, c) {
  * @param {Member} member
  */
 function faceOf(client, c, { user, home, role }) {
-  const { name, picture, bot } = client.profiles.of(user);
+  const { name, picture, bot, deactivated } = client.profiles.of(user);
   const isMe = user === client.me;
   const adder = c.addedBy.get(user);
   return {
@@ -106,6 +106,7 @@ function faceOf(client, c, { user, home, role }) {
     picture,
     isMe,
     isBot: Boolean(bot),
+    isDeactivated: Boolean(deactivated),
     isOwner: role === 'owner',
     presence: isMe ? '' : client.signals.statusOf(user),
     status: client.profiles.statusOf(user),
@@ -150,6 +151,7 @@ function row(client, c, face) {
         access && h('span', {}, access),
         status && h('bdi', {}, status))),
     isBot && h('span', { class: 'tag' }, 'Bot'),
+    face.isDeactivated && h('span', { class: 'tag' }, 'Deactivated'),
     isOwner && h('span', { class: 'tag' }, 'Owner'),
     isManaged && options);
 }

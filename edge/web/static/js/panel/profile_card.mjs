@@ -30,7 +30,7 @@ export function profileCard(client, user, onWrite) {
 
   let drawn = ''; // what the avatar shows
   const update = () => {
-    const { picture, bot } = profiles.of(user);
+    const { picture, bot, deactivated } = profiles.of(user);
     const { status: text = '', status_until: end, time_zone: zone } = profiles.detailsOf(user);
     const sign = JSON.stringify([profiles.name(user), picture, signals.statusOf(user)]);
     if (sign !== drawn) {
@@ -38,7 +38,7 @@ export function profileCard(client, user, onWrite) {
     }
     drawn = sign;
     setText(name, profiles.name(user));
-    const presence = bot ? 'Bot' : describePresence(signals.presence.get(user));
+    const presence = deactivated ? 'Deactivated' : bot ? 'Bot' : describePresence(signals.presence.get(user));
     setText(about, [`@${user}`, user === client.me ? 'You' : presence].filter(Boolean).join(' · '));
     status.show(text, end ? until(end) : '');
     const ahead = zone && user !== client.me ? minutesAhead(zone, Date.now()) : null;

@@ -15,7 +15,8 @@ import { stopwatch } from '../shared/format.mjs';
  */
 export function peerOf(client, c) {
   const user = client.connection.welcome?.calls && !c.blocked && !c.obstacle && c.other(client.me)?.user;
-  return user && !client.profiles.of(user).bot ? user : '';
+  const { bot, deactivated } = user ? client.profiles.of(user) : {};
+  return user && !bot && !deactivated ? user : '';
 }
 
 /** @param {CallEvent} event */

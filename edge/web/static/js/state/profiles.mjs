@@ -24,10 +24,10 @@ export class Profiles {
     this.#date = env.date;
     this.canSetStatus = false; // and a time zone
     this.isSupported = true; // until the server refuses
-    this.known = new Map(); // user -> {name, picture, bot?}
+    this.known = new Map(); // user -> {name, picture, bot?, deactivated?}
     this.asked = new Map(); // user whose profile was requested on this connection -> local time
     this.waiting = new Set(); // users whose profile is to be requested
-    client.onFrame('profile', (profile) => this.#take(profile));
+    client.onFrame('profile', (profile) => this.#take({ ...this.#marksOf(profile.user), ...profile }));
     const joined = new Set(); // users who haven't written since they joined: a newcomer's name is saved after that
     client.onFrame('event', ({ from, kind, text = '' }) => {
       if (joined.delete(from) || this.asked.get(from) < client.now() - FRESH) this.asked.delete(from);
@@ -119,6 +119,14 @@ export class Profiles {
     this.of(user);
   }
 
+  /**
+   * Requests a profile again if it may be out of date. Nothing announces a deactivation.
+   * @param {string} user
+   */
+  freshen(user) {
+    if (this.asked.get(user) < this.client.now() - FRESH) this.refresh(user);
+  }
+
   // find returns the profiles of users by the beginnings of words in their names.
   async find(text) {
     const { users } = await this.client.request({ t: 'find', text, limit: 8 });
@@ -184,12 +192,21 @@ export class Profiles {
     }
   }
 
+  /**
+   * Returns what the announcement of a change doesn't repeat.
+   * @param {string} user
+   */
+  #marksOf(user) {
+    const { bot, deactivated } = this.known.get(user) ?? {};
+    return { bot, deactivated };
+  }
+
   #take(profile) {
-    const { user, name = '', picture = '', bot = this.known.get(user)?.bot } = profile; // a change doesn't repeat bot
+    const { user, name = '', picture = '', bot = this.known.get(user)?.bot, deactivated } = profile;
     const { status, status_until, time_zone, hide_time } = profile;
     this.#details.set(user, { status, status_until, time_zone, hide_time });
     this.asked.set(user, this.client.now());
-    this.known.set(user, { name, picture, bot });
+    this.known.set(user, { name, picture, bot, ...(deactivated && { deactivated }) });
   }
 
   #keep() {

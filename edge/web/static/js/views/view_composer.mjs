@@ -85,7 +85,8 @@ export class ComposerView {
     this.#uploaded();
     const [hadFocus, wasReadOnly] = [this.el.contains(document.activeElement), !this.readOnly.el.hidden];
     this.readOnly.show(c);
-    for (const part of [this.field, this.smile, this.button, this.attach]) part.disabled = !c.canPost;
+    const isDisabled = !c.canPost || !this.readOnly.el.hidden;
+    for (const part of [this.field, this.smile, this.button, this.attach]) part.disabled = isDisabled;
     if (hadFocus && wasReadOnly === this.readOnly.el.hidden) this.focus();
     const to = `${c.isEncrypted && !c.direct ? 'the room ' : ''}${brief(this.client.title(c))}`; // not a person's name
     this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${to}` : 'You’re no longer a member';
@@ -98,7 +99,8 @@ export class ComposerView {
     const begun = fold(word);
     const names = ({ user }) => [user.toLowerCase(), ...fold(profiles.of(user).name).split(/\s+/)];
     const begins = (person) => names(person).some((name) => name.startsWith(begun));
-    const all = (await this.client.membersLike(c, word)).filter(({ user }) => user !== me);
+    const all = (await this.client.membersLike(c, word))
+      .filter(({ user }) => user !== me && !profiles.of(user).deactivated);
     const everyone = !c.direct && EVERYONE.find((name) => name.startsWith(begun));
     const room = everyone ? [{ text: `@${everyone} `, label: everyone, detail: 'Notify everyone in this room' }] : [];
     return [...[...all.filter(begins), ...all.filter((person) => !begins(person) && person.user.toLowerCase().includes(begun))].map(({ user }) => ({

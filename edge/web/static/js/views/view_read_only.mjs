@@ -8,6 +8,7 @@ import { h, setText } from '../shared/dom.mjs';
 export class ReadOnlyView {
   /** @type {Conversation | null} */
   #conversation = null;
+  #client;
   #reason = h('span', {});
   #unarchive;
   #resolve = h('button', { class: 'link', type: 'button', onclick: () => this.#conversation?.obstacle?.run() });
@@ -17,6 +18,7 @@ export class ReadOnlyView {
    * @param {() => void} onEscape
    */
   constructor(client, onEscape) {
+    this.#client = client;
     const unarchive = () => this.#conversation && client.rooms.configure(this.#conversation, { archived: false })
       .catch((error) => client.on.notice(error.message));
     this.#unarchive = h('button', { class: 'link', type: 'button', onclick: unarchive }, 'Unarchive');
@@ -29,12 +31,16 @@ export class ReadOnlyView {
   /** @param {Conversation} c */
   show(c) {
     this.#conversation = c;
-    this.el.hidden = !c.member || c.canPost;
+    const { profiles, me } = this.#client;
+    const other = c.other(me)?.user;
+    if (other) profiles.freshen(other);
+    const gone = other && profiles.of(other).deactivated && `${profiles.name(other)}’s account is deactivated.`;
+    this.el.hidden = !c.member || (c.canPost && !gone);
     this.#unarchive.hidden = !(c.isArchived && c.isOwned);
     const archived = 'This room is archived. You can read and search it, but not post.';
     const reason = c.obstacle?.text ?? (c.isArchived ? archived : 'Only owners can post in this room.');
     this.#resolve.hidden = !c.obstacle?.action;
     setText(this.#resolve, c.obstacle?.action ?? '');
-    if (!this.el.hidden) setText(this.#reason, reason);
+    if (!this.el.hidden) setText(this.#reason, gone || reason);
   }
 }
