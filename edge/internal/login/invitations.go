@@ -73,6 +73,10 @@ func (h *Handler) previewInvitation(c *call, token string) (*preview, error) {
 			return nil, errTryAgain
 		}
 		return &preview{Kind: joinLink, URL: h.linkURL(in.holder, joinLink, token)}, nil
+	case room.Settings.IsDeleted() || room.Settings.IsHidden() || !room.NeedsReplica:
+		return nil, errInvitationEnded
+	case room.Settings.IsArchived():
+		return nil, refuse(wire.CodeNotFound, "link", "This invite link is for a room that has been archived.")
 	}
 	p := &preview{Kind: joinLink, Room: room.Name, Inviter: in.inviter, Newcomers: &in.admitsNewcomers}
 	profiles, err := h.region.Directory.Profiles(c.ctx, []string{in.inviter})

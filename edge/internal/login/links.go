@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
 )
@@ -23,7 +24,7 @@ var errBadLink = refuse(wire.CodeNotFound, "link",
 	"This link isn't valid. Check that you copied all of it, or ask for a new one.")
 
 func parseLink(link string) (kind, secret string) {
-	kind, secret, _ = strings.Cut(link, "=")
+	kind, secret, _ = strings.Cut(request.TrimLink(link), "=")
 	return kind, secret
 }
 

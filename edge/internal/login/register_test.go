@@ -150,3 +150,18 @@ func TestOnlyTheSetupLinkRegistersAReservedName(t *testing.T) {
 	s.browser().do(creationOptions, object{"user": "here", "link": link}).want(http.StatusBadRequest)
 	s.browser().register("hereward", link).want(http.StatusOK)
 }
+
+func TestAnInvitationExplainsItselfBeforeTheForm(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	alice := s.founder()
+	conv, link := alice.invite(5)
+	preview := func(link string) response { return s.browser().do("POST /v1/login/link", object{"link": link}) }
+	require.Equal(t, "Tea", preview(link + ").").want(http.StatusOK)["room"])
+	require.Equal(t, conv, s.browser().register("bob", link+"。").want(http.StatusOK)["conv"])
+
+	alice.do("PATCH /v1/conversations/"+conv+"/settings", object{"archived": true})
+	require.Contains(t, preview(link).want(http.StatusNotFound)["detail"], "archived")
+	alice.do("DELETE /v1/conversations/"+conv, nil)
+	require.Contains(t, preview(link).want(http.StatusNotFound)["detail"], "Ask for a new one")
+}

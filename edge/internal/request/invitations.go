@@ -8,6 +8,7 @@ import (
 	"errors"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
@@ -47,8 +48,15 @@ func (t invitationToken) String() string {
 	return strings.Join([]string{t.region, base64.RawURLEncoding.EncodeToString(t.conv[:]), t.secret}, "~")
 }
 
+// TrimLink removes the punctuation that follows a link in a sentence. No secret ends with any.
+func TrimLink(link string) string {
+	return strings.TrimRightFunc(link, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
+	})
+}
+
 func parseInvitationToken(field, token string) (t invitationToken, err error) {
-	parts := strings.Split(token, "~")
+	parts := strings.Split(TrimLink(token), "~")
 	if len(parts) == 3 && event.CheckRegion(parts[0]) == nil && parts[2] != "" {
 		var conv []byte
 		if conv, err = base64.RawURLEncoding.DecodeString(parts[1]); err == nil {

@@ -16,6 +16,7 @@ test('an address leads to a conversation or a message, and to nothing else', () 
   assert.deepEqual(parse(`#conv=${CONV}&message="]`), { conv: CONV, message: null, thread: null });
   assert.equal(format(null), '');
   assert.deepEqual(['#join=us-east~sAEC_-w~S', '#join=', '#join=a b', '#conv=x'].map(invitationIn), ['us-east~sAEC_-w~S', null, null, null]);
+  for (const end of ['.', ').', '%3E,', '%E3%80%82']) assert.equal(invitationIn(`#join=eu~a~S${end}`), 'eu~a~S');
 });
 
 test('a mention is the name of a user after an @, without the punctuation that follows', () => {

@@ -196,7 +196,7 @@ step('a newcomer in a third region finds a public room in the directory, and joi
   await grace.receives('Chapter one');
   await grace.choose('General');
 
-  ken = await arrive('ken', pageOf('ap-south') + new URL(invitation).hash);
+  ken = await arrive('ken', `${pageOf('ap-south')}${new URL(invitation).hash}).`); // from a sentence
   await ken.register({ password: PASSWORDS.ken });
   await ken.reaches('General');
   await ken.button('Browse rooms').click();
@@ -204,6 +204,13 @@ step('a newcomer in a third region finds a public room in the directory, and joi
   await ken.button('Join Book club').click();
   await ken.receives('Chapter one');
   assert.equal(await ken.button('Admin console').count(), 0);
+  await ken.choose('General');
+});
+
+step('a signed-in user learns at once that an invitation doesn’t work', async () => {
+  await ken.page.goto(`${pageOf('ap-south')}${new URL(invitation).hash}X`);
+  await ken.reaches('This link doesn’t work');
+  await ken.closeDialogs();
   await ken.choose('General');
 });
 

@@ -3,9 +3,13 @@
 const CONV = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const EVENT = /^[a-z][a-z0-9-]*(\.[0-9a-z]+)?\/\d+$/;
 
+// What follows a link in a sentence, and gets copied with it. Browsers encode some of these characters.
+const PUNCTUATION = /(?:[.,;:!?)\]}>'"*]|%[\dA-F]{2})+$/;
+const trimmed = (/** @type {string} */ fragment) => fragment.slice(0, 600).replace(PUNCTUATION, '');
+
 // invitationIn returns the token of an invitation to a room that a fragment has, or null.
 export function invitationIn(fragment) {
-  return /^#join=([\w~.-]{1,500})$/.exec(fragment)?.[1] ?? null;
+  return /^#join=(\S{1,500})$/.exec(trimmed(fragment))?.[1] ?? null;
 }
 
 /**
@@ -13,7 +17,7 @@ export function invitationIn(fragment) {
  * @param {string} fragment
  */
 export function oneTimeLinkIn(fragment) {
-  return /^#((?:setup|reset|email)=\S+)$/.exec(fragment)?.[1] ?? null;
+  return /^#((?:setup|reset|email)=\S+)$/.exec(trimmed(fragment))?.[1] ?? null;
 }
 
 /**

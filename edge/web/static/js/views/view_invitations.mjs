@@ -17,11 +17,16 @@ export function invitedBy({ room, inviter, inviter_name: name }) {
 // invited asks whether to join the room of a link that was opened. joined is called with the room.
 export function invited(client, token, joined) {
   const intro = h('span', {}, invitedBy({}));
-  if (hasAccounts) describeLink(`join=${token}`).then((link) => { intro.textContent = invitedBy(link); }, () => {});
   const box = dialog('Join this room?', h('p', {}, intro, ' Its members will see that you joined.'), form('Join', async () => {
     const { id } = client.directory.take(await client.request({ t: 'join', invitation: token }));
     box.close();
     joined(id);
   }));
   box.querySelector('.primary').focus();
+  if (!hasAccounts) return;
+  describeLink(`join=${token}`).then((link) => { intro.textContent = invitedBy(link); }, (error) => {
+    if (error.field !== 'link' || !box.open) return; // Join may still work
+    box.close();
+    dialog('This link doesn’t work', h('p', { role: 'alert' }, error.message));
+  });
 }
