@@ -184,6 +184,10 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 	if err != nil {
 		return out, err
 	}
+	latest, err := b.latestTexts(ctx, conv, &page)
+	if err != nil {
+		return out, err
+	}
 	for _, e := range page.Events {
 		after = after.With(e.Origin, e.Seq)
 		if e.Kind == event.KindLost {
@@ -200,11 +204,39 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 			}
 		}
 		if isExported(e, edited, v.ExpiredBefore) {
-			out.Events = append(out.Events, archive.NewEvent(e))
+			x := archive.NewEvent(e)
+			if text, ok := latest[e.ID()]; ok && text != e.Text {
+				x.LatestText = &text
+			}
+			out.Events = append(out.Events, x)
 		}
 	}
 	out.After, out.More = after.String(), page.More
 	return out, nil
+}
+
+// latestTexts returns the current text of the messages in a page, since their edits may be on a later one. It shortens
+// the page if these texts take too much room.
+func (b *Backend) latestTexts(ctx context.Context, conv event.Conv, page *history.Page) (map[event.ID]string, error) {
+	q := history.Query{Bytes: 2 * exportPageBytes}
+	for _, e := range page.Events {
+		if e.Kind == event.KindMessage && !e.IsDeleted() && !conv.IsEncrypted() {
+			q.Messages = append(q.Messages, e.ID())
+		}
+	}
+	texts := make(map[event.ID]string, len(q.Messages))
+	if len(q.Messages) == 0 {
+		return texts, nil
+	}
+	latest, err := b.Region.History.Page(ctx, conv, q)
+	for _, e := range latest.Events {
+		texts[e.ID()] = e.Text
+	}
+	if n := len(latest.Events); latest.More && n > 0 {
+		last := slices.IndexFunc(page.Events, func(e *event.Event) bool { return e.ID() == latest.Events[n-1].ID() })
+		page.Events, page.More = page.Events[:last+1], true
+	}
+	return texts, err
 }
 
 // isExported reports whether an event is neither deleted, nor a deletion, nor hidden until retention deletes it. An

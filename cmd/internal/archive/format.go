@@ -130,6 +130,8 @@ type Event struct {
 	Forwarded string    `json:"forwarded,omitempty"`
 	Imported  bool      `json:"imported,omitempty"`
 	Files     []File    `json:"files,omitempty"`
+	// LatestText is the text of a message after all of its edits, unless that is Text.
+	LatestText *string `json:"latest_text,omitempty"`
 }
 
 // File is a file of a message.

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	_ "embed"
 	"html/template"
 	"slices"
@@ -8,7 +9,9 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/markdown"
 )
 
 //go:embed pages.html
@@ -58,6 +61,8 @@ type line struct {
 	IsEdited  bool
 	RepliesTo *line // nil if the message is no reply, or answers one that is not on this page
 	Reactions []*reaction
+	IsNested  bool    // it stays in its thread, and follows the root
+	replies   []*line // the nested ones
 }
 
 type reaction struct {
@@ -75,7 +80,9 @@ func (l *line) Excerpt() string {
 }
 
 // linesOf applies edits and reactions to their messages. If the message is not among the events, they get a line.
+// The replies that stay in a thread follow its root.
 func linesOf(events []Event) (lines []*line) {
+	var roots []*line
 	messages := make(map[string]*line)
 	for _, e := range events {
 		l, about := &line{Event: e}, messages[e.Ref]
@@ -84,8 +91,18 @@ func linesOf(events []Event) (lines []*line) {
 			l.From, l.Action, l.Text = "", undone, ""
 		case e.Kind == event.KindMessage:
 			l.RepliesTo, messages[e.ID] = about, l
+			if l.IsEdited = e.LatestText != nil; l.IsEdited {
+				l.Text = *e.LatestText
+			}
+			l.Text = readable(l.Text, cmp.Or(e.Forwarded, e.From))
+			if root := messages[e.Thread]; e.InThread && root != nil && !root.IsNested {
+				l.IsNested, root.replies = true, append(root.replies, l)
+				continue
+			}
 		case e.Kind == event.KindEdit && about != nil && about.From == e.From:
-			about.Text, about.IsEdited = e.Text, true
+			if about.IsEdited = true; about.LatestText == nil {
+				about.Text = readable(e.Text, cmp.Or(about.Forwarded, e.From))
+			}
 			continue
 		case e.Kind == event.KindReaction && about != nil:
 			about.react(e)
@@ -93,9 +110,20 @@ func linesOf(events []Event) (lines []*line) {
 		default:
 			l.Action, l.Text = describe(e)
 		}
-		lines = append(lines, l)
+		roots = append(roots, l)
+	}
+	for _, l := range roots {
+		lines = append(append(lines, l), l.replies...)
 	}
 	return lines
+}
+
+// readable returns the text of a bot without its escapes. That of a person stays as it was typed.
+func readable(text, author string) string {
+	if !state.IsBot(author) {
+		return text
+	}
+	return markdown.Readable(text, author)
 }
 
 func (l *line) react(e Event) {
@@ -132,6 +160,8 @@ func describe(e Event) (action, text string) {
 		return "left", ""
 	case e.Kind == event.KindTopic && e.Text == "":
 		return "cleared the topic", ""
+	case e.Kind == event.KindEdit:
+		return actions[e.Kind], readable(e.Text, e.From)
 	case e.Kind == event.KindPin || e.Kind == event.KindUnpin:
 		return e.Kind + "ned a message", ""
 	case actions[e.Kind] == "":

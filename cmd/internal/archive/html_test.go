@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -13,4 +14,28 @@ func TestCallsAreDescribedInWords(t *testing.T) {
 	l := linesOf([]Event{{From: "ann", Kind: event.KindCallEnded, Text: "video 125"}})[0]
 	require.Equal(t, "ended a video call after 2:05", l.Action)
 	require.Empty(t, l.Text)
+}
+
+func TestAPageReadsLikeItsConversation(t *testing.T) {
+	t.Parallel()
+	latest := "Tuesday"
+	lines := linesOf([]Event{
+		{ID: "a/1", From: "ann", Kind: event.KindMessage, Text: "Monday", LatestText: &latest},
+		{ID: "a/2", From: "ann", Kind: event.KindEdit, Text: "Sunday", Ref: "a/1"},
+		{ID: "a/3", From: "ann:ci", Kind: event.KindMessage, Text: `deploy\_job \*failed\*`},
+		{ID: "a/4", From: "bob", Kind: event.KindMessage, Text: `C:\*`, Ref: "a/1", Thread: "a/1", InThread: true},
+		{ID: "a/5", From: "bob", Kind: event.KindMessage, Text: "late", Ref: "b/1", Thread: "b/1", InThread: true},
+	})
+	var texts []string
+	for _, l := range lines {
+		texts = append(texts, l.Text)
+	}
+	require.Equal(t, []string{"Tuesday", `C:\*`, "deploy_job *failed*", "late"}, texts)
+
+	var html strings.Builder
+	require.NoError(t, templates.ExecuteTemplate(&html, "page", page{Lines: lines}))
+	for _, want := range []string{"· edited", `class="nested"`, "In this thread", "In the thread of an earlier"} {
+		require.Equal(t, 1, strings.Count(html.String(), want), want)
+	}
+	require.NotContains(t, html.String(), "Reply to")
 }
