@@ -49,6 +49,8 @@ func reportedText(r admin.MessageReport) string {
 		return "(encrypted)"
 	case r.Encrypted:
 		return "(unverified, from the reporter) " + r.Text
+	case r.Deleted:
+		return "(deleted since) " + r.Text
 	}
 	parts := []string{r.Text}
 	for _, f := range r.Files {

@@ -90,6 +90,7 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 	for _, sh := range er.shards {
 		x.note(x.eraseJoined(ctx, sh))
 		x.note(x.eraseForwarded(ctx, sh))
+		x.note(x.eraseReportedTexts(ctx, sh))
 	}
 	if !onlyCount && er.uploads != nil {
 		x.note(er.uploads.EraseUploads(ctx, user))
@@ -251,4 +252,14 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 		}
 		after = next
 	}
+}
+
+// eraseReportedTexts deletes the copies of the user's messages that reports have kept in a shard.
+func (x *erasure) eraseReportedTexts(ctx context.Context, sh shard.Shard) error {
+	command := &logpb.Command{EraseReportedTexts: x.user}
+	bootstrap, err := sh.Bootstrap(ctx)
+	if err == nil && !x.onlyCount && state.Supports(bootstrap.GetInUse(), command) { // otherwise it has none
+		_, err = sh.Execute(ctx, command)
+	}
+	return err
 }

@@ -14,12 +14,13 @@ import (
 var (
 	reportsRoute = route{"/reports", fullAccess, noTarget, confidential(jsonHandler((*Backend).reports))}
 	reportedCall = newRegionCall("reported", (*Backend).reportedHere)
+	keptTextCall = newRegionCall("kept-text", (*Backend).keptTextHere)
 )
 
 // The values of ReportedMessage.Content.
 const (
 	ContentAvailable   = "available"
-	contentDeleted     = "deleted"     // by a user, an administrator, an erasure or retention
+	contentDeleted     = "deleted"     // by an erasure or retention
 	contentUnavailable = "unavailable" // no region that has it responds
 	contentClosed      = "closed"      // only an open report shows its message
 )
@@ -63,6 +64,7 @@ type ReportedMessage struct {
 	Files     []ReportedFile `json:"files,omitempty"`
 	Forwarded string         `json:"forwarded,omitempty"` // the author of the original
 	Edited    bool           `json:"edited,omitempty"`    // since it was reported
+	Deleted   bool           `json:"deleted,omitempty"`   // likewise. Text then ends with the names of the files
 	// Encrypted means that Text is what the reporter claims to have decrypted, if anything. Nobody has verified it.
 	Encrypted bool `json:"encrypted,omitempty"`
 }
@@ -125,6 +127,15 @@ func (b *Backend) describeReport(ctx context.Context, x *logpb.Report) MessageRe
 		x.HasText = false
 		message, err = firstAnswer(ctx, b, reportedCall, x)
 	}
+	if isGone := message == nil || message.Content == contentDeleted; isGone && x.GetIsKept() && x.GetOutcome() == "" {
+		switch kept, keptErr := firstAnswer(ctx, b, keptTextCall, x); {
+		case kept != nil:
+			kept.Deleted = message != nil
+			message = kept
+		case keptErr != nil:
+			message, err = nil, keptErr
+		}
+	}
 	switch {
 	case message != nil:
 		r.ReportedMessage = *message
@@ -182,16 +193,50 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	return m, err
 }
 
+// keptTextHere returns a message as the reporter's region has kept it. It returns nil in other regions, and if the text
+// is gone.
+func (b *Backend) keptTextHere(ctx context.Context, x *logpb.Report) (*ReportedMessage, error) {
+	conv, err := event.ConvFromBytes(x.GetConv())
+	if err != nil {
+		return nil, err
+	}
+	v, err := b.conversation(ctx, conv)
+	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) || x.GetSent() < v.ExpiredBefore {
+		return nil, err
+	}
+	text, err := reportedText(ctx, b.Region.ShardOf(conv), x)
+	if text == "" {
+		return nil, err
+	}
+	return &ReportedMessage{
+		RoomName:  v.Name,
+		Direct:    v.Kind == event.ConvDM,
+		Content:   ContentAvailable,
+		Sent:      fromMillis(x.GetSent()),
+		Text:      text,
+		Forwarded: x.GetForwarded(),
+		Encrypted: conv.IsEncrypted(),
+	}, nil
+}
+
+// reportedText returns the text that a shard has stored with a report, or "".
+func reportedText(ctx context.Context, sh shard.Shard, x *logpb.Report) (string, error) {
+	found, err := sh.List(ctx, &logpb.ListQuery{Kind: logpb.ListQuery_REPORT, Of: x.GetId()})
+	if err != nil || len(found) == 0 {
+		return "", err
+	}
+	return found[0].GetReport().GetText(), nil
+}
+
 // withReportersText completes an encrypted message. It returns nil if another region has the text.
 func withReportersText(
 	ctx context.Context, sh shard.Shard, x *logpb.Report, m *ReportedMessage,
 ) (*ReportedMessage, error) {
 	if x.GetHasText() {
-		found, err := sh.List(ctx, &logpb.ListQuery{Kind: logpb.ListQuery_REPORT, Of: x.GetId()})
-		if err != nil || len(found) == 0 || found[0].GetReport().GetText() == "" {
+		var err error
+		if m.Text, err = reportedText(ctx, sh, x); m.Text == "" {
 			return nil, err
 		}
-		m.Text = found[0].GetReport().GetText()
 	}
 	m.Content, m.Sent, m.Encrypted = ContentAvailable, fromMillis(x.GetSent()), true
 	return m, nil

@@ -2,6 +2,7 @@ package request
 
 import (
 	"context"
+	"strings"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
@@ -50,7 +51,7 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 	case page.Events[0].From == s.User:
 		return nil, refusal(state.Forbidden, "You can't report your own message.")
 	}
-	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{ReportMessage: &logpb.Report{
+	x := &logpb.Report{
 		Conv:     f.Conv[:],
 		Message:  f.Ref.String(),
 		Author:   page.Events[0].From,
@@ -58,7 +59,20 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 		Reason:   f.Reason,
 		Text:     f.Text,
 		Sent:     page.Events[0].Stamp.TS,
-	}})
+	}
+	if !f.Conv.IsEncrypted() {
+		x.Text, x.Forwarded = evidenceOf(page.Events[0]), page.Events[0].Forwarded
+	}
+	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{ReportMessage: x})
+}
+
+// evidenceOf returns the text of a message, followed by the names of its files.
+func evidenceOf(message *event.Event) string {
+	lines := []string{message.Text}
+	for _, f := range message.Files {
+		lines = append(lines, "["+f.Name+"]")
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
 func ban(ctx context.Context, s *Session, f *wire.Ban) (wire.ServerFrame, error) {

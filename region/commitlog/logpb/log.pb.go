@@ -2148,6 +2148,7 @@ type Command struct {
 	RemoveRegion        *RemovedRegion         `protobuf:"bytes,950,opt,name=remove_region,json=removeRegion,proto3" json:"remove_region,omitempty"`                      // from version 4 on
 	MoveInvitation      *InvitationMove        `protobuf:"bytes,951,opt,name=move_invitation,json=moveInvitation,proto3" json:"move_invitation,omitempty"`                // from version 4 on
 	MailQuota           *MailQuota             `protobuf:"bytes,650,opt,name=mail_quota,json=mailQuota,proto3" json:"mail_quota,omitempty"`                               // from version 3 on
+	EraseReportedTexts  string                 `protobuf:"bytes,2602,opt,name=erase_reported_texts,json=eraseReportedTexts,proto3" json:"erase_reported_texts,omitempty"` // from version 5 on: a user
 	RefundMail          []byte                 `protobuf:"bytes,2601,opt,name=refund_mail,json=refundMail,proto3" json:"refund_mail,omitempty"`                           // from version 5 on: the subject of a MailQuota whose e-mail was not sent
 	Joins               *Joins                 `protobuf:"bytes,800,opt,name=joins,proto3" json:"joins,omitempty"`                                                        // from version 4 on
 	SetSignUpRule       *SignUpRule            `protobuf:"bytes,2250,opt,name=set_sign_up_rule,json=setSignUpRule,proto3" json:"set_sign_up_rule,omitempty"`              // from version 5 on: its revision must follow the stored one
@@ -2635,6 +2636,13 @@ func (x *Command) GetMailQuota() *MailQuota {
 		return x.MailQuota
 	}
 	return nil
+}
+
+func (x *Command) GetEraseReportedTexts() string {
+	if x != nil {
+		return x.EraseReportedTexts
+	}
+	return ""
 }
 
 func (x *Command) GetRefundMail() []byte {
@@ -7393,7 +7401,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fremoved_regions\x18\xb6\a \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x0eremovedRegions\x12(\n" +
 	"\x0fawaits_database\x18\xe6\x10 \x01(\bR\x0eawaitsDatabase\x12<\n" +
 	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
-	"signUpRule\"\xa9 \n" +
+	"signUpRule\"\xdc \n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -7482,7 +7490,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rremove_region\x18\xb6\a \x01(\v2\x1c.parley.log.v1.RemovedRegionR\fremoveRegion\x12G\n" +
 	"\x0fmove_invitation\x18\xb7\a \x01(\v2\x1d.parley.log.v1.InvitationMoveR\x0emoveInvitation\x128\n" +
 	"\n" +
-	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x12 \n" +
+	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x121\n" +
+	"\x14erase_reported_texts\x18\xaa\x14 \x01(\tR\x12eraseReportedTexts\x12 \n" +
 	"\vrefund_mail\x18\xa9\x14 \x01(\fR\n" +
 	"refundMail\x12+\n" +
 	"\x05joins\x18\xa0\x06 \x01(\v2\x14.parley.log.v1.JoinsR\x05joins\x12C\n" +

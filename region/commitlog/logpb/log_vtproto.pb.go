@@ -1996,6 +1996,17 @@ func (m *Command) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.EraseReportedTexts) > 0 {
+		i -= len(m.EraseReportedTexts)
+		copy(dAtA[i:], m.EraseReportedTexts)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.EraseReportedTexts)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xa2
+		i--
+		dAtA[i] = 0xd2
+	}
 	if len(m.RefundMail) > 0 {
 		i -= len(m.RefundMail)
 		copy(dAtA[i:], m.RefundMail)
@@ -8451,6 +8462,10 @@ func (m *Command) SizeVT() (n int) {
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	l = len(m.RefundMail)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.EraseReportedTexts)
 	if l > 0 {
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
@@ -18056,6 +18071,38 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 			if m.RefundMail == nil {
 				m.RefundMail = []byte{}
 			}
+			iNdEx = postIndex
+		case 2602:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field EraseReportedTexts", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.EraseReportedTexts = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

@@ -169,26 +169,27 @@ func (x *BanChange) GetSeq() uint64 {
 	return 0
 }
 
-// Report asks the administrators to review a message. It refers to the message, and has none of its content.
+// Report asks the administrators to review a message. It refers to the message. Its text is stored apart.
 type Report struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Id         []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"` // the conversation, a hash of the message's ID, and 8 bytes that reveal nothing
-	Conv       []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	Zone       *Zone                  `protobuf:"bytes,3,opt,name=zone,proto3" json:"zone,omitempty"`       // of a pinned room
-	Message    string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"` // its ID
-	Author     string                 `protobuf:"bytes,5,opt,name=author,proto3" json:"author,omitempty"`
-	Edit       string                 `protobuf:"bytes,6,opt,name=edit,proto3" json:"edit,omitempty"`   // the ID of the edit that had the text at the time, if any
-	Older      string                 `protobuf:"bytes,7,opt,name=older,proto3" json:"older,omitempty"` // without edit: a cursor. The text was that of the latest edit up to here, if any
-	Reporter   string                 `protobuf:"bytes,8,opt,name=reporter,proto3" json:"reporter,omitempty"`
-	Reason     string                 `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
-	Time       int64                  `protobuf:"varint,10,opt,name=time,proto3" json:"time,omitempty"`      // Unix milliseconds
-	Outcome    string                 `protobuf:"bytes,11,opt,name=outcome,proto3" json:"outcome,omitempty"` // empty while the report is open
-	ResolvedBy string                 `protobuf:"bytes,12,opt,name=resolved_by,json=resolvedBy,proto3" json:"resolved_by,omitempty"`
-	ResolvedAt int64                  `protobuf:"varint,13,opt,name=resolved_at,json=resolvedAt,proto3" json:"resolved_at,omitempty"` // Unix milliseconds
-	// Of an encrypted message:
-	HasText       bool   `protobuf:"varint,2000,opt,name=has_text,json=hasText,proto3" json:"has_text,omitempty"` // the reporter has supplied its text, which their region stores apart
-	Text          string `protobuf:"bytes,2001,opt,name=text,proto3" json:"text,omitempty"`                       // only in the command, and in the answer to a ListQuery for this report
-	Sent          int64  `protobuf:"varint,2002,opt,name=sent,proto3" json:"sent,omitempty"`                      // the time of the message, in Unix milliseconds
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"` // the conversation, a hash of the message's ID, and 8 bytes that reveal nothing
+	Conv          []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Zone          *Zone                  `protobuf:"bytes,3,opt,name=zone,proto3" json:"zone,omitempty"`       // of a pinned room
+	Message       string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"` // its ID
+	Author        string                 `protobuf:"bytes,5,opt,name=author,proto3" json:"author,omitempty"`
+	Edit          string                 `protobuf:"bytes,6,opt,name=edit,proto3" json:"edit,omitempty"`   // the ID of the edit that had the text at the time, if any
+	Older         string                 `protobuf:"bytes,7,opt,name=older,proto3" json:"older,omitempty"` // without edit: a cursor. The text was that of the latest edit up to here, if any
+	Reporter      string                 `protobuf:"bytes,8,opt,name=reporter,proto3" json:"reporter,omitempty"`
+	Reason        string                 `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
+	Time          int64                  `protobuf:"varint,10,opt,name=time,proto3" json:"time,omitempty"`      // Unix milliseconds
+	Outcome       string                 `protobuf:"bytes,11,opt,name=outcome,proto3" json:"outcome,omitempty"` // empty while the report is open
+	ResolvedBy    string                 `protobuf:"bytes,12,opt,name=resolved_by,json=resolvedBy,proto3" json:"resolved_by,omitempty"`
+	ResolvedAt    int64                  `protobuf:"varint,13,opt,name=resolved_at,json=resolvedAt,proto3" json:"resolved_at,omitempty"` // Unix milliseconds
+	HasText       bool                   `protobuf:"varint,2000,opt,name=has_text,json=hasText,proto3" json:"has_text,omitempty"`        // the reporter has supplied the text of an encrypted message, which their region stores apart
+	IsKept        bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`           // their region stores the text of any message, even after its deletion; from version 5 on
+	Forwarded     string                 `protobuf:"bytes,2601,opt,name=forwarded,proto3" json:"forwarded,omitempty"`                    // with is_kept: the author of the original
+	Text          string                 `protobuf:"bytes,2001,opt,name=text,proto3" json:"text,omitempty"`                              // only in the command, and in the answer to a ListQuery for this report
+	Sent          int64                  `protobuf:"varint,2002,opt,name=sent,proto3" json:"sent,omitempty"`                             // the time of the message, in Unix milliseconds
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -321,6 +322,20 @@ func (x *Report) GetHasText() bool {
 	return false
 }
 
+func (x *Report) GetIsKept() bool {
+	if x != nil {
+		return x.IsKept
+	}
+	return false
+}
+
+func (x *Report) GetForwarded() string {
+	if x != nil {
+		return x.Forwarded
+	}
+	return ""
+}
+
 func (x *Report) GetText() string {
 	if x != nil {
 		return x.Text
@@ -350,7 +365,7 @@ const file_region_commitlog_logpb_moderation_proto_rawDesc = "" +
 	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x10\n" +
-	"\x03seq\x18\x06 \x01(\x04R\x03seq\"\x9b\x03\n" +
+	"\x03seq\x18\x06 \x01(\x04R\x03seq\"\xd4\x03\n" +
 	"\x06Report\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12'\n" +
@@ -368,7 +383,9 @@ const file_region_commitlog_logpb_moderation_proto_rawDesc = "" +
 	"resolvedBy\x12\x1f\n" +
 	"\vresolved_at\x18\r \x01(\x03R\n" +
 	"resolvedAt\x12\x1a\n" +
-	"\bhas_text\x18\xd0\x0f \x01(\bR\ahasText\x12\x13\n" +
+	"\bhas_text\x18\xd0\x0f \x01(\bR\ahasText\x12\x18\n" +
+	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\x12\x1d\n" +
+	"\tforwarded\x18\xa9\x14 \x01(\tR\tforwarded\x12\x13\n" +
 	"\x04text\x18\xd1\x0f \x01(\tR\x04text\x12\x13\n" +
 	"\x04sent\x18\xd2\x0f \x01(\x03R\x04sentB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 

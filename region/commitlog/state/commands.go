@@ -22,6 +22,7 @@ var commands = []command{
 	field(versionModeration, (*logpb.Command).GetReportMessage, (*txn).reportMessage),
 	field(versionModeration, (*logpb.Command).GetResolveReports, (*txn).resolveReports),
 	field(versionModeration, (*logpb.Command).GetDeleteMessage, (*txn).deleteMessage),
+	field(versionKeptTexts, (*logpb.Command).GetEraseReportedTexts, (*txn).eraseReportedTexts),
 	field(VersionRetention, (*logpb.Command).GetSetRetention, (*txn).setRetention),
 	field(VersionRetention, (*logpb.Command).GetAdvanceRetention, (*txn).advanceRetention),
 	list(VersionRetention, (*logpb.Command).GetExpireEvents, (*txn).expireEvents),

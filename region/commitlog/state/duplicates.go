@@ -248,7 +248,7 @@ func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
 		err = t.deletePin(c.id, id)
 	}
 	if err == nil && t.version >= 4 {
-		err = cmp.Or(t.deleteRemovedFiles(c.id, id), t.deleteReportedTexts(c.id, isAbout(id)))
+		err = cmp.Or(t.deleteRemovedFiles(c.id, id), t.deleteReportedTexts(c.id, endsWith(id)))
 	}
 	if err != nil {
 		return err

@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -96,7 +97,7 @@ func TestBothUsersCreateTheEncryptedConversationDuringAPartition(t *testing.T) {
 	bb.requireKept(conv, "hello", "hello")
 }
 
-func TestReportedTextGoesWithItsMessageOrReport(t *testing.T) {
+func TestReportedTextOutlastsOnlyDeletions(t *testing.T) {
 	for name, end := range map[string]func(aa, bb *testRegion, room event.Conv, id event.ID){
 		"deleted": func(aa, _ *testRegion, room event.Conv, id event.ID) {
 			aa.apply(&logpb.Entry{Commands: []*logpb.Command{deletion(room, id)}})
@@ -106,10 +107,8 @@ func TestReportedTextGoesWithItsMessageOrReport(t *testing.T) {
 			aa.do(configure(room, "a0", event.SettingDeleted))
 			aa.finalizeDeletions()
 		},
-		"author erased": func(aa, _ *testRegion, room event.Conv, id event.ID) {
-			events := logpb.FromIDs([]event.ID{id})
-			erase := &logpb.EraseEvents{Conv: room[:], User: "a0", Events: events}
-			aa.apply(&logpb.Entry{Commands: []*logpb.Command{{EraseEvents: erase}}})
+		"author erased": func(_, bb *testRegion, _ event.Conv, _ event.ID) {
+			bb.do(&logpb.Command{EraseReportedTexts: "a0"})
 		},
 		"reporter erased": func(_, bb *testRegion, room event.Conv, _ event.ID) {
 			bb.do(&logpb.Command{EraseEvents: &logpb.EraseEvents{Conv: room[:], User: "b0"}})
@@ -128,12 +127,18 @@ func TestReportedTextGoesWithItsMessageOrReport(t *testing.T) {
 			rs.replicateAll(false)
 			report := reportOf(room, "b0", id)
 			report.ReportMessage.Text, report.ReportMessage.Sent = "decrypted", aa.clock
+			report.ReportMessage.Author = "a0"
 			bb.do(report)
 			rs.replicateAll(false)
 			require.Equal(t, []bool{false, true}, []bool{aa.stores("decrypted"), bb.stores("decrypted")})
 
 			end(aa, bb, room, id)
 			rs.replicateAll(false)
+			if strings.HasSuffix(name, "deleted") {
+				require.True(t, bb.stores("decrypted"))
+				bb.keep(nil, 1)
+				bb.wait((48 * time.Hour).Milliseconds())
+			}
 			rs.requireNowhere("decrypted")
 		})
 	}

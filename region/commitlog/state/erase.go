@@ -28,7 +28,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 	if err := t.eraseThreadMarks(c, x.GetUser()); err != nil {
 		return Result{}, err
 	}
-	isReporter := func(report *logpb.Report) bool { return report.GetReporter() == x.GetUser() }
+	isReporter := func(report *logpb.Report) bool { return report.GetHasText() && report.GetReporter() == x.GetUser() }
 	if err := t.deleteReportedTexts(id, isReporter); err != nil {
 		return Result{}, err
 	}

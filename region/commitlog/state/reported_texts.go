@@ -7,9 +7,16 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The report of an encrypted message comes with the text that the reporter has decrypted. Only the reporter's region
-// stores it, and only in its log: every deletion of the message reaches that region, unlike the others that have the
-// report. The text goes when the report is closed, the message is deleted or expires, or the reporter is erased.
+// A report comes with the text of its message, so that the author cannot delete the evidence. For an encrypted message,
+// that is what the reporter has decrypted. Only the reporter's region stores the text, and only in its log. It goes when
+// the report is closed, the message expires, or its author is erased. A decrypted text also goes
+// when the reporter is erased.
+
+// versionKeptTexts is the first version of entries in which a reported text outlasts the deletion of its message.
+// Earlier ones have texts only of encrypted messages.
+const versionKeptTexts = 5
+
+func hasReportedText(x *logpb.Report) bool { return x.GetHasText() || x.GetIsKept() }
 
 func reportedTextKey(report []byte) []byte { return append([]byte{tableReportedText}, report...) }
 
@@ -20,11 +27,12 @@ func (r Reader) addReportedText(x *logpb.Report) error {
 }
 
 // reportsWithText returns the reports in a conversation whose text this region has, and for which isSelected is true.
+// The zero ID stands for all conversations.
 func (r Reader) reportsWithText(conv event.Conv, isSelected func(*logpb.Report) bool) (all []*logpb.Report, err error) {
-	if !conv.IsEncrypted() {
-		return nil, nil
+	prefix := reportedTextKey(nil)
+	if !conv.IsZero() {
+		prefix = reportedTextKey(conv[:])
 	}
-	prefix := reportedTextKey(conv[:])
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
 		x, err := r.report(key[1:])
 		if x != nil && isSelected(x) {
@@ -45,16 +53,25 @@ func (t *txn) deleteReportedTexts(conv event.Conv, isSelected func(*logpb.Report
 }
 
 func (t *txn) deleteReportedText(x *logpb.Report) error {
-	if !x.GetHasText() {
+	if !hasReportedText(x) {
 		return nil
 	}
 	t.recordDeletion()
 	return t.delete(reportedTextKey(x.GetId()))
 }
 
-// isAbout selects the reports of a message or an edit.
-func isAbout(id event.ID) func(*logpb.Report) bool {
-	return func(x *logpb.Report) bool { return x.GetMessage() == id.String() || x.GetEdit() == id.String() }
+// eraseReportedTexts deletes the texts that a user has written. Their messages may be gone, so eraseEvents can't.
+func (t *txn) eraseReportedTexts(user string) (Result, error) {
+	return Result{}, t.deleteReportedTexts(event.Conv{}, func(x *logpb.Report) bool {
+		return x.GetAuthor() == user || x.GetForwarded() == user
+	})
+}
+
+// endsWith selects the reports whose text goes with a message or an edit.
+func endsWith(id event.ID) func(*logpb.Report) bool {
+	return func(x *logpb.Report) bool {
+		return !x.GetIsKept() && (x.GetMessage() == id.String() || x.GetEdit() == id.String())
+	}
 }
 
 // wasSentBefore selects the reports of messages from before a time.

@@ -16,10 +16,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A report asks the administrators to review a message. It names the message and the edit that had its text, and copies
-// nothing, so whatever deletes the message also takes it from the administrators. Every region in the conversation's
-// zone stores the report, in the conversation's shard. A report changes only by being closed, and then expires. For
-// encrypted messages, see reported_texts.go.
+// A report asks the administrators to review a message. It names the message and the edit that had its text. Every
+// region in the conversation's zone stores the report, in the conversation's shard. A report changes only by being
+// closed, and then expires. One region also has a copy of the text: see reported_texts.go.
 
 const (
 	// maxOpenReports is how many open reports a user may have in a shard.
@@ -124,6 +123,9 @@ func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 	if t.isEncrypted(c) {
 		x.HasText, x.Sent = q.GetText() != "", q.GetSent()
 	}
+	if t.version >= versionKeptTexts && q.GetText() != "" {
+		x.IsKept, x.Sent, x.Forwarded = true, q.GetSent(), q.GetForwarded()
+	}
 	x.Id = appendReportHash(reportsOfMessage(x), fmt.Sprint(t.origin(), " ", t.s.meta.GetRows()))
 	switch edit, err := t.LatestEdit(conv, id); {
 	case err != nil:
@@ -150,7 +152,7 @@ func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	case count >= maxOpenReports:
 		return refuse(Conflict, "You have too many open reports. Wait until an administrator has reviewed them."), nil
 	}
-	if x.GetHasText() {
+	if hasReportedText(x) {
 		err = t.put(reportedTextKey(x.GetId()), &logpb.Report{Text: text})
 	}
 	return Result{}, cmp.Or(err, t.mergeReport(x))

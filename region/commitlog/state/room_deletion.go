@@ -22,7 +22,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan,
-	tableThreadMark, tableThreadReader, tableActivity, tableReportedText, tableHiddenRoom, tableDecision,
+	tableThreadMark, tableThreadReader, tableActivity, tableHiddenRoom, tableDecision,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
@@ -73,6 +73,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 	})
 	regions, regionsErr := t.knownRegions(c)
 	errs = append(errs, err, regionsErr, t.forgetAuthors(c.id), t.clearRoomTables(c.id), t.deleteRecordSet(c.id))
+	errs = append(errs, t.deleteReportedTexts(c.id, func(x *logpb.Report) bool { return !x.GetIsKept() }))
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}

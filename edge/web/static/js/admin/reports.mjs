@@ -31,6 +31,7 @@ import { deactivate } from './users.mjs';
  * @property {{name: string, size: number}[]} [files]
  * @property {string} [forwarded] the author of the original
  * @property {boolean} [edited]
+ * @property {boolean} [deleted]
  * @property {boolean} [encrypted] the text is what the reporter claims to have decrypted
  * @property {'available' | 'deleted' | 'unavailable' | 'closed'} content
  * @property {Outcome} [outcome]
@@ -90,7 +91,11 @@ export const reportsSection = {
  */
 function card(admin, r, close) {
   admin.noteRoom(r.room, r.room_name);
-  const notes = [r.forwarded && `Forwarded from ${r.forwarded}`, r.edited && 'Edited since the report'];
+  const notes = [
+    r.forwarded && `Forwarded from ${r.forwarded}`,
+    r.edited && 'Edited since the report',
+    r.deleted && 'Deleted since the report',
+  ];
   const about = h('span', {}, r.direct ? 'Direct message' : h('bdi', {}, admin.roomName(r.room)),
     r.sent && [' · ', moment(r.sent, exactTime)], notes.map((note) => note && ` · ${note}`));
   return h('li', { class: 'card report' },
