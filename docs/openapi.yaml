@@ -1032,6 +1032,7 @@ paths:
                 properties:
                   user: { type: string }
                   admin: { type: boolean }
+                  open_reports: { type: integer, description: 'How many reports you can review as an administrator, up to 100. Omitted for none' }
                   built_in: { type: boolean, description: False if you sign in with a token or single sign-on }
                   can_invite: { type: boolean, description: Your invite links admit people without an account }
                   password: { type: boolean, description: You have a password }

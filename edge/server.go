@@ -135,6 +135,7 @@ func (s *Server) connectParts() {
 		NoSearch:   cfg.NoSearch,
 		RegionURLs: s.pageURLs,
 		Directory:  func() string { return s.rules.Load().Directory },
+		OnReport:   s.login.AnnounceReport,
 		Calls:      s.metrics.calls,
 		Received:   s.metrics.received,
 		Refused:    s.metrics.refusedFrames,

@@ -22,6 +22,7 @@ func proofPurpose(c *call) string { return "proof of " + c.identity.User + " on 
 type account struct {
 	User        string        `json:"user"`
 	IsAdmin     bool          `json:"admin"`
+	OpenReports int           `json:"open_reports,omitempty"`
 	IsBuiltIn   bool          `json:"built_in"`
 	CanInvite   bool          `json:"can_invite"`
 	HasPassword bool          `json:"password"`
@@ -51,6 +52,9 @@ func (h *Handler) describeAccount(c *call) (_ any, err error) {
 	a := account{User: c.identity.User, Passkeys: []passkeyInfo{}}
 	if a.IsAdmin, err = h.region.Logins.IsAdministrator(c.ctx, a.User); err != nil {
 		return nil, err
+	}
+	if a.IsAdmin {
+		a.OpenReports = h.countOpenReports(c.ctx, a.User)
 	}
 	if a.CanInvite, err = h.mayInviteNewcomers(c, a.User); err != nil {
 		return nil, err

@@ -30,8 +30,12 @@ func parseLink(link string) (kind, secret string) {
 
 // linkURL returns the URL of a link in a region.
 func (h *Handler) linkURL(regionName, kind, secret string) string {
-	page := h.node.Accounts().PageURL(h.node.RegionURL(regionName))
-	return strings.TrimSuffix(page, "/") + "/#" + kind + "=" + secret
+	return h.pageURL(regionName) + "#" + kind + "=" + secret
+}
+
+// pageURL returns the URL of a region's web client, which ends with a slash.
+func (h *Handler) pageURL(regionName string) string {
+	return strings.TrimSuffix(h.node.Accounts().PageURL(h.node.RegionURL(regionName)), "/") + "/"
 }
 
 // PageURL returns the URL at which people open a region's web client. That is the region's own URL, except that

@@ -63,7 +63,16 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 	if !f.Conv.IsEncrypted() {
 		x.Text, x.Forwarded = evidenceOf(page.Events[0]), page.Events[0].Forwarded
 	}
-	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{ReportMessage: x})
+	result, err := s.Region.ShardOf(f.Conv).AppendSync(ctx, &logpb.Command{ReportMessage: x})
+	switch {
+	case err != nil:
+		return nil, err
+	case result.Refusal != nil:
+		return nil, result.Refusal
+	case !result.Dup:
+		s.OnReport(x.GetAuthor())
+	}
+	return &wire.OK{Re: f.ID}, nil
 }
 
 // evidenceOf returns the text of a message, followed by the names of its files.

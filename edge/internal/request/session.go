@@ -44,6 +44,8 @@ type Node struct {
 	RegionURLs func() []wire.Place
 	// Directory returns DirectoryAll, DirectoryContacts or DirectoryNone.
 	Directory func() string
+	// OnReport is called with the author of a message that a user has reported. It must not block.
+	OnReport func(author string)
 	// Calls counts the recorded starts and ends of calls, by state.
 	Calls *prometheus.CounterVec
 	// Received counts frames by type. Refused counts those that were not admitted, by type and reason.

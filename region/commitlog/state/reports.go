@@ -148,7 +148,7 @@ func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	})
 	switch {
 	case err != nil || isRepeated:
-		return Result{}, err
+		return Result{Dup: isRepeated}, err
 	case count >= maxOpenReports:
 		return refuse(Conflict, "You have too many open reports. Wait until an administrator has reviewed them."), nil
 	}

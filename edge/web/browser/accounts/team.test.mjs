@@ -220,6 +220,11 @@ step('a report leads to a ban, and the old invitation doesn’t undo it', async 
   await grace.page.getByRole('radio', { name: 'Spam' }).check();
   await grace.button('Report').click();
   await grace.sees('Report sent');
+  await eventually(async () => {
+    await ada.page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+    assert.equal(await ada.button('Admin console').getAttribute('title'), 'Admin console: 1 report to review');
+  });
+  await ada.sees('A message was reported.');
 
   adminConsole = new ConsolePage(ada.page);
   await adminConsole.go('Reports');

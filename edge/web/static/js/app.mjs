@@ -370,9 +370,11 @@ function start(token) {
   let beforeAdmin = null; // the conversation that was open
   const openAdmin = () => {
     beforeAdmin = client.open;
-    location.hash = consoleAddress('users');
+    location.hash = consoleAddress(list.admin.classList.contains('has-reports') ? 'reports' : 'users');
   };
+  let countReports = null;
   const leaveAdmin = () => {
+    countReports?.();
     const id = client.get(beforeAdmin) ? beforeAdmin : null;
     history.pushState(null, '', location.pathname + addressOf(id));
     show(id);
@@ -391,6 +393,9 @@ function start(token) {
     const role = await call('GET', '/v1/account', { token }).catch(() => null);
     isRoleKnown = role !== null;
     list.admin.hidden = !role?.admin;
+    if (!role?.admin) return;
+    const badge = await import('./admin/report_badge.mjs').catch(() => null);
+    countReports ??= badge?.watchReports(client, token, list.admin, role.open_reports ?? 0);
   });
 
   // follow opens what the address names, once that is known.
