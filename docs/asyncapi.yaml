@@ -1507,7 +1507,8 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         call: { type: string, pattern: '^[A-Za-z0-9_-]{1,48}$', description: The ID that the caller has chosen. }
-        state: { type: string, enum: [started, missed, declined, ended] }
+        state: { type: string, enum: [started, answered, missed, declined, ended] }
+        reports_answer: { type: boolean, description: 'With `started`: the server records a missed call unless `answered` or an end follows within 75 s.' }
         video: { type: boolean }
         seconds: { type: integer, minimum: 0, maximum: 604800, description: 'The duration, with `ended`.' }
     client.ice:

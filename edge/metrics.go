@@ -55,7 +55,7 @@ func newMetrics(to prometheus.Registerer) *metrics {
 			"Closed connections by close code; 0 if the client or the network closed them.", "code",
 			"0", "1007", "1009", "1012", "4000", "4001", "4002", "4003", "4004", "4005"),
 		calls: counters("parley_calls_total", "Starts and ends of calls that clients of this node have reported.",
-			"state", wire.CallStarted, wire.CallMissed, wire.CallDeclined, wire.CallEnded),
+			"state", wire.CallStarted, wire.CallAnswered, wire.CallMissed, wire.CallDeclined, wire.CallEnded),
 		refusedConnections: counters("parley_connections_refused_total",
 			"Refused connections.", "reason", "origin", "address", "rate"),
 	}

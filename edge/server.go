@@ -121,6 +121,7 @@ func (s *Server) connectParts() {
 	})
 	s.login = login.New(signInNode{s}, s.region, cfg.Notifier, cfg.Metrics, s.log)
 	s.requests = &request.Node{
+		Lifetime:   s.ctx,
 		Region:     s.region,
 		Hub:        s.hub,
 		Queues:     s.queues,

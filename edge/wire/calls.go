@@ -91,6 +91,7 @@ func (f *SignalNotice) decode(r reader) *Error {
 // Values of ReportCall.State.
 const (
 	CallStarted  = "started"
+	CallAnswered = "answered"
 	CallMissed   = "missed"
 	CallDeclined = "declined"
 	CallEnded    = "ended"
@@ -107,6 +108,8 @@ type ReportCall struct {
 	State   string
 	Video   bool
 	Seconds int64 // the duration, with CallEnded
+	// ReportsAnswer, with CallStarted, promises CallAnswered. Without that or an end, the server records a missed call.
+	ReportsAnswer bool
 }
 
 // Type returns "call".
@@ -117,6 +120,9 @@ func (f *ReportCall) RequestID() uint64 { return f.ID }
 
 // Record returns what the event for the report records.
 func (f *ReportCall) Record() event.Call {
+	if f.State == CallAnswered {
+		return event.Call{Kind: event.KindAnswered, Video: f.Video}
+	}
 	return event.Call{Kind: callKindPrefix + f.State, Video: f.Video, Seconds: f.Seconds}
 }
 
@@ -128,6 +134,7 @@ func (f *ReportCall) appendTo(dst []byte) []byte {
 	dst = strField(dst, "state", f.State)
 	dst = optBoolField(dst, "video", f.Video)
 	dst = optIntField(dst, "seconds", f.Seconds)
+	dst = optBoolField(dst, "reports_answer", f.ReportsAnswer)
 	return append(dst, '}')
 }
 
@@ -139,11 +146,11 @@ func (f *ReportCall) decode(r reader) *Error {
 		r.bad("call", err)
 	}
 	switch f.State = r.str("state", anySize); f.State {
-	case CallStarted, CallMissed, CallDeclined, CallEnded:
+	case CallStarted, CallAnswered, CallMissed, CallDeclined, CallEnded:
 	default:
-		r.fail("state", CodeBadRequest, "%.80q: want started, missed, declined or ended", f.State)
+		r.fail("state", CodeBadRequest, "%.80q: want started, answered, missed, declined or ended", f.State)
 	}
-	f.Video = r.boolean("video")
+	f.Video, f.ReportsAnswer = r.boolean("video"), r.boolean("reports_answer")
 	if f.Seconds = r.integer("seconds", 0, MaxCallSeconds, 0); f.Seconds > 0 && f.State != CallEnded {
 		r.fail("seconds", CodeBadRequest, "not allowed with state %s: only an ended call has a duration", f.State)
 	}

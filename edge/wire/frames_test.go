@@ -133,6 +133,7 @@ func clientFrames() []ClientFrame {
 		&Typing{Conv: convA},
 		&Signal{ID: 70, Conv: convA, To: "K7Q2M5XW3BZD4HNA", Payload: `{"type":"ring"}`},
 		&ReportCall{ID: 71, Conv: convA, Call: "c-1", State: CallEnded, Video: true, Seconds: 125},
+		&ReportCall{ID: 71, Conv: convA, Call: "c-1", State: CallStarted, ReportsAnswer: true},
 		&GetICE{ID: 72},
 		&Hello{ID: 73, Token: "token", Calls: true},
 		&Watch{ID: 10, Users: []string{"bob"}},

@@ -14,6 +14,9 @@ const (
 	KindCallEnded    = "call_ended"    // from either user
 )
 
+// KindAnswered records that a call was answered. It comes from the caller, and is not shown: IsCall is false for it.
+const KindAnswered = "answered"
+
 // MaxCallID is the size limit of a call's ID, in bytes.
 const MaxCallID = 48
 
@@ -67,8 +70,11 @@ func CheckCallID(s string) error {
 
 // Key returns the key of the event for the call with an ID. All ends of a call have the same key.
 func (c Call) Key(id string) string {
-	if c.Kind == KindCallStarted {
+	switch c.Kind {
+	case KindCallStarted:
 		return "call/" + id + "/start"
+	case KindAnswered:
+		return "call/" + id + "/answer"
 	}
 	return "call/" + id + "/end"
 }
@@ -80,6 +86,11 @@ func (e *Event) CallID() string {
 	}
 	id, _, _ := strings.Cut(strings.TrimPrefix(e.Key, "call/"), "/")
 	return id
+}
+
+// StopsRinging reports whether the event records the answer to the call with an ID, or its end.
+func (e *Event) StopsRinging(id string) bool {
+	return (e.IsCall() && e.Kind != KindCallStarted || e.Kind == KindAnswered) && e.Key == Call{Kind: e.Kind}.Key(id)
 }
 
 // Text returns the text of the event: "voice" or "video", followed by the seconds unless they are 0.

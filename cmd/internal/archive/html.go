@@ -160,6 +160,8 @@ func describe(e Event) (action, text string) {
 		return "left", ""
 	case e.Kind == event.KindTopic && e.Text == "":
 		return "cleared the topic", ""
+	case e.Kind == event.KindAnswered:
+		return "got an answer to their call", ""
 	case e.Kind == event.KindEdit:
 		return actions[e.Kind], readable(e.Text, e.From)
 	case e.Kind == event.KindPin || e.Kind == event.KindUnpin:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -82,5 +83,29 @@ func TestCallsReachAUserAtTheirStandby(t *testing.T) {
 		ann.signal(cid, wire.Signal{Conv: conv, To: ring.Session, Payload: "decline"})
 		require.NoError(t, ann.ReportCall(w.ctx, wire.ReportCall{Conv: conv, Call: "one", State: wire.CallDeclined}))
 		require.Equal(t, event.KindCallDeclined, cid.waitForEvents(conv, 4)[3].Kind)
+	})
+}
+
+func TestACallIsMissedWhenItsCallerVanishes(t *testing.T) {
+	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		ann, ben := w.connect("ann", w.aa.nodes.URL()), w.connect("ben", w.bb.nodes.URL())
+		conv := ann.openDirect("ben")
+		for _, f := range []wire.ReportCall{
+			{Call: "released", State: wire.CallStarted}, // such a client never reports the answer
+			{Call: "answered", State: wire.CallStarted, ReportsAnswer: true},
+			{Call: "answered", State: wire.CallAnswered},
+			{Call: "abandoned", State: wire.CallStarted, ReportsAnswer: true, Video: true},
+		} {
+			f.Conv = conv
+			require.NoError(t, ann.ReportCall(w.ctx, f))
+		}
+		ann.Close()
+		time.Sleep(80 * time.Second) // virtual time
+		events, err := ben.ReadAll(w.ctx, conv)
+		require.NoError(t, err)
+		require.Len(t, events, 6)
+		last := events[5]
+		require.Equal(t, []string{"ann", event.KindCallMissed, "abandoned", "video"},
+			[]string{last.From, last.Kind, last.CallID(), last.Text})
 	})
 }

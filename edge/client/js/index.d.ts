@@ -205,7 +205,9 @@ export interface ReportCall {
   conv: string;
   /** The call's ID: up to 48 letters, digits, hyphens or underscores. */
   call: string;
-  state: 'started' | 'missed' | 'declined' | 'ended';
+  state: 'started' | 'answered' | 'missed' | 'declined' | 'ended';
+  /** With `started`: the server records a missed call unless `answered` or an end follows. */
+  reports_answer?: boolean;
   video?: boolean;
   /** The duration, with `ended`. */
   seconds?: number;

@@ -125,23 +125,34 @@ func reportCall(ctx context.Context, s *Session, f *wire.ReportCall) (wire.Serve
 	if _, err := callParties(ctx, s, f.Conv); err != nil {
 		return nil, err
 	}
+	if err := s.recordCall(ctx, s.User, f); err != nil {
+		return nil, err
+	}
+	return &wire.OK{Re: f.ID}, nil
+}
+
+func (n *Node) recordCall(ctx context.Context, user string, f *wire.ReportCall) error {
 	call := f.Record()
-	result, err := s.Region.ShardOf(f.Conv).AppendSync(ctx, &logpb.Command{PostEvent: &logpb.Event{
+	result, err := n.Region.ShardOf(f.Conv).AppendSync(ctx, &logpb.Command{PostEvent: &logpb.Event{
 		Conv: f.Conv[:],
-		From: s.User,
+		From: user,
 		Key:  call.Key(f.Call),
 		Kind: call.Kind,
 		Text: call.Text(),
 	}})
 	switch {
 	case err != nil:
-		return nil, err
+		return err
 	case result.Refusal != nil:
-		return nil, result.Refusal
+		return result.Refusal
 	case !result.Dup:
-		s.Calls.WithLabelValues(f.State).Inc()
+		n.Calls.WithLabelValues(f.State).Inc()
 	}
-	return &wire.OK{Re: f.ID}, nil
+	if f.State == wire.CallStarted && f.ReportsAnswer && !result.Dup &&
+		n.checkFinalized(ctx, user, versionAnswers, errNoCalls) == nil {
+		n.awaitAnswer(user, *f)
+	}
+	return nil
 }
 
 // getICE returns the relay of the region that serves the user.

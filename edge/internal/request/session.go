@@ -26,6 +26,7 @@ import (
 
 // Node is what handlers use of the node that they run on.
 type Node struct {
+	Lifetime context.Context //nolint:containedctx // ends work that outlasts its request
 	Region   *region.Region
 	Hub      *hub.Hub
 	Queues   *sendqueue.Group
@@ -54,6 +55,7 @@ type Node struct {
 
 	finalized     atomic.Uint32 // a version of entries that this region is known to have finalized
 	recordWatches recordWatches
+	ringing       atomic.Int32 // the calls in awaitAnswer
 }
 
 // Session is the sender of a request: who they are, and the parts of their session.

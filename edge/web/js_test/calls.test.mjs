@@ -45,7 +45,7 @@ test('a call on a bad network connects, and ends with its length in the log and 
     const { seconds } = bob.call;
     bob.call.hangUp();
     await network.until(() => alice.state === 'idle');
-    assert.deepEqual(network.log.slice(0, 2), ['alice started', `bob ended ${seconds}`], `seed ${seed}`);
+    assert.deepEqual(network.log.slice(0, 3), ['alice started', 'alice answered', `bob ended ${seconds}`]);
     assert.deepEqual([...alice.media.live, ...bob.media.live], []);
     assert.deepEqual(network.connections.map((c) => c.connectionState), ['closed', 'closed']);
   }
@@ -103,7 +103,7 @@ test('two users who call each other at once get one call, without a missed one',
     alice.dial(true);
     bob.dial(false);
     await connected(world);
-    assert.deepEqual(network.reports.map(({ state }) => state), ['started', 'started', 'ended'], `seed ${seed}`);
+    assert.deepEqual(network.reports.map(({ state }) => state).sort(), ['answered', 'ended', 'started', 'started']);
     assert.deepEqual([alice.outcomes, bob.outcomes, bob.media.live], [[], [], ['audio']]);
   }
 });
@@ -117,7 +117,8 @@ test('a call that arrives while the user is dialing the same person is answered'
   await world.network.until(() => world.alice.state === 'ringing');
   allow();
   await connected(world);
-  assert.deepEqual(world.network.log, ['alice started']);
+  assert.deepEqual(world.network.log, ['alice started', 'alice answered']);
+  assert.equal(world.network.reports[0].reports_answer, true);
 });
 
 test('ICE restarts after an interruption, although both sides have new sessions', async () => {

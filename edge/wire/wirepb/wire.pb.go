@@ -3648,6 +3648,7 @@ type ReportCall struct {
 	State         string                 `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
 	Video         *bool                  `protobuf:"varint,5,opt,name=video,proto3,oneof" json:"video,omitempty"`
 	Seconds       *uint64                `protobuf:"varint,6,opt,name=seconds,proto3,oneof" json:"seconds,omitempty"`
+	ReportsAnswer *bool                  `protobuf:"varint,2600,opt,name=reports_answer,json=reportsAnswer,proto3,oneof" json:"reports_answer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3722,6 +3723,13 @@ func (x *ReportCall) GetSeconds() uint64 {
 		return *x.Seconds
 	}
 	return 0
+}
+
+func (x *ReportCall) GetReportsAnswer() bool {
+	if x != nil && x.ReportsAnswer != nil {
+		return *x.ReportsAnswer
+	}
+	return false
 }
 
 type GetICE struct {
@@ -9393,7 +9401,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x13\n" +
 	"\x02to\x18\x03 \x01(\tH\x00R\x02to\x88\x01\x01\x12\x18\n" +
 	"\apayload\x18\x04 \x01(\tR\apayloadB\x05\n" +
-	"\x03_to\"\xaa\x01\n" +
+	"\x03_to\"\xea\x01\n" +
 	"\n" +
 	"ReportCall\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
@@ -9401,10 +9409,12 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04call\x18\x03 \x01(\tR\x04call\x12\x14\n" +
 	"\x05state\x18\x04 \x01(\tR\x05state\x12\x19\n" +
 	"\x05video\x18\x05 \x01(\bH\x00R\x05video\x88\x01\x01\x12\x1d\n" +
-	"\aseconds\x18\x06 \x01(\x04H\x01R\aseconds\x88\x01\x01B\b\n" +
+	"\aseconds\x18\x06 \x01(\x04H\x01R\aseconds\x88\x01\x01\x12+\n" +
+	"\x0ereports_answer\x18\xa8\x14 \x01(\bH\x02R\rreportsAnswer\x88\x01\x01B\b\n" +
 	"\x06_videoB\n" +
 	"\n" +
-	"\b_seconds\"\x18\n" +
+	"\b_secondsB\x11\n" +
+	"\x0f_reports_answer\"\x18\n" +
 	"\x06GetICE\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\"-\n" +
 	"\x05Watch\x12\x0e\n" +

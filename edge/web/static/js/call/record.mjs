@@ -1,4 +1,4 @@
-// A call's record in the conversation: one event for its start, and one for its end.
+// A call's record in the conversation: one event for its start, one for the answer, and one for its end.
 
 /** @import { Invitation } from '../peer/invitation.mjs' */
 /** @import { Client } from '../state/client.mjs' */
@@ -18,6 +18,7 @@ export function record(client, invitation, secondsOf) {
     latest = state;
     const video = Boolean(details.video);
     const frame = { t: 'call', conv: c.id, call: id, state, video, seconds: seconds || undefined };
+    if (state === 'started') Object.assign(frame, { reports_answer: true });
     while (latest === state && client.connection.state !== 'closed') { // a late start would ring for nothing
       const error = await client.connection.request(frame).then(() => null, (/** @type {any} */ failure) => failure);
       if (!['lost', 'unavailable', 'rate_limited'].includes(error?.code)) return;
@@ -27,6 +28,7 @@ export function record(client, invitation, secondsOf) {
   if (invitation.isOutgoing) report('started');
   invitation.addEventListener('change', () => {
     const { state, reason, isOutgoing, isEndedHere } = invitation;
+    if (state === 'open' && isOutgoing && latest === 'started') report('answered');
     if (state !== 'ended') return;
     const seconds = secondsOf();
     if (seconds > 0 || (isEndedHere && reason === 'glare')) report('ended', seconds);

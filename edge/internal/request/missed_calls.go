@@ -1,0 +1,57 @@
+package request
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+)
+
+// A caller reports a missed call. If their client dies while it rings, the node that took the start does. It goes by
+// the commit log, because the client may have reported the answer through another node. The wait is in memory, so a
+// call has no end if that node stops too.
+
+const (
+	// versionAnswers is the version of entries whose nodes all accept the report of an answer.
+	versionAnswers = 5
+	// maxRingTime is how long any device of the callee may ring.
+	maxRingTime = 75 * time.Second
+	// maxRinging bounds the calls that a node waits for.
+	maxRinging = 10_000
+	// ringingEvents is among how many of the latest events the start of a call must be.
+	ringingEvents = 200
+)
+
+// awaitAnswer records a call as missed unless it is answered or ends in time.
+func (n *Node) awaitAnswer(caller string, start wire.ReportCall) {
+	if n.ringing.Add(1) > maxRinging {
+		n.ringing.Add(-1)
+		return
+	}
+	time.AfterFunc(maxRingTime, func() {
+		defer n.ringing.Add(-1)
+		ctx, cancel := context.WithTimeout(n.Lifetime, policy.Timeout)
+		defer cancel()
+		if ctx.Err() != nil {
+			return
+		}
+		if err := n.recordIfMissed(ctx, caller, start); err != nil {
+			n.Logger.Info("cannot record a missed call", "user", caller, "conv", start.Conv, "err", err)
+		}
+	})
+}
+
+func (n *Node) recordIfMissed(ctx context.Context, caller string, call wire.ReportCall) error {
+	page, err := n.Region.History.Page(ctx, call.Conv, history.Query{Limit: ringingEvents, LocalOnly: true})
+	isStart := func(e *event.Event) bool { return e.Kind == event.KindCallStarted && e.CallID() == call.Call }
+	stops := func(e *event.Event) bool { return e.StopsRinging(call.Call) }
+	if err != nil || !slices.ContainsFunc(page.Events, isStart) || slices.ContainsFunc(page.Events, stops) {
+		return err
+	}
+	call.State = wire.CallMissed
+	return n.recordCall(ctx, caller, &call)
+}
