@@ -30,7 +30,7 @@ type content struct {
 	Thread string `json:"thread,omitempty"` // the root, if Event stays in its thread
 	Count  int    `json:"count,omitempty"`
 	Read   bool   `json:"read,omitempty"`  // the user has read the conversation elsewhere
-	Call   string `json:"call,omitempty"`  // callRinging or callMissed, if Event is a call
+	Call   string `json:"call,omitempty"`  // callRinging, callStopped or callMissed, if Event is a call
 	Video  bool   `json:"video,omitempty"` // of a call that rings
 
 	subject string // the latest message, or what was read

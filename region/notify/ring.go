@@ -16,7 +16,7 @@ import (
 
 // The start of a call rings a callee without an active client, in the next step. A late ring is useless, so it has no
 // notice: it is neither retried nor kept for after quiet hours. A missed call notifies like a message, which replaces
-// the ring.
+// the ring. The webhook also learns when a call is answered, declined or ended.
 
 // ringTime is how long a call rings. Push services discard a ring that they haven't delivered by then.
 const ringTime = 45 * time.Second
@@ -25,6 +25,7 @@ const ringTime = 45 * time.Second
 const (
 	callRinging = "ringing"
 	callMissed  = "missed"
+	callStopped = "stopped"
 )
 
 // ring is the latest call that a user has started in a conversation.
@@ -34,12 +35,23 @@ type ring struct {
 	expires time.Time
 }
 
-// onCallLocked notes the start or the end of a call.
+// sentRing is a ring that the webhook has, or is about to get.
+type sentRing struct {
+	start     *event.Event
+	callee    *logpb.NotificationSettings // nil until it is sent
+	expires   time.Time
+	isStopped bool
+}
+
+// onCallLocked notes the start, the answer or the end of a call.
 func (w *worker) onCallLocked(e *event.Event, now time.Time) {
 	waiting := w.convs[e.Conv]
 	if e.Kind != event.KindCallStarted {
 		if waiting != nil {
 			waiting.plan(now.Add(w.cfg.Delay))
+		}
+		for _, sent := range w.sentRings[e.Conv] {
+			sent.isStopped = sent.isStopped || e.Kind != event.KindCallMissed && e.StopsRinging(sent.start.CallID())
 		}
 		return
 	}
@@ -69,6 +81,7 @@ func (w *worker) checkRings(ctx context.Context) error {
 	if len(starts) == 0 {
 		return nil
 	}
+	sent := w.trackRings(starts, now) // before the log is read, so that no later answer is missed
 	questions, err := w.findCallees(ctx, starts)
 	if err != nil {
 		return err
@@ -87,12 +100,45 @@ func (w *worker) checkRings(ctx context.Context) error {
 		w.rings[key] = r
 	}
 	w.mu.Unlock()
-	for _, q := range questions {
+	for i, q := range questions {
 		for _, n := range q.found {
-			w.sendRing(ctx, n, names)
+			w.sendRing(ctx, n, names, sent[i])
 		}
 	}
 	return nil
+}
+
+// trackRings returns a sentRing for each start.
+func (w *worker) trackRings(starts []*event.Event, now time.Time) (all []*sentRing) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, e := range starts {
+		sent := &sentRing{start: e, expires: now.Add(ringTime)}
+		all, w.sentRings[e.Conv] = append(all, sent), append(w.sentRings[e.Conv], sent)
+	}
+	return all
+}
+
+// stopRings tells the webhook of the calls that no longer ring. Like a ring, that is not retried.
+func (w *worker) stopRings(ctx context.Context) {
+	var stopped []*sentRing
+	w.mu.Lock()
+	for conv, rings := range w.sentRings {
+		w.sentRings[conv] = slices.DeleteFunc(rings, func(r *sentRing) bool {
+			isDue := r.isStopped && r.callee != nil
+			if isDue {
+				stopped = append(stopped, r)
+			}
+			return isDue || time.Now().After(r.expires)
+		})
+	}
+	maps.DeleteFunc(w.sentRings, func(_ event.Conv, rings []*sentRing) bool { return len(rings) == 0 })
+	w.mu.Unlock()
+	for _, r := range stopped {
+		id := r.start.ID().String()
+		c := content{Conv: r.start.Conv.String(), Event: id, Call: callStopped, Read: true, subject: id}
+		w.tasks.start(func() { w.eachDevice(ctx, r.callee, &logpb.Notice{}, nil, c, true) }) // has a timeout
+	}
 }
 
 // findCallees returns an answered question for each start of a call. It has a notification if the callee is to be rung.
@@ -132,10 +178,10 @@ func (w *worker) findCallees(ctx context.Context, starts []*event.Event) ([]*que
 	return questions, w.removeActive(ctx, questions)
 }
 
-// calleesOf returns the callee of a call if this region notifies them, and the call has not ended.
+// calleesOf returns the callee of a call if this region notifies them, and the call still rings.
 func (w *worker) calleesOf(l commitlog.LeaderView, start *event.Event) (callees []string, err error) {
 	latest, _, err := pageReader(l, start.Conv)(nil)
-	isEnd := func(e *event.Event) bool { return e.Kind != event.KindCallStarted && e.CallID() == start.CallID() }
+	isEnd := func(e *event.Event) bool { return e.StopsRinging(start.CallID()) }
 	if err != nil || slices.ContainsFunc(latest, isEnd) {
 		return nil, err
 	}
@@ -152,7 +198,7 @@ func (w *worker) calleesOf(l commitlog.LeaderView, start *event.Event) (callees 
 }
 
 // sendRing rings the devices of a user, unless the user's share of the requests is taken.
-func (w *worker) sendRing(ctx context.Context, n *notification, names map[string]string) {
+func (w *worker) sendRing(ctx context.Context, n *notification, names map[string]string, sent *sentRing) {
 	start, user := n.latest(), n.settings.GetUser()
 	call, ok := start.Call()
 	if !ok || w.userTasks.TryAcquire(user) != nil {
@@ -167,5 +213,8 @@ func (w *worker) sendRing(ctx context.Context, n *notification, names map[string
 	w.tasks.start(func() { // ends with its requests, which have a timeout
 		defer w.userTasks.Release(user)
 		w.eachDevice(ctx, n.settings, &logpb.Notice{}, nil, c, true)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		sent.callee = n.settings // only now, so that the stop cannot overtake the ring
 	})
 }

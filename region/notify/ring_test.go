@@ -110,3 +110,22 @@ func TestRingIsNeitherLateNorReplacedByThePreviousMissedCall(t *testing.T) {
 	w.onCallLocked(at(event.KindCallDeclined, 0), now)
 	require.Equal(t, now.Add(Delay), w.convs[conv].checkAt)
 }
+
+func TestTheWebhookLearnsThatACallNoLongerRings(t *testing.T) {
+	t.Parallel()
+	r := newTestRegion(t)
+	requests := r.useWebhook()
+	conv := r.conversation(event.ConvDM, "ann", "bob")
+	r.startFirst()
+	for _, kind := range []string{event.KindAnswered, event.KindCallDeclined} {
+		start := r.call(conv, kind, event.KindCallStarted)
+		ring := <-requests
+		require.Equal(t, "ringing", ring.body["call"])
+		r.call(conv, kind, kind)
+		stop := <-requests
+		require.Equal(t, map[string]any{
+			"user": "bob", "conv": conv.String(), "event": start.String(), "call": "stopped", "read": true,
+		}, stop.body)
+		require.NotEqual(t, ring.id, stop.id)
+	}
+}

@@ -45,9 +45,10 @@ type worker struct {
 	convs           map[event.Conv]*waitingConversation
 	reads           map[readKey]*readMark // to compare with notices
 	rings           map[readKey]ring      // by caller
-	endedOutcomes   []*outcome            // whose requests have ended
-	noticesToPut    []*logpb.Notice       // to be stored
-	noticesToRemove []*logpb.Notice       // to be removed
+	sentRings       map[event.Conv][]*sentRing
+	endedOutcomes   []*outcome      // whose requests have ended
+	noticesToPut    []*logpb.Notice // to be stored
+	noticesToRemove []*logpb.Notice // to be removed
 
 	// Owned by step.
 	storedRow        uint64 // the position in the log
@@ -140,6 +141,7 @@ func (w *worker) follow(ctx context.Context, onBatch func()) error {
 	w.mu.Lock()
 	w.readTo, w.convs, w.reads, w.endedOutcomes = after, make(map[event.Conv]*waitingConversation), make(map[readKey]*readMark), nil
 	w.noticesToPut, w.noticesToRemove, w.rings = nil, nil, make(map[readKey]ring)
+	w.sentRings = make(map[event.Conv][]*sentRing)
 	w.mu.Unlock()
 	w.storedRow, w.storedAt, w.digestAskedUntil, w.inProgress = position.GetRow(), time.Time{}, make(map[string]time.Time), make(map[readKey]struct{})
 	w.duties = make(map[string]duty)
@@ -202,7 +204,7 @@ func (w *worker) onRows(batch commitlog.Batch) {
 			if c.Event.CountsAsUnread() {
 				w.onMessageLocked(c.Event.Conv, arrival{row.N, now, c.Event.Stamp.TS})
 			}
-			if c.Event.IsCall() {
+			if c.Event.IsCall() || c.Event.Kind == event.KindAnswered {
 				w.onCallLocked(c.Event, now)
 			}
 		case *state.ReadMarksRaised:
@@ -262,6 +264,7 @@ func (w *worker) step(ctx context.Context) error {
 		return err
 	}
 	w.updateDuties()
+	w.stopRings(ctx)
 	if err := w.checkRings(ctx); err != nil {
 		return err
 	}
