@@ -386,13 +386,17 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			link := func(is bool) {
 				s.joined = is
 				s.configure()
+				if is { // first, or the new region would count as gone while it starts
+					down(false, 6)
+					p.scrape(s.targets(6)...)
+					isScraped := func() bool { return p.query(`parley_ready{region="sa-east"}`) > 0 }
+					require.Eventually(s.t, isScraped, time.Minute, 100*time.Millisecond)
+				}
 				for i := range 5 {
 					require.NoError(s.t, s.nodes[i].process.Process.Signal(syscall.SIGHUP))
 				}
 			}
 			link(true)
-			down(false, 6)
-			p.scrape(s.targets(6)...)
 			return func() {
 				link(false)
 				p.scrape(s.targets()...)
