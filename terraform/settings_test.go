@@ -63,6 +63,7 @@ func TestPlanRejectsTheSettingsThatParleyRejects(t *testing.T) {
 		`{standby: null, log: {keep: "48h", reserve_bytes: "1024"}}`:    "",
 		`{auth: {leeway: 0, keys: [{id: k2, secret_file: secret}]}}`:    "",
 		`{zones: {eu: [eu-west]}, edge: {origins: ["https://a.test"]}}`: "",
+		`{log: {keep: 30d, purge_within: 1d12h}, search: "FALSE"}`:      "",
 		`{standbye: eu-west}`:                   "standbye: unknown key: want one of admin, auth,",
 		`{standby: eu-wset}`:                    `standby: "eu-wset": want another region`,
 		`{log.level: debug}`:                    "log.level: unknown key",
