@@ -13,7 +13,7 @@ import { badgeOf } from './state/badges.mjs';
 import { CallLink } from './views/view_call_link.mjs';
 import { Client } from './state/client.mjs';
 import { download } from './state/download.mjs';
-import { h, iconButton, setText } from './shared/dom.mjs';
+import { h, iconButton, isVisible, setText } from './shared/dom.mjs';
 import { explainDisconnect } from './shared/errors.mjs';
 import { unsubscribe } from './state/push.mjs';
 import { shieldComposition } from './shared/composition.mjs';
@@ -267,7 +267,7 @@ function start(token) {
     show(null);
   };
   const back = () => {
-    if (list.el.checkVisibility()) sidebar().focus();
+    if (isVisible(list.el)) sidebar().focus();
     else if (history.state?.within) history.back();
     else close();
   };
@@ -278,7 +278,7 @@ function start(token) {
   };
   // find shows the search, which can be limited to a conversation. On a phone, Back leads from there to the conversation.
   const find = (within = null) => {
-    if (!list.el.checkVisibility()) open(null);
+    if (!isVisible(list.el)) open(null);
     list.find(within);
   };
   // join asks about the invitation that was opened in this tab, if there is one.
@@ -450,7 +450,7 @@ function start(token) {
   const activity = new ActivityLink(client, () => import('./activity/view.mjs').catch(failedToLoad), go);
   const sidebar = () => (activity.isOpen ? activity : list);
   const openActivity = () => {
-    if (!list.el.checkVisibility()) open(null);
+    if (!isVisible(list.el)) open(null);
     activity.open();
   };
   const list = new ListView(client, {

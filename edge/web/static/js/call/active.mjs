@@ -1,6 +1,6 @@
 // A call that the user has placed or accepted: a bar above the page, which expands to fill the window.
 
-import { h, setText } from '../shared/dom.mjs';
+import { h, isVisible, setText } from '../shared/dom.mjs';
 import { duration, stopwatch } from '../shared/format.mjs';
 import { isControl } from '../views/view_keys.mjs';
 import { choiceOf } from './devices.mjs';
@@ -159,7 +159,7 @@ export class ActiveView {
 
   async #tick() {
     this.update();
-    const route = this.#route.checkVisibility() && await this.#call.peer?.route();
+    const route = isVisible(this.#route) && await this.#call.peer?.route();
     setText(this.#route, route ? `${route.isRelayed ? 'Relayed' : 'Direct'}, ${duration(route.rtt)}` : '');
   }
 

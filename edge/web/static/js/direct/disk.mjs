@@ -18,7 +18,7 @@ const SLOW_DISK = 5000; // bytes per ms, by which that time grows
 export async function openSink(name) {
   const { showSaveFilePicker: pick, FileSystemFileHandle: Handle } = /** @type {any} */ (window);
   if (!window.isSecureContext) throw new Error('Receiving files needs a secure connection. Open Parley over HTTPS.');
-  if (!Handle?.prototype.createWritable) throw new Error('This browser can’t receive files. Try another browser.');
+  if (!Handle?.prototype.createWritable) throw new Error('This browser can’t receive files. Update it, or try another one.');
   try {
     return await (pick ? pickedSink(await pick({ suggestedName: name, startIn: 'downloads' })) : privateSink(name));
   } catch (/** @type {any} */ error) {

@@ -1,6 +1,6 @@
 // Direct connections in the page. The open conversation shows its panel, and the others ask for attention in a toast.
 
-import { h, iconButton, loadStyles } from '../shared/dom.mjs';
+import { h, iconButton, isVisible, loadStyles } from '../shared/dom.mjs';
 import * as settings from '../state/settings.mjs';
 import { allowed, notify } from '../views/alerts.mjs';
 import { sweep } from './disk.mjs';
@@ -106,7 +106,7 @@ export class DirectView {
     const { profiles, notify: preferences } = this.#client;
     const { c } = link;
     const text = this.#links.of(c.id) === link ? newsOf(link, profiles.name(link.user, link.c.id)) : '';
-    const isShown = this.#panel?.link === link && this.#panel.el.checkVisibility({ visibilityProperty: true });
+    const isShown = this.#panel?.link === link && isVisible(this.#panel.el);
     const told = this.#news.get(link);
     if (isShown || text !== told?.text) told?.toast?.remove();
     if (!text) this.#news.delete(link);

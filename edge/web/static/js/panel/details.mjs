@@ -1,7 +1,7 @@
 // The details of the open conversation: a panel with tabs, in the place where a thread opens. It follows the address.
 
 import { detailsAddress, detailsIn, format as addressOf } from '../shared/address.mjs';
-import { h, iconButton, loadStyles, setText } from '../shared/dom.mjs';
+import { h, iconButton, isVisible, loadStyles, setText } from '../shared/dom.mjs';
 import { Tabs } from '../views/view_tabs.mjs';
 import { aboutTab } from './about.mjs';
 import { filesTab } from './files.mjs';
@@ -157,7 +157,7 @@ class Panel {
     }
     setText(this.#subtitle, this.#client.title(this.c));
     tab.update();
-    const isGone = this.#focused && !this.#focused.checkVisibility(); // such as the row of a removed member
+    const isGone = this.#focused && !isVisible(this.#focused); // such as the row of a removed member
     if (isGone && document.activeElement === document.body) this.#tabs.panel.focus({ preventScroll: true });
   }
 
@@ -165,7 +165,7 @@ class Panel {
     const hadFocus = this.el.contains(document.activeElement);
     const messages = /** @type {HTMLElement | null | undefined} */ (this.el.parentElement?.querySelector('.scroller'));
     this.el.remove();
-    const isUsable = this.#opener !== document.body && this.#opener?.checkVisibility();
+    const isUsable = this.#opener !== document.body && this.#opener && isVisible(this.#opener);
     if (hadFocus) (isUsable ? this.#opener : messages)?.focus({ preventScroll: true });
   }
 

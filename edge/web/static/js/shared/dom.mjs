@@ -2,6 +2,7 @@
 // write can never become markup.
 
 import { hue, initials } from './format.mjs';
+import { retryOnReconnect } from './retry.mjs';
 
 // The name of SVG's namespace, not an address that anything loads.
 const SVG = ['http:', '', 'www.w3.org', '2000', 'svg'].join('/');
@@ -88,8 +89,21 @@ export function iconButton(name, label, onclick, props = {}) {
 // The colour is that of id. name and picture are those of a profile.
 export function avatar(id, kind = 'person', there = '', { name = id, picture = '' } = {}) {
   return h('span', { class: `avatar ${kind} ${hue(id)} ${there}`, 'aria-hidden': 'true' }, initials(name),
-    picture && h('img', { src: picture, alt: '', onerror: (event) => event.target.remove() }));
+    picture && h('img', { src: picture, alt: '', onerror: hideUntilReconnect }));
 }
+
+/** @param {{target: HTMLImageElement}} event of a picture that has failed to load */
+function hideUntilReconnect({ target }) {
+  const { parentNode, src } = target;
+  target.remove();
+  retryOnReconnect(() => parentNode?.isConnected && parentNode.append(Object.assign(target, { src })));
+}
+
+/**
+ * Reports whether an element is in the layout, and not invisible. Safari has checkVisibility only from 17.4 on.
+ * @param {Element} el
+ */
+export const isVisible = (el) => el.getClientRects().length > 0 && getComputedStyle(el).visibility === 'visible';
 
 // mark highlights words in an element, until it is called again. The element does not change.
 export function mark(el, words) {

@@ -20,6 +20,11 @@ export function modal(el) {
   });
   // A click on the backdrop is one on the dialog itself, outside its content.
   el.addEventListener('click', (event) => { if (event.target === el) el.close(); });
+  el.addEventListener('keydown', (event) => { // WebKit's search fields take Escape even with nothing to clear
+    if (event.key !== 'Escape' || event.defaultPrevented || event.target.type !== 'search' || event.target.value) return;
+    event.preventDefault();
+    el.close();
+  });
   document.body.append(el);
   el.showModal();
   return el;

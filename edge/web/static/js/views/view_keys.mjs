@@ -17,7 +17,7 @@ const KEYS = {
   ],
   Calls: [[`${CTRL}Shift+Space`, 'Mute or unmute'], ['Esc', 'Ignore or minimize a call']],
   Composing: [
-    ['Shift+Enter', 'New line'], [`${CTRL}B, I, E`, 'Bold, italic, code'], ['↑', 'Edit your last message'], ['@', 'Mention someone'], [':', 'Insert emoji'], ['Esc', 'Back to conversations'],
+    ['Shift+Enter', 'New line'], [`${CTRL}Enter`, 'Send from inside a code block'], [`${CTRL}B, I, E`, 'Bold, italic, code'], ['↑', 'Edit your last message'], ['@', 'Mention someone'], [':', 'Insert emoji'], ['Esc', 'Back to conversations'],
   ],
   Messages: [
     ['↑ ↓', 'Previous or next message'], ['Enter', 'Open message actions'], ['R', 'Reply'], ['E', 'Edit message'],
