@@ -1,12 +1,16 @@
 // Lints the JavaScript files that are new since a commit, and checks the JSDoc types of those that are not tests.
+// It also checks all scripts and style sheets for browsers against the oldest supported ones.
 // Usage, at the root of the repository: node .ci/js/check.mjs COMMIT
 
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { ESLint } from 'eslint';
 import ts from 'typescript';
 
+import { checkedFolders, compatibility } from './compatibility.mjs';
 import config, { browserFiles } from './eslint.config.mjs';
 import { newFiles } from './files.mjs';
 
@@ -33,11 +37,12 @@ const NODE = { lib: ['lib.es2023.d.ts'], types: ['node'] };
 /**
  * @param {string} root
  * @param {string[]} files
+ * @param {import('eslint').Linter.Config[]} baseConfig
  * @returns {Promise<string[]>} a line for each problem
  */
-async function lint(root, files) {
+async function lint(root, files, baseConfig) {
   if (files.length === 0) return [];
-  const results = await new ESLint({ cwd: root, overrideConfigFile: true, baseConfig: config }).lintFiles(files);
+  const results = await new ESLint({ cwd: root, overrideConfigFile: true, baseConfig }).lintFiles(files);
   return results.flatMap(({ filePath, messages }) => messages.map(
     (m) => `${relative(root, filePath)}:${m.line}:${m.column}: ${m.message} (${m.ruleId ?? 'eslint'})`));
 }
@@ -67,8 +72,12 @@ const isForBrowsers = (file) => browserFiles.some((folder) => file.startsWith(fo
 const root = process.cwd();
 const files = newFiles(root, process.argv[2]);
 const sources = files.filter((file) => !TEST.test(file));
+const shipped = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...checkedFolders],
+  { encoding: 'utf8' }).split('\n')
+  .filter((file) => /\.(m?js|css)$/.test(file) && isForBrowsers(file) && !TEST.test(file) && existsSync(file));
 const problems = [
-  ...await lint(root, files),
+  ...await lint(root, files, config),
+  ...await lint(root, shipped, compatibility),
   ...checkTypes(root, sources.filter(isForBrowsers), BROWSER),
   ...checkTypes(root, sources.filter((file) => !isForBrowsers(file)), NODE),
 ];

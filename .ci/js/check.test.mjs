@@ -37,6 +37,18 @@ function repository(t, files) {
   return repo;
 }
 
+test('what the oldest browsers lack is reported, also in old files', (t) => {
+  const { root } = repository(t, {
+    'edge/web/static/old.mjs': 'Promise.withResolvers(); document.body.checkVisibility();',
+    'edge/web/static/old.css': ':root { --ink: light-dark(#000, #fff); user-select: none; field-sizing: content; }',
+  });
+  const script = fileURLToPath(new URL('check.mjs', import.meta.url));
+  const { stderr } = spawnSync(process.execPath, [script, 'old'], { cwd: root, encoding: 'utf8' });
+  for (const word of ['withResolvers', 'checkVisibility', 'var(--light', '-webkit-user-select', 'field-sizing']) {
+    assert.ok(stderr.includes(word), `${word} in ${stderr}`);
+  }
+});
+
 test('an old file stays exempt when it is moved, renamed and rewritten', (t) => {
   const repo = repository(t, { 'js/view_list.mjs': untidy('list'), 'js/store.mjs': untidy('store') });
   repo.move('js/view_list.mjs', 'js/views/list.mjs');
