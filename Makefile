@@ -85,7 +85,7 @@ proto-check: ## check that generated code is up to date
 JS_EXEMPT = $(shell git cat-file -e 824251b0 2>/dev/null && echo 824251b0 || echo HEAD)
 
 .PHONY: js
-js: ## lint and type-check new JavaScript files
+js: ## lint and type-check new JavaScript files, and check all against the oldest browsers
 	@$(SUITE) install js
 	node .ci/js/check.mjs $(JS_EXEMPT)
 	node --test --test-reporter=dot .ci/js/check.test.mjs
@@ -179,6 +179,10 @@ $(RELEASED:%=$(TOOLS)/parley-%): $(TOOLS)/parley-%:
 .PHONY: check-web
 check-web: ## test the web client's accessibility, speed, offline use and three-region scenario
 	$(SLOW) check-web
+
+.PHONY: check-engines
+check-engines: ## test the core of the web client in Chromium, Firefox and WebKit (2 minutes)
+	$(SLOW) check-engines
 
 .PHONY: pictures
 pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)

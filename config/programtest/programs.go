@@ -67,6 +67,10 @@ var Programs = []Program{
 		Only:   "check-servers",
 	},
 
+	{Name: "firefox-esr", Debian: "firefox-esr", Only: "check-engines"},
+	{Name: "WebKitWebDriver", Debian: "webkit2gtk-driver", Only: "check-engines"},
+	{Name: "Xvfb", Debian: "xvfb", Only: "check-engines"},
+
 	{Name: "amqp-consume", Debian: "amqp-tools", Only: "check-export"},
 	{Name: "rabbitmq-server", Debian: "rabbitmq-server", Only: "check-export"},
 

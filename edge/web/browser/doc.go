@@ -18,6 +18,7 @@
 //	encryption    encrypted conversations in the page, in three regions, for make check-e2e
 //	protocol      end-to-end encryption in the JavaScript client, also with the Go client, for make check-e2e
 //	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
+//	engines       the core in Chromium, Firefox and WebKit, for make check-engines
 //	screens       accessibility and speed, for make check-web
 //
 // person.mjs performs what a user does. scripted.mjs is a server that tests control. Except for screens, tests compare what users see, never how soon.
