@@ -2,6 +2,7 @@
 // Views read it, call its methods, and redraw on `changed`. New kinds of frames need no change here: see request and onFrame.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { retryFailedLoads } from '../shared/retry.mjs';
 import { Activity } from './activity.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
@@ -413,6 +414,7 @@ export class Client {
     const near = this.list().filter((c) => c.direct).slice(0, NEARBY);
     this.#watch([...this.get(this.open)?.listed ?? [], ...near.flatMap((c) => c.listed)]);
     this.#notifyListeners(welcome);
+    retryFailedLoads();
     this.sender.flush();
     this.directory.catchUp();
   }
@@ -458,7 +460,9 @@ export class Client {
     this.signals.onMessage(c, event.from);
     const left = event.kind === 'leave' && event.text.split(' ').includes(this.me);
     const changed = ROOM_CHANGES.has(event.kind) || (event.kind === 'delete' && !c.counter.isExact);
-    if (left || changed || (c.id === this.open && (event.kind === 'join' || event.kind === 'leave'))) this.directory.refresh(c);
+    const isOfMembers = event.kind === 'join' || event.kind === 'leave';
+    if (left || changed || (c.id === this.open && isOfMembers)) this.directory.refresh(c);
+    else if (isOfMembers) c.isCountStale = true;
     if (mine) this.sender.flush();
   }
 

@@ -1,5 +1,7 @@
 // Searches in the server's directories, as the user types.
 
+import { retryOnReconnect } from '../shared/retry.mjs';
+
 /** @import { Client } from './client.mjs' */
 
 /**
@@ -97,6 +99,7 @@ export class Lookup {
     this.unreachable = [...new Set([...earlier.unreachable, ...page.unreachable ?? []])];
     this.#next = page.next;
     this.error = error;
+    if (error) retryOnReconnect(() => turn === this.#turn && this.#load(after));
     this.isLoading = false;
     this.#client.on.changed();
   }

@@ -1,6 +1,7 @@
 // The call buttons of a conversation. They download the rest of calls, and so does the first signal.
 
 import { h, iconButton } from '../shared/dom.mjs';
+import { retryOnReconnect } from '../shared/retry.mjs';
 import { peerOf } from '../state/calls.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -62,7 +63,11 @@ export class CallLink {
   /** Returns the section of the settings, which fills once the view is there. */
   settings() {
     const el = h('div', {});
-    this.load().then((view) => el.append(view.settings()), (error) => el.append(error.message));
+    const fill = () => this.load().then((view) => el.replaceChildren(view.settings()), (error) => {
+      el.replaceChildren(error.message);
+      retryOnReconnect(() => el.isConnected && fill());
+    });
+    fill();
     return el;
   }
 

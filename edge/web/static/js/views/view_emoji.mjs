@@ -2,6 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { load, recent, search, used } from '../shared/emoji.mjs';
+import { retryOnReconnect } from '../shared/retry.mjs';
 import { modal, place } from './view_dialog.mjs';
 
 const GROUPS = ['Smileys', 'People', 'Animals & nature', 'Food & drink', 'Travel & places', 'Activities', 'Objects', 'Symbols', 'Flags'];
@@ -76,10 +77,14 @@ export async function chooseEmoji(beside, store, chosen) {
   });
   modal(el);
   place(el, beside);
-  try {
-    groups = await load();
-    show();
-  } catch {
-    all.replaceChildren(h('p', { class: 'problem', role: 'alert' }, 'Couldn’t load emoji. Check your connection and try again.'));
-  }
+  const fill = async () => {
+    try {
+      groups = await load();
+      show();
+    } catch {
+      all.replaceChildren(h('p', { class: 'problem', role: 'alert' }, 'Couldn’t load emoji. Check your connection and try again.'));
+      retryOnReconnect(() => el.open && fill());
+    }
+  };
+  await fill();
 }

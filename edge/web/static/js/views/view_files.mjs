@@ -3,6 +3,7 @@
 import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { bytes } from '../shared/format.mjs';
 import { mediaKind } from '../shared/media.mjs';
+import { retryOnReconnect } from '../shared/retry.mjs';
 import { modal } from './view_dialog.mjs';
 
 const WIDE = 360; // px of a picture at most
@@ -41,6 +42,7 @@ export function picture(conv, file, url) {
       if (Math.sign(loaded.width - loaded.height) === -Math.sign(width - height)) fit(image, height, width);
     } catch (error) {
       setText(problem, error.message);
+      retryOnReconnect(() => problem.isConnected && problem.textContent && load());
     }
   };
   load();
@@ -91,6 +93,7 @@ function player(conv, file, url) {
     setText(problem, text);
     notice.hidden = !text;
     media.inert = Boolean(text);
+    if (text) retryOnReconnect(() => media.isConnected && media.inert && load());
   };
   const load = async () => {
     show('');
