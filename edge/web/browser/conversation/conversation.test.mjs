@@ -239,6 +239,8 @@ test('texts are formatted, and mentions show names', async () => {
   assert.equal(await field.inputValue(), 'thanks @bob 🥳');
   await field.press('Enter');
   await alice.receives('thanks @bob 🥳');
+  await field.pressSequentially('```\nlet b;\n```');
+  assert.equal(await field.inputValue(), '```\nlet b;\n```', 'Enter sends nothing within a code block');
   await alice.send('and @c');
   await alice.receives('and @c');
   assert.equal(await page.getByRole('listbox').isVisible(), false);

@@ -148,3 +148,21 @@ export function plain(text, author) {
  * @param {{forwarded?: string, event: {from: string}}} message
  */
 export const authorOf = ({ forwarded, event }) => forwarded || event.from;
+
+/**
+ * Reports whether a text ends within a code block that it has not closed.
+ * @param {string} text
+ */
+export function endsInCode(text) {
+  let fence = '';
+  for (const line of text.split('\n')) {
+    if (fence) {
+      if (line.trimEnd().endsWith(fence) || line.trimStart().startsWith(`${fence} `)) fence = '';
+      continue;
+    }
+    const [, ticks, afterTicks, tildes] = FENCE.exec(line) ?? [];
+    if (ticks ? !afterTicks.includes(ticks) : tildes) fence = ticks ?? tildes;
+    else if (line.split('```').length % 2 === 0) fence = '```'; // it opens within a paragraph
+  }
+  return fence !== '';
+}

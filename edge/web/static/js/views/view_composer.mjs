@@ -5,13 +5,14 @@ import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { fold } from '../shared/fold.mjs';
 import { clip, count } from '../shared/format.mjs';
-import { plain } from '../shared/markdown.mjs';
+import { endsInCode, plain } from '../shared/markdown.mjs';
 import { EVERYONE } from '../shared/mentions.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { Completion } from './view_complete.mjs';
 import { chooseEmoji, emojiCodes } from './view_emoji.mjs';
 import { isControl } from './view_keys.mjs';
 import { AddedFiles, measure } from './view_files.mjs';
+import { OutsidersView } from './view_outsiders.mjs';
 import { ReadOnlyView } from './view_read_only.mjs';
 
 const TALLEST = 180; // px
@@ -40,7 +41,7 @@ export class ComposerView {
       oninput: () => this.#typed(), onkeydown: (event) => this.#key(event), onpaste: (event) => this.#pasted(event),
     });
     this.completion = new Completion(this.field, [
-      { pattern: /(?<![A-Za-z0-9._:@-])@([A-Za-z0-9._:-]*)$/, find: (word) => this.#people(word) },
+      { pattern: /(?<![A-Za-z0-9._:@-])@([\p{L}\p{M}\p{N}._:-]*)$/u, find: (word) => this.#people(word) },
       emojiCodes,
     ]);
     this.problem = h('p', { class: 'problem', role: 'alert' });
@@ -62,9 +63,10 @@ export class ComposerView {
     this.waits = h('p', { class: 'hint', role: 'status' }); // says that the message waits for its files
     this.input = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => this.#add([...this.input.files]) });
     this.attach = iconButton('clip', 'Attach files', () => this.input.click(), { class: 'attach' });
+    this.outsiders = new OutsidersView(client);
     this.readOnly = new ReadOnlyView(client, on.leave);
     this.el = h('div', { class: 'composer' },
-      this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits,
+      this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits, this.outsiders.el,
       h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.smile, this.button));
   }
 
@@ -76,6 +78,7 @@ export class ComposerView {
       this.problem.textContent = '';
       this.completion.close();
       this.waits.textContent = '';
+      this.outsiders.clear();
       this.#restore();
     }
     const { keyring } = this.client.encrypted; // encrypted drafts arrive with it
@@ -275,6 +278,7 @@ export class ComposerView {
       this.problem.textContent = '';
       this.completion.close();
       if (!editing) this.#drafts.set(this.#draft(), null);
+      this.outsiders.check(this.client.get(this.conv), text);
       this.#restore();
       this.on.sent();
     } catch (error) {
@@ -308,7 +312,8 @@ export class ComposerView {
       return;
     }
     const touch = matchMedia('(pointer: coarse)').matches; // there Enter begins a new line
-    if (event.key === 'Enter' && !event.shiftKey && !touch) this.#send();
+    const isInCode = !isControl(event) && endsInCode(this.field.value.slice(0, this.field.selectionStart)); // and here
+    if (event.key === 'Enter' && !event.shiftKey && !touch && !isInCode) this.#send();
     else if (event.key === 'Escape' && this.about) this.#cancel();
     else if (event.key === 'Escape') this.on.leave();
     else if (event.key !== 'ArrowUp' || this.field.value || this.about || !this.on.editLast()) return;

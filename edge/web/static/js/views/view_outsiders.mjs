@@ -1,0 +1,64 @@
+// Tells the writer that someone whom they have mentioned isn't in the room, and offers to add them.
+
+import { h } from '../shared/dom.mjs';
+import { addressed, mentions, ROOM } from '../shared/mentions.mjs';
+import { listed } from '../state/items.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+const MOST = 5; // names that are looked up
+
+export class OutsidersView {
+  el = h('p', { class: 'hint outsiders', role: 'status', hidden: true });
+  #client;
+  #turn = 0;
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+  }
+
+  clear() {
+    this.#turn++;
+    this.el.hidden = true;
+  }
+
+  /**
+   * Shows the offer if a message that was sent calls for it. The words of an encrypted one stay on this device.
+   * @param {Conversation} c
+   * @param {string} text
+   */
+  async check(c, text) {
+    this.clear();
+    if (c.direct || c.isEncrypted) return;
+    const [client, turn] = [this.#client, this.#turn];
+    if (!text.includes('@')) return;
+    const members = new Map(c.people.map(({ user }) => [user, client.profiles.of(user).name]));
+    const rest = mentions(text, members).map((part) => (part.user ? ' ' : part.text)).join('');
+    const words = (addressed(rest, [], false) ?? []).filter((word) => word !== ROOM).slice(0, MOST);
+    const found = await Promise.all(words.map((word) => client.profiles.find(word).catch(() => [])));
+    const names = new Map(found.flat().map(({ user, name }) => [user, name]));
+    const meant = addressed(rest, found.flat(), true, (user) => names.get(user)) ?? [];
+    /** @type {string[]} */
+    const users = [];
+    for (const user of meant) if (user !== ROOM && !await this.#isMember(c, user)) users.push(user);
+    if (users.length === 0 || turn !== this.#turn) return;
+    const add = () => client.add(c.id, users).then(() => this.clear(), (error) => client.on.notice(error.message));
+    this.el.replaceChildren(
+      h('bdi', {}, listed(users.map((user) => client.profiles.name(user)))),
+      users.length === 1 ? ' isn’t in this room, and wasn’t notified. ' : ' aren’t in this room, and weren’t notified. ',
+      h('button', { class: 'link', type: 'button', onclick: add }, 'Add to room'), ' ',
+      h('button', { class: 'link', type: 'button', onclick: () => this.clear() }, 'Dismiss'));
+    this.el.hidden = false;
+  }
+
+  /**
+   * @param {Conversation} c
+   * @param {string} user
+   */
+  async #isMember(c, user) {
+    const near = await this.#client.membersLike(c, user.slice(0, -1) || user); // the page begins after that name
+    return near.some((/** @type {{user: string}} */ member) => member.user === user);
+  }
+}
