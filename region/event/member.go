@@ -31,6 +31,14 @@ const (
 // SelfJoin is the Data of a join whose users have joined a public room. Nobody has added them: the sender is the first.
 const SelfJoin = "public"
 
+// InvitedJoin is the Data of a join whose users have used an invitation of the sender. An encrypted room has none.
+const InvitedJoin = "invitation"
+
+// IsVoluntaryJoin reports whether the users of a join have entered on their own, rather than being added.
+func (e *Event) IsVoluntaryJoin() bool {
+	return e.Kind == KindJoin && (string(e.Data) == SelfJoin || string(e.Data) == InvitedJoin)
+}
+
 // Undo is the Data of a join, leave, role or setting by which a server reverses a change that has lost a conflict.
 const Undo = "undo"
 

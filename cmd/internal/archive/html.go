@@ -156,6 +156,8 @@ func describe(e Event) (action, text string) {
 		return "joined", ""
 	case e.Kind == event.KindJoin && string(e.Data) == event.SelfJoin:
 		return "joined with", strings.TrimPrefix(e.Text, e.From+" ")
+	case e.Kind == event.KindJoin && string(e.Data) == event.InvitedJoin:
+		return "invited", e.Text
 	case e.Kind == event.KindLeave && e.Text == e.From:
 		return "left", ""
 	case e.Kind == event.KindTopic && e.Text == "":

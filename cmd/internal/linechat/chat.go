@@ -281,7 +281,7 @@ func (c *Chat) printEvent(e *event.Event) {
 		c.print("%s  %s (%s): %s\n", at, e.From, event.RegionOf(e.Origin), escape.Line(e.Text))
 		c.notePrinted(e)
 	case event.KindJoin:
-		if string(e.Data) == event.SelfJoin {
+		if e.IsVoluntaryJoin() {
 			c.print("%s  %s joined\n", at, escape.Line(strings.ReplaceAll(e.Text, " ", ", ")))
 			return
 		}

@@ -128,7 +128,7 @@ func (m *model) look(r *row) rowLook {
 	case undone != "":
 		v.text = oneLine(undone)
 		return v
-	case r.Kind == event.KindJoin && string(r.Data) == event.SelfJoin:
+	case r.IsVoluntaryJoin():
 		v.text = m.nameList(strings.Fields(r.text)) + " joined"
 		return v
 	case r.Kind == event.KindJoin:

@@ -282,7 +282,7 @@ func (m *model) handleEvent(e *event.Event) {
 		switch {
 		case t == m.thread() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
-		case string(e.Data) == event.SelfJoin:
+		case e.IsVoluntaryJoin():
 		case t == m.thread() || t.lastOwnChange != e || t.hasLeft || m.directPartner(t) != "":
 		case string(e.Data) == event.Undo:
 			m.showNote("You were added back to %s.", m.title(t.conv))

@@ -225,6 +225,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	if err := t.actAs(c, x.GetBy(), logpb.Basis_MEMBER); err != nil {
 		return Result{}, err
 	}
+	defer t.markInvited()()
 	result, err := t.changeMembers(c, x.GetBy(), event.KindJoin, admitted)
 	if err != nil || result.Refusal != nil {
 		return result, err
@@ -233,6 +234,15 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 		result = ended
 	}
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))
+}
+
+// versionInvitedJoins is the first version of entries whose joins say that they rest on an invitation.
+const versionInvitedJoins = 5
+
+// markInvited marks the joins that are written until its result is called.
+func (t *txn) markInvited() (end func()) {
+	t.isInvited = t.version >= versionInvitedJoins
+	return func() { t.isInvited = false }
 }
 
 func refuseEndedInvitation() Result {
@@ -249,6 +259,7 @@ func (t *txn) joinInSteps(conv event.Conv, change *logpb.InvitationChange) (Resu
 	}
 	users := []*logpb.Member{change.GetJoins()}
 	if change.GetStep() == logpb.InvitationChange_ENTER {
+		defer t.markInvited()()
 		return t.addMembers(&logpb.ConversationChange{Conv: conv[:], By: x.GetBy(), Members: users})
 	}
 	if HasEnded(x, t.now) {

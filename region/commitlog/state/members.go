@@ -148,6 +148,8 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 	e := &event.Event{From: by, Kind: kind, Members: changed}
 	if t.isEvicting {
 		e.Data = []byte(event.Undo)
+	} else if t.isInvited && kind == event.KindJoin && !c.id.IsEncrypted() { // released clients would try to decrypt it
+		e.Data = []byte(event.InvitedJoin)
 	}
 	return t.writeMemberEvent(c, e)
 }

@@ -41,6 +41,7 @@ type txn struct {
 	comparisons []func() error // of replicated joins and leaves: run at the end of a replication batch
 	evictions   []eviction     // written after the comparisons
 	isEvicting  bool           // the leaves being written are undos
+	isInvited   bool           // the joins of the current command rest on an invitation
 
 	committedKeys *pebble.Iterator // reads the keys from before this txn; nil until the first use
 }
