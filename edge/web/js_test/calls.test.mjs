@@ -287,9 +287,12 @@ test('the timeline has one row for each call', () => {
     callEvent(8, 'alice', 'glare', 'started', 'voice'), callEvent(9, 'alice', 'glare', 'ended', 'voice'),
     callEvent(10, 'bob', 'expired', 'missed', undefined),
     callEvent(11, 'bob', 'e', 'started', 'voice'),
+    { ...callEvent(12, 'bob', 'f', 'started', 'voice'), kind: 'answered', key: 'call/f/answer' },
+    callEvent(13, 'bob', 'f', 'ended', 'voice'),
   ];
   assert.deepEqual(itemsOf(events, String, true, 'alice').map(({ text }) => text), [
     'Video call, 1:02:05', 'Missed voice call', 'Unanswered voice call', 'Declined video call', 'Incoming voice call',
+    'Voice call didn’t connect',
   ]);
 });
 

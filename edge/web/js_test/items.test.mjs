@@ -133,3 +133,19 @@ test('an undo says what was reversed and why, but not by whom', () => {
   }
   assert.deepEqual(itemsOf([event('u', 1, 1, { kind: 'setting', text: 'later', data: btoa('undo') })]), []);
 });
+
+test('people who join one after the other share a line', () => {
+  const join = (seq, text, data) => event('u', seq, seq, { kind: 'join', from: 'ann', text, data: data && btoa(data) });
+  const crowd = Array.from({ length: 36 }, (_, i) => join(i + 4, `u${i}`, i % 2 ? 'invitation' : 'public'));
+  const events = [join(1, 'ann'), join(2, 'ben'), join(3, 'cem'), ...crowd, event('u', 40, 40, { text: 'hi' })];
+  assert.deepEqual(itemsOf([...events, join(41, 'dee', 'invitation')]).map(({ text }) => text), [
+    'ann joined the room', 'ann added ben and cem', 'u0, u1, u2, u3, and 32 others joined the room', 'hi',
+    'dee joined the room',
+  ]);
+});
+
+test('a ban has one notice', () => {
+  const events = [['setting', 'banned ben'], ['leave', 'ben:ci'], ['leave', 'ben'], ['leave', 'cem']]
+    .map(([kind, text], i) => event('u', i + 2, i, { kind, text, from: 'ann' }));
+  assert.deepEqual(itemsOf(events).map(({ text }) => text), ['ann banned ben', 'ann removed cem']);
+});

@@ -31,7 +31,7 @@ export function record(client, invitation, secondsOf) {
     if (state === 'open' && isOutgoing && latest === 'started') report('answered');
     if (state !== 'ended') return;
     const seconds = secondsOf();
-    if (seconds > 0 || (isEndedHere && reason === 'glare')) report('ended', seconds);
+    if (seconds > 0 || latest === 'answered' || (isEndedHere && reason === 'glare')) report('ended', seconds);
     else if (isEndedHere && reason === 'declined') report('declined');
     else if (isOutgoing && reason !== 'declined') report('missed');
     else latest = '';

@@ -22,6 +22,8 @@ export class CallView {
   #shown = null;
   /** @type {HTMLElement | null} says how the last call has ended */
   #toast = null;
+  /** @type {HTMLDialogElement | null} says why the last call failed */
+  #failure = null;
   #stopped = new AbortController();
 
   /**
@@ -85,6 +87,7 @@ export class CallView {
     }
     this.#shown?.remove();
     this.#toast?.remove();
+    this.#failure?.close();
     const open = () => this.#open(call.c.id);
     const settings = () => dialog('Call settings', this.settings());
     this.#shown = isIncoming
@@ -105,5 +108,6 @@ export class CallView {
     const box = dialog('Call failed', h('p', { id: 'call-failure' }, text),
       h('button', { class: 'primary', type: 'button', autofocus: true, onclick: () => box.close() }, 'OK'));
     box.setAttribute('aria-describedby', 'call-failure');
+    this.#failure = box;
   }
 }

@@ -26,16 +26,26 @@ export const isCall = ({ kind }) => kind.startsWith('call_');
  * Describes a call's event. It returns '' for one that isn't shown: it has expired, or gave way to another call.
  * @param {CallEvent} event
  * @param {string} me
+ * @param {boolean} [wasAnswered]
  */
-export function describeCall({ kind, from, text = '' }, me) {
+export function describeCall({ kind, from, text = '' }, me, wasAnswered = false) {
   const [media, seconds] = text.split(' ');
   if (!media) return '';
   const name = media === 'video' ? 'Video call' : 'Voice call';
   if (kind === 'call_missed') return `${from === me ? 'Unanswered' : 'Missed'} ${name.toLowerCase()}`;
   if (kind === 'call_declined') return `Declined ${name.toLowerCase()}`;
-  if (kind === 'call_ended') return seconds ? `${name}, ${stopwatch(Number(seconds))}` : '';
+  if (kind === 'call_ended' && seconds) return `${name}, ${stopwatch(Number(seconds))}`;
+  if (kind === 'call_ended') return wasAnswered ? `${name} didn’t connect` : '';
   return `${from === me ? 'Outgoing' : 'Incoming'} ${name.toLowerCase()}`;
 }
+
+/**
+ * Reports whether an event ends a call whose answer is among some events.
+ * @param {CallEvent} event
+ * @param {CallEvent[]} events
+ */
+export const endsAnswered = ({ kind, key }, events) =>
+  kind === 'call_ended' && events.some((e) => e.kind === 'answered' && e.key === key?.replace(/end$/, 'answer'));
 
 /**
  * Returns the event that stands for each call: its first end, or else its start.

@@ -1,7 +1,7 @@
 // Conversation: one conversation as this tab knows it.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
-import { describeCall, isCall } from './calls.mjs';
+import { describeCall, endsAnswered, isCall } from './calls.mjs';
 import { asReceived, isEncrypted, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
@@ -9,7 +9,8 @@ import { ThreadMark } from './thread_mark.mjs';
 import { Unread } from './unread.mjs';
 
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
-const isListed = (event) => LISTED.has(event.kind) || (isCall(event) && describeCall(event, '') !== '');
+const isListed = (event, log) =>
+  LISTED.has(event.kind) || (isCall(event) && describeCall(event, '', endsAnswered(event, log.events)) !== '');
 const ARCHIVED = 500; // events at most, with those that stay in threads
 const NO_CONTENT = {
   text: undefined, data: undefined, files: undefined, mentions: undefined, sealed: undefined, warning: undefined,
@@ -25,6 +26,7 @@ export class Conversation {
   constructor(frame) {
     this.id = frame.id;
     this.isEncrypted = isEncrypted(frame.id);
+    this.isCountStale = false; // members have joined or left while it wasn't open
     this.obstacle = null; // why the user can't write in this encrypted conversation: {text, action?, run?}
     this.addedBy = new Map(); // user -> who added that member to this encrypted room, by its signed records
     this.access = new Map(); // user -> why that member can't read this encrypted conversation
@@ -138,7 +140,7 @@ export class Conversation {
     if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text, ...(event.sealed && { sealed: event.sealed, signedAt: event.signedAt, warning: event.warning }) };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, ...NO_CONTENT, text: '' };
     else if (last && event.in_thread) return; // such a reply is listed only for want of another event
-    else if (isListed(event) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
+    else if (isListed(event, this.log) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
   }
 
   get direct() {

@@ -3,7 +3,7 @@
 // order they came.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
-import { describeCall, isCall, standingCalls } from './calls.mjs';
+import { describeCall, endsAnswered, isCall, standingCalls } from './calls.mjs';
 import { caveat, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { idOf } from './log.mjs';
@@ -12,6 +12,7 @@ import { withNames } from '../shared/mentions.mjs';
 import { repliesTo } from './summaries.mjs';
 
 const GROUP_WITHIN = 5 * 60_000;
+const MOST_LISTED = 5; // names in a notice
 const NOTICES = new Set(['join', 'leave', 'rename', 'topic', 'role', 'pin']); // what the server makes to say who is in a room, and what it is
 /** What a `setting` event says, by its text. Events with other texts aren't shown. */
 const SETTINGS = new Map([
@@ -29,7 +30,7 @@ const OPERATOR_SETTINGS = new Map([
   ['optional', 'New users no longer join this room automatically'],
   ['restored', 'This room was restored because its deletion was no longer authorized'],
 ]);
-const SELF_JOIN = btoa('public'); // the data of a join whose users have added themselves
+const SELF_JOINS = ['public', 'invitation'].map((text) => btoa(text)); // the data of a join whose users have added themselves
 const UNDO = btoa('undo'); // the data of an event by which a server reverses a change that has lost a conflict
 /** What such a `setting` event says, by its text. */
 const RESTORED_SETTINGS = new Map([
@@ -66,6 +67,8 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
   const reactions = new Map(); // id -> [message, text, user]
   const times = timesOf(events);
   const calls = standingCalls(events);
+  const answers = events.filter(({ kind }) => kind === 'answered');
+  const crowds = new Map(); // the notice of several joins -> their users, as in the text of one
   const deleted = new Set(events.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
   for (const [i, event] of events.entries()) {
     const id = idOf(event);
@@ -73,12 +76,15 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
     if (event.kind === 'topic' && deleted.has(id)) continue; // its author was erased
     if (event.imported && event.seq > 1 && (NOTICES.has(event.kind) || event.kind === 'setting')) continue; // the import's own
     if (isCall(event)) {
-      const text = calls.has(event) && !deleted.has(id) && describeCall(event, me);
+      const text = calls.has(event) && !deleted.has(id) && describeCall(event, me, endsAnswered(event, answers));
       if (text) items.push({ type: 'notice', key: id, event, ts, text });
       continue;
     }
     if (NOTICES.has(event.kind) || (event.kind === 'setting' && notice(event))) {
-      items.push({ type: 'notice', key: id, event, ts, text: notice(event, nameOf, direct) });
+      const above = items.at(-1);
+      if (followsBan(above?.event, event)) continue;
+      if (continues(above, event, ts)) crowds.set(above, `${crowds.get(above) ?? above.event.text} ${event.text}`);
+      else items.push({ type: 'notice', key: id, event, ts, text: notice(event, nameOf, direct) });
       continue;
     }
     const key = `${event.from} ${event.key}`;
@@ -121,7 +127,32 @@ export function itemsOf(events, nameOf, direct = false, me = '') {
       reactions.set(id, [about, text, event.from]);
     }
   }
+  for (const [item, users] of crowds) {
+    item.text = notice({ ...item.event, text: [...new Set(users.split(' '))].join(' ') }, nameOf, direct);
+  }
   return items;
+}
+
+/**
+ * Reports whether a join belongs on the line above it: users have joined on the same day, or the same one added them.
+ * @param {{event: any, ts: number} | undefined} above
+ * @param {{kind: string, from: string, data?: string}} event
+ * @param {number} ts
+ */
+function continues(above, { kind, from, data }, ts) {
+  if (kind !== 'join' || above?.event.kind !== 'join' || dayAt(above.ts) !== dayAt(ts)) return false;
+  if (SELF_JOINS.includes(data)) return SELF_JOINS.includes(above.event.data);
+  return !data && !above.event.data && above.event.from === from && above.event.seq > 1; // the first made the room
+}
+
+/**
+ * Reports whether an event only removes the user, or their bots, whom the event above has banned.
+ * @param {{kind: string, from: string, text?: string} | undefined} above
+ * @param {{kind: string, from: string, text: string, data?: string}} event
+ */
+function followsBan(above, { kind, from, text, data }) {
+  return kind === 'leave' && !data && above?.kind === 'setting' && above.from === from
+    && text.split(' ').every((user) => [user, user.replace(/:[^:]*$/, '')].some((name) => above.text === `banned ${name}`));
 }
 
 // applyEdit gives a message the text of an edit, or keeps the edit as its doubtfulEdit, which is quoted below it.
@@ -186,7 +217,9 @@ export function notice({ kind, from, text = '', data }, nameOf = (user) => user,
   const [, change, banned] = (kind === 'setting' && /^(banned|unbanned) (\S+)$/.exec(text)) || [];
   if (banned) return `${by} ${change} ${nameOf(banned)}`;
   if (kind === 'setting') return SETTINGS.has(text) ? `${by} ${SETTINGS.get(text)}` : OPERATOR_SETTINGS.get(text) ?? '';
-  if (kind === 'join' && data === SELF_JOIN) return `${listed(text.split(' ').map(nameOf))} joined the room`;
+  if (kind === 'join' && SELF_JOINS.includes(data)) {
+    return `${listed(text.split(' ').map((user, i) => (i < MOST_LISTED ? nameOf(user) : user)))} joined the room`;
+  }
   if (kind === 'pin') return `${by} pinned a message`;
   if (kind === 'topic') return text ? `${by} set the topic to “${text}”` : `${by} cleared the topic`;
   if (kind === 'join' && direct) return `${by} started this conversation`;
@@ -236,7 +269,7 @@ function ownership(from, role, others) {
 }
 
 export function listed(names) {
-  if (names.length > 5) return `${names.slice(0, 4).join(', ')}, and ${names.length - 4} others`;
+  if (names.length > MOST_LISTED) return `${names.slice(0, 4).join(', ')}, and ${names.length - 4} others`;
   return names.length < 3 ? names.join(' and ') : `${names.slice(0, -1).join(', ')}, and ${names.at(-1)}`;
 }
 
@@ -248,7 +281,7 @@ export function contentOf({ files, data, sealed, unreadable }) {
 
 // lastWords is the one line that the list shows of an event.
 export function lastWords(event, me, direct, nameOf = (user) => user) {
-  if (isCall(event)) return describeCall(event, me);
+  if (isCall(event)) return describeCall(event, me, true); // no other end without seconds is listed
   // In a list, the server presents a call as a message.
   if (event.key?.startsWith('call/') && event.text) {
     return event.from === me ? event.text.replace(/^Missed/, 'Unanswered') : event.text;

@@ -26,7 +26,7 @@ export class Log {
     this.asked = false; // the first page is asked for, or here
     this.loaded = false; // it is here
     this.more = false; // there are older events than those held
-    this.skipped = 0; // events of the oldest pages, if all of them stay in threads
+    this.skipped = 0; // events of the oldest pages, if all of them stay in threads or are joins, which share a line
     this.ahead = false; // there are newer ones than those held
     this.end = null; // cursor of all events up to the last one held, if there are newer ones
     this.newest = null; // newer ones that came while the next page was on its way

@@ -29,7 +29,7 @@ export class Pages {
     try {
       const { events, more, threads } = await client.connection.request(frame);
       log.page(events, more);
-      log.skipped = events.every(isAside) ? log.skipped + events.length : 0;
+      log.skipped = events.every((event) => isAside(event) || event.kind === 'join') ? log.skipped + events.length : 0;
       client.threads.onPage(c, events, threads);
       c.expire();
       for (const event of events) {

@@ -24,6 +24,7 @@ const FIRST_NEW = 1000; // events that are loaded at most to show the first new 
 const HELD = 1600; // events held at most while the user scrolls back; beyond, the newest are let go but for
 const NEARBY = 1200; // so many
 const MAX_SKIPPED = 2000; // events in threads that are paged through in a row, before the user has to ask for more
+const FEW_ROWS = 100; // more of them fill any window
 const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
@@ -176,7 +177,8 @@ export class ConversationView {
     this.composer.show(c);
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
     if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
-    if (this.stick) this.client.trim(c);
+    const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
+    if (this.stick && !isShort) this.client.trim(c);
     const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
     const items = itemsOf([...events, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user, c.id), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
