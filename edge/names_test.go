@@ -134,6 +134,8 @@ func TestSearchResolvesNamesAndDays(t *testing.T) {
 		require.Nil(t, problem, c)
 		require.Equal(t, c.want, count, c)
 	}
+	_, body, _ := n.apiUser("bob").call("GET", "/v1/search?query=from:me", "")
+	require.Len(t, body["results"], 1)
 	_, problem := find("tea", "Mars/Olympus")
 	require.Contains(t, problem, "time_zone: ")
 }

@@ -92,7 +92,10 @@ func (s *Session) resolveQuery(ctx context.Context, f *wire.Search) (string, err
 	resolve := func(name string) (string, error) {
 		user, err := names.resolve(ctx, name)
 		if errors.Is(err, shard.ErrLost) { // the other shards can answer for the name as it was typed
-			return "", nil
+			user, err = "", nil
+		}
+		if user == "" && err == nil && strings.EqualFold(name, "me") {
+			return s.User, nil
 		}
 		return user, err
 	}

@@ -68,9 +68,10 @@ function timeFilter(name, value) {
  * Returns a function that gives the spans at which a message matches a query, or null.
  * @param {string} query
  * @param {(user: string) => string} nameOf
+ * @param {string} me
  * @returns {(message: any) => number[][] | null}
  */
-function matcher(query, nameOf) {
+function matcher(query, nameOf, me) {
   /** @type {string[]} */
   const terms = [];
   /** @type {string[]} */
@@ -80,6 +81,7 @@ function matcher(query, nameOf) {
   for (const [, operator, quoted, bare] of query.matchAll(TERM)) {
     const [name, value] = [operator?.toLowerCase(), quoted ?? bare];
     if (!name) terms.push(fold(value).trim());
+    else if (name === 'from' && /^me$/i.test(value)) senders.push(fold(me));
     else if (name === 'from') senders.push(fold(value.replace(/^@/, '')));
     else if (name === 'has' && /^file$/i.test(value)) filters.push(({ files }) => files);
     else if (name === 'has' && /^link$/i.test(value)) filters.push(({ text }) => /https?:\/\/|\bwww\./i.test(text));
@@ -118,7 +120,7 @@ export class LocalSearch {
    * @param {{conv: string, query: string, limit: number, after?: string}} request
    */
   async find({ conv, query, limit, after }) {
-    const match = matcher(query, (user) => this.#client.profiles.name(user));
+    const match = matcher(query, (user) => this.#client.profiles.name(user), this.#client.me);
     if (this.#history?.conv !== conv) this.#history = { conv, events: new Map(), more: true };
     const history = this.#history;
     for (let pages = 0; ; pages++) {
