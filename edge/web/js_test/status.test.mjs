@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 process.env.TZ = 'America/New_York'; // before the modules create their formats
 const { minutesAhead, timeIn, until } = await import('../static/js/shared/format.mjs');
-const { FakeTime, Tab } = await import('./fake.mjs');
+const { CONV, event, FakeTime, Tab, US } = await import('./fake.mjs');
 
 /** Responds to the request for alice's own profile, and returns the changes that her client then sends. */
 async function reportsAfter(t, own, more = { can_set_status: true }) {
@@ -26,6 +26,17 @@ test('a device reports its time zone once, and again when that changes', async (
   process.env.TZ = 'Europe/Paris';
   await t.again();
   assert.deepEqual(await reportsAfter(t, { time_zone: 'Asia/Tokyo' }), ['Europe/Paris']);
+});
+
+test('the device on which the user writes reports its time zone again', async () => {
+  const t = await Tab.start();
+  await reportsAfter(t, {});
+  await t.again();
+  await reportsAfter(t, { time_zone: 'Asia/Tokyo' });
+  t.client.send(CONV, { text: 'back home' });
+  const [{ key }] = t.socket.take('send');
+  await t.socket.frame(event(US, 4, 40, { from: 'alice', key }));
+  assert.deepEqual(t.socket.take('profile').map((frame) => frame.time_zone), ['America/New_York']);
 });
 
 test('no time zone is sent if the user hides it, or the server can’t store it', async () => {

@@ -29,7 +29,8 @@ export class Profiles {
     this.waiting = new Set(); // users whose profile is to be requested
     client.onFrame('profile', (profile) => this.#take({ ...this.#marksOf(profile.user), ...profile }));
     const joined = new Set(); // users who haven't written since they joined: a newcomer's name is saved after that
-    client.onFrame('event', ({ from, kind, text = '' }) => {
+    client.onFrame('event', ({ from, kind, text = '', own }) => {
+      if (own && kind === 'message') this.#reportZone(true);
       if (joined.delete(from) || this.asked.get(from) < client.now() - FRESH) this.asked.delete(from);
       if (kind !== 'join') return;
       for (const user of text.split(' ')) if (!this.known.get(user)?.name) joined.add(user);
@@ -159,14 +160,18 @@ export class Profiles {
 
   /**
    * Puts this device's time zone into the user's profile, unless they hide it. A device reports each zone once, so that
-   * one left at home doesn't undo the report of one that travels.
+   * one left at home doesn't undo the report of one that travels, and again whenever the user writes on it.
+   * @param {boolean} [isInUse]
    */
-  async #reportZone() {
+  async #reportZone(isInUse = false) {
     const { store, me } = this.client;
     const [key, zone, own] = [`profiles.${me}/zone`, ownZone(), this.#details.get(me)];
-    if (!this.canSetStatus || !zone || own?.hide_time || store.get(key) === zone) return;
+    if (!this.canSetStatus || !zone || own?.hide_time || (!isInUse && store.get(key) === zone)) return;
     try {
-      if (own?.time_zone !== zone) await this.set({ time_zone: zone });
+      if (own?.time_zone !== zone) {
+        this.#details.set(me, { ...own, time_zone: zone }); // so that the next message doesn't repeat it
+        await this.set({ time_zone: zone });
+      }
       store.set(key, zone);
     } catch {
       // The next connection tries again.
