@@ -42,6 +42,7 @@ step('a newcomer follows the invitation, creates a passkey and ends up in the ro
   await grace.register({ fullName: 'Grace' });
   await grace.send('Glad to be here');
   await ada.message('Glad to be here').getByText('Grace', { exact: true }).waitFor();
+  await ada.sees(/grace joined the room/i);
   assert.equal((await grace.passkeys()).length, 1);
 }, { isInGate: true });
 
@@ -208,10 +209,16 @@ step('a newcomer in a third region finds a public room in the directory, and joi
 });
 
 step('a signed-in user learns at once that an invitation doesn’t work', async () => {
-  await ken.page.goto(`${pageOf('ap-south')}${new URL(invitation).hash}X`);
+  await ken.page.goto(`${pageOf('ap-south')}#join=us-east~${'A'.repeat(21)}Q~X`);
   await ken.reaches('This link doesn’t work');
   await ken.closeDialogs();
-  await ken.choose('General');
+});
+
+step('an invitation opens its room for a member', async () => {
+  await ken.choose('Book club');
+  await ken.page.goto(pageOf('ap-south') + new URL(invitation).hash);
+  await ken.reaches('General');
+  assert.equal(await ken.page.getByRole('dialog').count(), 0);
 });
 
 step('a report leads to a ban, and the old invitation doesn’t undo it', async () => {
@@ -350,4 +357,14 @@ step('the console shows the regions, the SLO report, and all of this in the audi
     ['Erase user', 'Move user', 'Unban from room', 'Reactivate user', 'Deactivate user', 'Ban from room']);
   await ada.button('Back to chat').click();
   await ada.reaches('General');
+});
+
+step('a name is suggested without its accents', async () => {
+  const marta = await arrive('marta', invitation);
+  await marta.register({ fullName: 'Marta Álvarez' });
+  await marta.send('Hola');
+  await ada.message('Hola').getByText('Marta Álvarez').waitFor();
+  await ada.field.pressSequentially('@alv');
+  await ada.page.getByRole('option', { name: 'Marta Álvarez' }).waitFor();
+  await marta.leave();
 });

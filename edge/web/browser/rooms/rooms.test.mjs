@@ -245,3 +245,24 @@ test('on a phone the screens fit, and all targets are large enough', async () =>
   await looks('an archived room');
   await bob.leave();
 });
+
+test('mentioning someone who isn’t in the room offers to add them', async () => {
+  world.create('alice', { kind: 'room', name: 'Duo', members: ['bob'] });
+  await alice.choose('Duo');
+  await alice.send('@bob, ask @Carol or @nobody');
+  await page.getByRole('status').getByText('carol isn’t in this room, and wasn’t notified.').waitFor();
+  await audit('the offer to add someone');
+  await button('Add to room').click();
+  await page.locator('.notice', { hasText: 'alice added carol' }).waitFor();
+  await button('Add to room').waitFor({ state: 'hidden' });
+});
+
+test('the home screen’s member count follows a leave', async () => {
+  const { id } = room('Counted');
+  const carol = await open('carol');
+  const tile = carol.page.locator('.welcome .tile', { hasText: 'Counted' });
+  await tile.getByText('3 members').waitFor();
+  world.remove('bob', id, ['bob']);
+  await tile.getByText('2 members').waitFor();
+  await carol.leave();
+});

@@ -14,8 +14,25 @@ export function invitedBy({ room, inviter, inviter_name: name }) {
   return `${name ? `${name} (${inviter})` : inviter} invited you to ${room || 'a room'}.`;
 }
 
-// invited asks whether to join the room of a link that was opened. joined is called with the room.
-export function invited(client, token, joined) {
+/**
+ * Returns the ID of the room that an invitation is for, or '' if it is malformed.
+ * @param {string} token
+ */
+function roomOf(token) {
+  const [, encoded] = /^[^~]*~([\w-]{22})~/.exec(token) ?? [];
+  const bytes = encoded ? atob(encoded.replaceAll('-', '+').replaceAll('_', '/')) : '';
+  const hex = [...bytes].map((byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+  return hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+// invited asks whether to join the room of a link that was opened, unless the user is in it. joined is called with it.
+export async function invited(client, token, joined) {
+  const conv = roomOf(token);
+  const room = conv && await client.directory.find(conv);
+  if (room?.member) {
+    joined(room.id);
+    return;
+  }
   const intro = h('span', {}, invitedBy({}));
   const box = dialog('Join this room?', h('p', {}, intro, ' Its members will see that you joined.'), form('Join', async () => {
     const { id } = client.directory.take(await client.request({ t: 'join', invitation: token }));

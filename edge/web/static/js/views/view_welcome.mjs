@@ -19,6 +19,8 @@ import { roomIcon } from './view_sections.mjs';
  */
 
 const SUGGESTED = 4; // conversations. A phone welcomes the user until they have more
+const RECOUNT_AFTER = 2000; // ms
+const RECOUNT_PER_MEMBER = 50; // ms
 const narrow = matchMedia('(max-width: 760px)'); // one pane at a time, as in app.css
 
 export class WelcomeView {
@@ -29,6 +31,8 @@ export class WelcomeView {
   #suggested;
   #rows;
   #profile;
+  /** @type {Set<Conversation>} */
+  #recounting = new Set();
 
   /**
    * @param {Client} client
@@ -64,6 +68,20 @@ export class WelcomeView {
     narrow.addEventListener('change', () => client.on.changed());
   }
 
+  /**
+   * Asks for a room's members after a while. All of them would ask after each join, so a large room waits longer.
+   * @param {Conversation} c
+   */
+  #recount(c) {
+    if (this.#recounting.has(c)) return;
+    this.#recounting.add(c);
+    this.#client.after(() => {
+      this.#recounting.delete(c);
+      c.isCountStale = false;
+      this.#client.directory.refresh(c);
+    }, RECOUNT_AFTER + Math.random() * c.count * RECOUNT_PER_MEMBER);
+  }
+
   /** @param {boolean} isSearching whether the list shows the results of a search */
   update(isSearching) {
     const client = this.#client;
@@ -81,7 +99,9 @@ export class WelcomeView {
       .sort((a, b) => Math.sign(b.count) - Math.sign(a.count)).map(({ c }) => c);
     setText(this.#title, `Welcome, ${name || me}`);
     setText(this.#summary, summarize(all.length, unread.length));
-    this.#rows.update([...new Set([...unread, ...all])].slice(0, SUGGESTED));
+    const shown = [...new Set([...unread, ...all])].slice(0, SUGGESTED);
+    for (const c of shown) if (c.isCountStale) this.#recount(c);
+    this.#rows.update(shown);
     this.#suggested.hidden = all.length === 0;
     this.#profile.hidden = !profiles.isSupported || Boolean(name && picture);
   }
