@@ -21,7 +21,8 @@ var (
 
 // tags has the elements of each delimiter, from the inside out.
 var tags = map[string][]string{
-	"*": {"em"}, "_": {"em"}, "**": {"strong"}, "__": {"strong"}, "***": {"em", "strong"}, "~~": {"s"},
+	"*": {"em"}, "_": {"em"}, "**": {"strong"}, "__": {"strong"}, "***": {"em", "strong"},
+	"~": {"s"}, "~~": {"s"},
 }
 
 // opener is a delimiter that may still be closed.
@@ -183,7 +184,7 @@ func (s *scanner) delimiter() {
 func (s *scanner) canStart() bool { return !isSpacedWord(s.before) && s.before != '\\' }
 
 // isStrict reports whether a delimiter is common in code and paths, and so needs a clearer word boundary.
-func isStrict(mark string) bool { return mark == "*" || mark[0] == '_' }
+func isStrict(mark string) bool { return mark == "*" || mark == "~" || mark[0] == '_' }
 
 func canOpen(mark string, before rune, after string) bool {
 	if next, _ := utf8.DecodeRuneInString(after); after == "" || unicode.IsSpace(next) {

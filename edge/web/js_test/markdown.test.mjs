@@ -39,7 +39,7 @@ function pattern(nodes) {
     switch (tag) {
       case 'em': return between('[*_]');
       case 'strong': return between('[*_]{2}');
-      case 's': return between('~~');
+      case 's': return between('~~?');
       case 'code': return `(?<!${word})\`+${inside}\`+`;
       case 'a': return inside;
       case 'pre': return `\\s*(\`{3,}|~~~) *${language}[\\s>]*${inside}[\\s>]*(\`{3,}|~~~)?[\\s>]*`;
@@ -52,7 +52,7 @@ function pattern(nodes) {
 
 test('nothing that was typed disappears, except delimiters at word boundaries', () => {
   const pieces = [
-    'a', 'js', '7', '24. ', '31. ', '語', '🔥', ' ', ' ', ' ', '\n', '\n', '*', '*', '**', '_', '__', '~~', '`', '```',
+    'a', 'js', '7', '24. ', '31. ', '語', '🔥', ' ', ' ', ' ', '\n', '\n', '*', '*', '**', '_', '__', '~', '~~', '`', '```',
     '~~~', '> ', '- ', '+ ', '\\', '.', '/', '[', ']', '(', ')', '#', '<', '&amp;', 'www.', ' https://a.test/',
   ];
   let seed = 1;

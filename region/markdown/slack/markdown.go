@@ -35,7 +35,7 @@ func escape(text string) string {
 	var out strings.Builder
 	from := 0
 	for _, at := range append(address.FindAllStringIndex(text, -1), []int{len(text), len(text)}) {
-		before := ' '
+		var before rune // unknown
 		for i, r := range text[from:at[0]] {
 			if isMark(before, r, firstRune(text[from+i+utf8.RuneLen(r):])) {
 				out.WriteByte('\\')
@@ -60,7 +60,8 @@ func isMark(before, r, after rune) bool {
 	case '_':
 		return !isWord(before) || !isWord(after)
 	case '~':
-		return before == '~' || after == '~'
+		mayOpen, mayClose := !isWord(before) && unicode.IsLetter(after), !unicode.IsSpace(before) && !isWord(after)
+		return before == '~' || after == '~' || mayOpen || mayClose && after != '/'
 	case '(':
 		return before == ']'
 	}

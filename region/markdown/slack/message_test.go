@@ -124,6 +124,7 @@ func TestAttachmentsAndBlocksBecomeText(t *testing.T) {
 	for _, c := range [][2]string{
 		{`{"text":"*a* <https://x.example|b>","mrkdwn":false}`, `\*a\* [b](https://x.example)`},
 		{`{"text":"short","blocks":[{"type":"section","text":{"type":"plain_text","text":"*long*"}}]}`, `\*long\*`},
+		{`{"text":"~a~ ~https://x.example~ ~5 ~/a","mrkdwn":false}`, `\~a\~ \~https://x.example~ ~5 ~/a`},
 		{`{"text":"short","blocks":[{"type":"divider"}]}`, "short"},
 		{`{"blocks":[{"type":"markdown","text":"**a**\n- b"}]}`, "**a**\n- b"},
 		{`{"blocks":[{"type":"table","rows":[[{"type":"raw_text","text":"a"},{"text":"-"}]]}]}`, "a | -"},

@@ -21,14 +21,15 @@ const RUN = /(.)\1*/y;
 
 /** The elements of each delimiter, from the inside out. */
 const TAGS = new Map([
-  ['*', ['em']], ['_', ['em']], ['**', ['strong']], ['__', ['strong']], ['***', ['em', 'strong']], ['~~', ['s']],
+  ['*', ['em']], ['_', ['em']], ['**', ['strong']], ['__', ['strong']], ['***', ['em', 'strong']],
+  ['~', ['s']], ['~~', ['s']],
 ]);
 
 const isWord = (c = '') => /[\p{L}\p{N}\p{M}]/u.test(c) && c !== '\ufe0f';
 const isSpacedWord = (c = '') => isWord(c) && !UNSPACED.test(c);
 
 /** Whether a delimiter is common in code and paths, and so needs a clearer word boundary. */
-const isStrict = (mark = '') => mark === '*' || mark[0] === '_';
+const isStrict = (mark = '') => mark === '*' || mark === '~' || mark[0] === '_';
 
 /**
  * @param {string} mark
