@@ -30,10 +30,10 @@ func newChat() *cobra.Command {
 		Use:   "chat --url URL [--user NAME | --token-file FILE] [--with USER|CONVERSATION]",
 		Short: "Chat in the terminal",
 		Long: `Chat in a full-screen terminal interface. Ctrl-K opens or starts a conversation, PgUp scrolls back,
-? shows all shortcuts, and pressing Ctrl-C twice quits. Type @name to mention a user, or @room,
-@here or @channel to mention all members. Tab completes names. /upload sends a file, and /save saves
-one. On exit, the command lists any unsent messages and exits with status 1 if there are any. Set
-NO_COLOR to turn off colors.
+? shows all shortcuts, and pressing Ctrl-C twice quits. Type @name to mention a user, @room for
+all members, or @here for those who are active. Tab completes names. /upload sends a file, and /save
+saves one. On exit, the command lists any unsent messages and exits with status 1 if there are any.
+Set NO_COLOR to turn off colors.
 
 With --plain, or if the input or output is not a terminal, the command sends each input line to the
 recipient in --with, and prints the messages from all of the user's conversations. It exits at the

@@ -47,3 +47,7 @@ func TestMentionsStayWithinTheLimits(t *testing.T) {
 		require.NoError(t, event.CheckUser(user))
 	}
 }
+
+func TestTypedHereMentionsActiveMembers(t *testing.T) {
+	require.Equal(t, []string{event.MentionActive, event.MentionRoom, "bob"}, TypedMentions("@Here, @channel and @bob"))
+}

@@ -45,6 +45,10 @@ const Undo = "undo"
 // MentionRoom is a mention of all members of a conversation.
 const MentionRoom = "@room"
 
+// MentionActive is a mention of the members who are active when the message arrives. Only their clients know that, so
+// the server doesn't count it, and notifies nobody.
+const MentionActive = "@active"
+
 // Administrator is the sender of the events by which an administrator or operator changes a room. No new user can
 // have this name.
 const Administrator = "@admin"

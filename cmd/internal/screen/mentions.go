@@ -31,7 +31,7 @@ func (m *model) mentionsIn(t *thread, text string) []string {
 			return user
 		})
 	}
-	return client.Mentions(text)
+	return client.TypedMentions(text)
 }
 
 // withNames returns a text with the display names of the users that it mentions.

@@ -124,7 +124,7 @@ func TestTypedDisplayNamesMeanTheirUsers(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.joinTeam()
 		for text, want := range map[string][]string{
-			"@zoë park, @Bob Lee. @here": {"u7", "bob", event.MentionRoom},
+			"@zoë park, @Bob Lee. @here": {"u7", "bob", event.MentionActive},
 			"@Zoë Parker":                {"Zo"},
 			"@Zoë Parkさん":                {"u7"},
 			"`@Zoë Park`":                nil,

@@ -25,7 +25,7 @@ type unreadEvent struct {
 	event.Place
 	seq       uint64
 	isUnseen  bool      // a message from someone else that the user hasn't seen, skipped or dismissed
-	isMention bool      // it mentions this user or the room
+	isMention bool      // it mentions this user, the room, or active members while this one was here
 	isInView  bool      // it is on the screen, but has only just arrived
 	settlesAt time.Time // from when being on the screen counts as seen
 }
@@ -99,7 +99,8 @@ func (t *thread) listUnread(e *event.Event) {
 	}
 	isNews := e.CountsAsUnread() && e.From != t.me && e.HasContent() && !t.hasExpired(e)
 	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(t.events, isCopy)}
-	u.isMention = slices.Contains(e.Mentions, t.me) || slices.Contains(e.Mentions, event.MentionRoom)
+	u.isMention = slices.Contains(e.Mentions, t.me) || slices.Contains(e.Mentions, event.MentionRoom) ||
+		slices.Contains(e.Mentions, event.MentionActive) && time.Since(time.UnixMilli(e.Stamp.TS)) < time.Minute
 	at := len(r.unread)
 	for at > 0 && u.Before(r.unread[at-1].Place) {
 		at--
