@@ -8,8 +8,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// An owner can pin messages of a room, and both users can pin those of a direct conversation. For each message the latest
-// change by stamp counts, in whatever order the changes arrive. A deletion ends the pin of its message for good.
+// Whoever can post in a conversation can pin its messages. For each message the latest change by stamp counts, in
+// whatever order the changes arrive. A deletion ends the pin of its message for good.
 //
 // A removed pin is kept, so that an earlier pin which arrives later has no effect. Only the latest removals are kept. A
 // region that receives a pin after that many later removals lists its message until the next change.
@@ -19,7 +19,14 @@ const (
 	maxPins = 100
 	// maxRemovedPins is how many removed pins the log keeps of a conversation.
 	maxRemovedPins = 1000
+	// versionMembersPin is the first version of entries in which not only the owners of a room can pin.
+	versionMembersPin = 5
 )
+
+// letsMembersPin reports whether members who don't own a room can change its pins.
+func (t *txn) letsMembersPin(c *conversation) bool {
+	return t.version >= versionMembersPin && !c.settings.IsAnnouncement()
+}
 
 // changePin pins a message or, if m has the kind event.KindUnpin, ends that.
 func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, error) {

@@ -22,14 +22,13 @@ func (s *testRegion) requirePins(conv event.Conv, want ...event.ID) {
 	require.Equal(s.w.t, want, pins, s.region)
 }
 
-// Only owners pin messages of a room. All regions agree which are pinned, also one that joins later.
-func TestOwnersPinMessages(t *testing.T) {
+// All regions agree which messages are pinned, also one that joins later.
+func TestRegionsAgreeOnPinnedMessages(t *testing.T) {
 	interleave(t, "", func(t *testing.T, aa, bb, cc, dd *testRegion) {
 		room := aa.room("a0", "b0", "c0")
 		first, second, third := aa.say(room, "a0", "first"), aa.say(room, "a0", "second"), aa.say(room, "a0", "third")
 		aa.do(role(room, "a0", event.RoleOwner, "b0"))
 		aa.w.replicateAll(true)
-		require.Equal(t, Forbidden, cc.append(pin(room, "c0", event.KindPin, first))[0].Refusal.Code)
 		aa.do(pin(room, "a0", event.KindPin, first))
 		aa.do(pin(room, "a0", event.KindPin, second))
 		aa.do(pin(room, "a0", event.KindPin, third))
@@ -96,4 +95,22 @@ func TestNumberOfRemovedPinsIsLimited(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, kept, 1+maxRemovedPins)
 	require.Equal(t, []uint64{removed + 1, 3}, []uint64{kept[0].GetEvent().GetSeq(), kept[1].GetEvent().GetSeq()})
+}
+
+func TestMembersPinUnlessOnlyOwnersPost(t *testing.T) {
+	inBothVersions(t, "pin", func(t *testing.T, aa, bb *testRegion) {
+		room := aa.room("a0", "b0")
+		message := aa.say(room, "a0", "agenda")
+		aa.w.replicateAll(true)
+		refusal := bb.append(pin(room, "b0", event.KindPin, message))[0].Refusal
+		if bb.version < versionMembersPin {
+			require.Equal(t, Forbidden, refusal.Code)
+			return
+		}
+		settings := []string{event.SettingAnnouncement}
+		aa.do(&logpb.Command{ConfigureRoom: &logpb.ConversationChange{Conv: room[:], By: "a0", Settings: settings}})
+		aa.w.replicateAll(true)
+		aa.requirePins(room, message)
+		require.Equal(t, Forbidden, bb.append(pin(room, "b0", event.KindUnpin, message))[0].Refusal.Code)
+	})
 }

@@ -25,6 +25,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		return Result{}, err
 	}
 	isPin := m.GetKind() == event.KindPin || m.GetKind() == event.KindUnpin
+	isOwner := member.GetRole() == event.RoleOwner
 	switch {
 	case member == nil:
 		return refuseNotMember(id), nil
@@ -32,8 +33,10 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		return t.changeDirect(c, m.GetBy(), m.GetKind())
 	case c.kind != event.ConvRoom && !isPin:
 		return refuse(Forbidden, "Direct messages don't have a name, a topic or owners."), nil
-	case c.kind == event.ConvRoom && member.GetRole() != event.RoleOwner:
-		return refuse(Forbidden, "Only room owners can change the name, topic, pinned messages and roles."), nil
+	case c.kind == event.ConvRoom && !isOwner && isPin && !t.letsMembersPin(c):
+		return refuse(Forbidden, "Only owners can pin messages in this room."), nil
+	case c.kind == event.ConvRoom && !isOwner && !isPin:
+		return refuse(Forbidden, "Only room owners can change the name, topic and roles."), nil
 	case c.settings.IsArchived() && m.GetKind() != event.KindRole:
 		return refuseArchived(), nil
 	case len(c.heads) == 0: // the change could not name the events before it
