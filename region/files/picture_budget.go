@@ -3,11 +3,15 @@ package files
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"image"
 	"io"
+	"net/http"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -156,6 +160,23 @@ func (r interruptibleReader) Read(into []byte) (int, error) {
 		return 0, err
 	}
 	return r.from.Read(into)
+}
+
+// DecodeProfilePicture returns the type and the content of an image in a data URL, or nothing for an empty one.
+func DecodeProfilePicture(url string) (kind string, picture []byte, err error) {
+	if url == "" {
+		return "", nil, nil
+	}
+	head, encoded, _ := strings.Cut(url, ";base64,")
+	kind, isData := strings.CutPrefix(head, "data:")
+	if isData && slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp"}, kind) {
+		picture, err = base64.StdEncoding.DecodeString(encoded)
+	}
+	if err != nil || len(picture) == 0 || http.DetectContentType(picture) != kind {
+		return "", nil, errors.New(
+			"want a data URL with a PNG, JPEG, GIF or WebP image, such as data:image/png;base64,iVBO")
+	}
+	return kind, picture, CheckProfilePicture(picture)
 }
 
 // CheckProfilePicture returns an error if an image is too expensive for a profile. It has no preview to leave out: the client

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cmd/internal/archive"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -116,6 +117,7 @@ func (x *export) DisplayNames(ctx context.Context, users []string) map[string]st
 	for _, p := range profiles {
 		names[p.GetUser()] = p.GetName()
 	}
+	delete(names, accounts.Team)
 	return names
 }
 

@@ -64,6 +64,7 @@ var routes = []route{
 	setDefaultRoomRoute,
 	membersRoute,
 	setRoleRoute,
+	setTeamRoute,
 	usersRoute,
 	moveUserRoute,
 }
@@ -155,7 +156,7 @@ func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body [
 	if rt.guard(body) {
 		run(w, r)
 	} else {
-		b.serveAudited(rt.path, run, w, r, body)
+		b.serveAudited(rt.path, run, w, r, withoutLogo(rt.path, body))
 	}
 }
 

@@ -2,14 +2,11 @@ package request
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/hex"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
@@ -48,6 +45,9 @@ const (
 
 // setProfile changes the user's own profile. Fields that are missing keep their value.
 func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.ServerFrame, error) {
+	if s.User == accounts.Team { // someone who had this name before it was reserved
+		return nil, refusal(state.Forbidden, "This account can't have a profile.")
+	}
 	old, err := s.Region.Directory.Profile(ctx, s.User)
 	if err != nil {
 		return nil, err
@@ -56,12 +56,12 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 	x.KeepsName, x.KeepsPicture = f.Name == nil, f.Picture == nil // another device may change them meanwhile
 	if f.Name != nil {
 		x.Name = strings.TrimSpace(*f.Name)
-		if strings.ContainsFunc(x.Name, isInvisible) {
+		if strings.ContainsFunc(x.Name, accounts.IsInvisible) {
 			return nil, refusal(state.BadRequest, "name: must not contain control characters")
 		}
 	}
 	if f.Picture != nil {
-		if x.PictureType, x.Picture, err = decodePicture(*f.Picture); err != nil {
+		if x.PictureType, x.Picture, err = files.DecodeProfilePicture(*f.Picture); err != nil {
 			return nil, refusal(state.BadRequest, "picture: %v", err)
 		}
 	}
@@ -85,7 +85,7 @@ func detailsOf(f *wire.SetProfile) (*logpb.ProfileChange, error) {
 	}
 	text, zone := change.GetStatus().GetText(), change.GetTimeZone()
 	switch {
-	case strings.ContainsFunc(text, func(r rune) bool { return isInvisible(r) && !isEmojiTag(r) }):
+	case strings.ContainsFunc(text, func(r rune) bool { return accounts.IsInvisible(r) && !isEmojiTag(r) }):
 		return nil, refusal(state.BadRequest, "status: must be one line, without control characters")
 	case f.StatusUntil != 0 && text == "":
 		return nil, refusal(state.BadRequest, "status: missing: with status_until, want the text that expires")
@@ -104,30 +104,6 @@ func isEmojiTag(r rune) bool { return r >= '\U000e0020' && r <= '\U000e007f' }
 
 func hasExpired(status *logpb.UserStatus) bool {
 	return status.GetUntil() != 0 && status.GetUntil() <= time.Now().UnixMilli()
-}
-
-// isInvisible reports whether a character could hide or reorder a part of a name. It permits the joiners
-// U+200C and U+200D, which some scripts and emoji need.
-func isInvisible(r rune) bool {
-	return unicode.IsControl(r) || unicode.Is(unicode.Cf, r) && r != '\u200c' && r != '\u200d' ||
-		r == '\u2028' || r == '\u2029'
-}
-
-// decodePicture returns the type and the content of an image in a data URL, or nothing for an empty one.
-func decodePicture(url string) (kind string, picture []byte, err error) {
-	if url == "" {
-		return "", nil, nil
-	}
-	head, encoded, _ := strings.Cut(url, ";base64,")
-	kind, isData := strings.CutPrefix(head, "data:")
-	if isData && slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp"}, kind) {
-		picture, err = base64.StdEncoding.DecodeString(encoded)
-	}
-	if err != nil || len(picture) == 0 || http.DetectContentType(picture) != kind {
-		return "", nil, errors.New(
-			"want a data URL with a PNG, JPEG, GIF or WebP image, such as data:image/png;base64,iVBO")
-	}
-	return kind, picture, files.CheckProfilePicture(picture)
 }
 
 // DescribeProfile returns a profile as clients receive it.
