@@ -1086,6 +1086,7 @@ components:
         after: { $ref: '#/components/schemas/cursor' }
         limit: { $ref: '#/components/schemas/limit' }
         thread: { $ref: '#/components/schemas/eventId', description: Return only the thread that contains this event. }
+        message: { $ref: '#/components/schemas/eventId', description: 'Return only this message, with its latest text. The page is empty if it was deleted.' }
     client.list:
       type: object
       required: [t, id]
@@ -1460,6 +1461,8 @@ components:
         level: { $ref: '#/components/schemas/newLevel' }
         favourite: { $ref: '#/components/schemas/favourite' }
         marked_unread: { $ref: '#/components/schemas/markedUnread' }
+        ref: { $ref: '#/components/schemas/eventId', description: 'The first unread message with `marked_unread`, or the message that `saved` applies to.' }
+        saved: { type: boolean, description: Whether `ref` is one of the user's saved messages. }
         quiet: { $ref: '#/components/schemas/quietHours', description: Set to null or an empty object to turn off quiet hours. }
         email: { $ref: '#/components/schemas/email' }
         email_code: { $ref: '#/components/schemas/emailCode' }
@@ -1940,6 +1943,8 @@ components:
         favourites: { type: array, items: { $ref: '#/components/schemas/conv' } }
         marked_unread: { type: array, items: { $ref: '#/components/schemas/conv' } }
         changed: { $ref: '#/components/schemas/ms', description: 'The time of the latest change. If two frames have the same time, the one that arrives last wins.' }
+        saved: { type: array, description: 'The saved messages, the latest saved last.', items: { $ref: '#/components/schemas/bookmark' } }
+        unread_from: { type: array, description: The first unread message of each conversation that was marked as unread from a message., items: { $ref: '#/components/schemas/bookmark' } }
     server.pong:
       type: object
       required: [t, re]
@@ -2003,6 +2008,12 @@ components:
     inThread: { type: boolean, description: The reply stays in its thread. The room doesn't show it. }
     roomOnly: { type: boolean, description: Replies that stay in their thread remain unread. }
     favourite: { type: boolean, description: Whether `conv` is a favorite. }
+    bookmark:
+      type: object
+      required: [conv, ref]
+      properties:
+        conv: { $ref: '#/components/schemas/conv' }
+        ref: { $ref: '#/components/schemas/eventId' }
     markedUnread: { type: boolean, description: 'Whether `conv` is marked as unread, regardless of the read mark.' }
     newLevel: { type: string, enum: [all, mentions, none, default, ''], description: Which messages trigger a notification. `default` or an empty string resets the level. }
     email: { type: string, maxLength: 254, pattern: '^$|^[^\s@]+@[^\s@]+$', description: The address for digests of unread messages. An empty string turns them off. }

@@ -179,6 +179,7 @@ paths:
         - { name: before, in: query, description: Return the events immediately before this one, schema: { $ref: '#/components/schemas/eventId' } }
         - { name: after, in: query, description: Return the events after this cursor. An empty cursor starts at the oldest event, schema: { $ref: '#/components/schemas/cursor' } }
         - { name: thread, in: query, description: Return only the thread that contains this event, schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: message, in: query, description: 'Return only this message, with its latest text', schema: { $ref: '#/components/schemas/eventId' } }
         - { $ref: '#/components/parameters/limit' }
       responses:
         '200': { description: A page of events, content: { application/json: { schema: { $ref: '#/components/schemas/server.page' } } } }
@@ -678,6 +679,8 @@ paths:
                 level: { $ref: '#/components/schemas/newLevel' }
                 favourite: { $ref: '#/components/schemas/favourite' }
                 marked_unread: { $ref: '#/components/schemas/markedUnread' }
+                ref: { $ref: '#/components/schemas/eventId', description: 'The first unread message with `marked_unread`, or the message that `saved` applies to' }
+                saved: { type: boolean, description: Whether `ref` is one of the user's saved messages }
                 quiet: { $ref: '#/components/schemas/quietHours', description: Set to null to turn off quiet hours }
                 email: { $ref: '#/components/schemas/email' }
                 email_code: { $ref: '#/components/schemas/emailCode' }
@@ -1825,6 +1828,24 @@ paths:
                     properties:
                       messages: { type: integer, description: At least this many existing messages will be deleted. }
                       pending: { type: array, description: The regions that didn't respond., items: { type: object, properties: { region: { type: string }, why: { type: string } } } }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/admin/team/set:
+    post:
+      operationId: adminSetTeam
+      summary: Set the team's name and logo
+      description: A missing field keeps its value, and an empty string removes it. Anyone can read both at `/v1/team`.
+      tags: [administration]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                name: { type: string, maxLength: 128 }
+                logo: { type: string, maxLength: 32768, description: 'A data URL with a PNG, JPEG, GIF or WebP image.' }
+      responses:
+        '200': { description: Done, content: { application/json: { schema: { type: object } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/admin/regions:
     post:

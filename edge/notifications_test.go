@@ -103,6 +103,40 @@ func TestSettingsForConversationsReachAllClientsOfTheUser(t *testing.T) {
 	require.Equal(t, &wire.Unread{Messages: 1}, welcome.Conversations[0].Unread)
 }
 
+func TestSavedMessageReachesAllClientsAndIsReadByMembersOnly(t *testing.T) {
+	t.Parallel()
+	n := start(t, nil)
+	bob, _ := n.connect("bob")
+	ann, _ := n.connect("ann")
+	room := ann.room(bob)
+	n.say(room, "ann", "one")
+	n.say(room, "ann", "two")
+	phone, _ := n.connect("bob")
+	phone.send(&wire.History{ID: 20, Conv: room, Limit: 2})
+	ref := answer[*wire.Page](phone, 20).Events[0].ID()
+	bob, _ = n.connect("bob")
+
+	bob.send(&wire.Notify{ID: 21, Conv: room, Ref: ref, Saved: new(true), MarkedUnread: new(true)})
+	answer[*wire.Notifications](bob, 21)
+	settings, want := next[*wire.Notifications](phone), []wire.Bookmark{{Conv: room, Ref: ref}}
+	require.Equal(t, want, settings.Saved)
+	require.Equal(t, want, settings.UnreadFrom)
+	phone.send(&wire.History{ID: 22, Conv: room, Limit: 50, Message: ref})
+	page := answer[*wire.Page](phone, 22)
+	require.Len(t, page.Events, 1)
+	require.Equal(t, "one", page.Events[0].Text)
+	bob.send(&wire.Notify{ID: 23, Conv: room, Saved: new(true)})
+	require.Contains(t, answer[*wire.Error](bob, 23).Message, "ref: missing")
+
+	stranger, _ := n.connect("cem")
+	stranger.send(&wire.History{ID: 24, Conv: room, Limit: 50, Message: ref})
+	require.Equal(t, wire.CodeNotFound, answer[*wire.Error](stranger, 24).Code)
+	stranger.send(&wire.Notify{ID: 25, Conv: room, Ref: ref, Saved: new(true)})
+	require.Equal(t, wire.CodeNotFound, answer[*wire.Error](stranger, 25).Code)
+	stranger.send(&wire.Notify{ID: 26, Conv: room, Ref: ref, Saved: new(false)})
+	require.Empty(t, answer[*wire.Notifications](stranger, 26).Saved, "someone who has left can tidy up")
+}
+
 func TestAddressGetsDigestsOnlyWithTheCodeThatWasSentThere(t *testing.T) {
 	t.Parallel()
 	server := mailtest.New(t)

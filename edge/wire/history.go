@@ -18,6 +18,8 @@ type History struct {
 	Onward bool         // after is present; an empty cursor starts at the oldest event
 	Thread event.ID     // only the events of the thread to which this event belongs; zero for all
 	Limit  int
+	// Message selects only this message, with its latest text. The page is empty if the message was deleted.
+	Message event.ID
 }
 
 // Type returns "history".
@@ -40,6 +42,9 @@ func (f *History) appendTo(dst []byte) []byte {
 	if !f.Thread.IsZero() {
 		dst = idField(dst, "thread", f.Thread)
 	}
+	if !f.Message.IsZero() {
+		dst = idField(dst, "message", f.Message)
+	}
 	return append(dst, '}')
 }
 
@@ -51,6 +56,10 @@ func (f *History) decode(r reader) *Error {
 	f.Onward = r.opt("after") != nil
 	f.Limit = r.limit()
 	f.Thread = r.optID("thread")
+	f.Message = r.optID("message")
+	if !f.Message.IsZero() && (f.Onward || !f.Before.IsZero() || !f.Thread.IsZero()) {
+		r.fail("message", CodeBadRequest, "cannot be combined with before, after or thread: want only message")
+	}
 	if f.Onward && !f.Before.IsZero() {
 		r.fail("before", CodeBadRequest, "cannot be combined with after: want only one of them")
 	}

@@ -46,6 +46,9 @@ type Notify struct {
 	Email        *string // "" for no email
 	// EmailCode is the code that the server has sent to the address. It confirms the address; "" if it is missing.
 	EmailCode string
+	// Ref is a message of Conv: the first unread one with MarkedUnread, or the one to which Saved applies.
+	Ref   event.ID
+	Saved *bool // adds Ref to the user's saved messages, or removes it
 }
 
 // Type returns "notify".
@@ -74,6 +77,10 @@ func (f *Notify) appendTo(dst []byte) []byte {
 		dst = strField(dst, "email", *f.Email)
 	}
 	dst = optStrField(dst, "email_code", f.EmailCode)
+	if !f.Ref.IsZero() {
+		dst = idField(dst, "ref", f.Ref)
+	}
+	dst = settingField(dst, "saved", f.Saved)
 	return append(dst, '}')
 }
 
@@ -83,9 +90,12 @@ func (f *Notify) decode(r reader) *Error {
 	f.Level = r.level("level", r.opt("level"))
 	f.Favourite = r.convSetting("favourite")
 	f.MarkedUnread = r.convSetting("marked_unread")
-	if !f.Conv.IsZero() && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil {
+	if f.Saved = r.convSetting("saved"); f.Saved != nil || r.opt("ref") != nil {
+		f.Ref = r.ref()
+	}
+	if !f.Conv.IsZero() && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil && f.Saved == nil {
 		r.fail("level", CodeBadRequest,
-			`missing: with conv, want "all", "mentions", "none" or "default", or set favourite or marked_unread`)
+			`missing: with conv, want "all", "mentions", "none" or "default", or set favourite, marked_unread or saved`)
 	}
 	f.Quiet = optObject(&r, "quiet", (*reader).quietHours)
 	if f.Quiet == nil && r.isNull("quiet") {
@@ -154,7 +164,21 @@ type Notifications struct {
 	Favourites     []event.Conv
 	MarkedUnread   []event.Conv // shown as unread, whatever the user has read
 	Changed        int64        // of the latest change, or 0. The highest counts, and of equal ones the last to arrive
+	Saved          []Bookmark   // the messages that the user has saved for later, the latest saved last
+	UnreadFrom     []Bookmark   // the first unread message of those in MarkedUnread that have one
 }
+
+// Bookmark names a message.
+type Bookmark struct {
+	Conv event.Conv
+	Ref  event.ID
+}
+
+func appendBookmark(dst []byte, b Bookmark) []byte {
+	return append(idField(appendConv(append(dst, `{"conv":`...), b.Conv), "ref", b.Ref), '}')
+}
+
+func (r *reader) bookmark() Bookmark { return Bookmark{Conv: r.conv("conv"), Ref: r.ref()} }
 
 // ConvLevel is the level of one conversation.
 type ConvLevel struct {
@@ -194,6 +218,12 @@ func (f *Notifications) appendTo(dst []byte) []byte {
 		dst = listField(dst, "marked_unread", f.MarkedUnread, appendConv)
 	}
 	dst = optIntField(dst, "changed", f.Changed)
+	if len(f.Saved) > 0 {
+		dst = listField(dst, "saved", f.Saved, appendBookmark)
+	}
+	if len(f.UnreadFrom) > 0 {
+		dst = listField(dst, "unread_from", f.UnreadFrom, appendBookmark)
+	}
 	return append(dst, '}')
 }
 
@@ -204,6 +234,8 @@ func (f *Notifications) decode(r reader) *Error {
 	f.Favourites = r.convs("favourites", anySize)
 	f.MarkedUnread = r.convs("marked_unread", anySize)
 	f.Changed = r.number("changed")
+	f.Saved = objects(&r, "saved", (*reader).bookmark)
+	f.UnreadFrom = objects(&r, "unread_from", (*reader).bookmark)
 	if r.opt("email") != nil {
 		f.Email = new(r.str("email", anySize))
 	}

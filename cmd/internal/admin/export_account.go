@@ -24,10 +24,11 @@ type exportedAccount struct {
 	Picture     []byte          `json:"picture,omitempty"`
 	PictureType string          `json:"picture_type,omitempty"`
 	Authors     []string        `json:"authors"` // the user, and then all bots that they have ever had
-	// Levels and Favorites have conversations as in logpb.NotificationSettings. They are exported only with their
+	// Levels, Favorites and Saved are as in logpb.NotificationSettings. They are exported only with their
 	// conversation, because the ID of a direct conversation reveals who is in it.
 	Levels    map[string][]byte `json:"levels,omitempty"`
 	Favorites []byte            `json:"favorites,omitempty"`
+	Saved     []*logpb.Bookmark `json:"saved,omitempty"`
 }
 
 // readAccount reads a user's account from their home, or else this region's copy.
@@ -66,6 +67,11 @@ func (a *exportedAccount) addSettings(c *archive.Conversation) {
 		}
 	}
 	c.Favorite = isIn(a.Favorites)
+	for _, b := range a.Saved {
+		if isIn(b.GetConv()) {
+			c.Saved = append(c.Saved, event.ID{Origin: b.GetMessage().GetOrigin(), Seq: b.GetMessage().GetSeq()}.String())
+		}
+	}
 }
 
 func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAccount, error) {
@@ -101,6 +107,7 @@ func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAc
 		Authors:     []string{user},
 		Levels:      map[string][]byte{"all": s.GetAll(), "mentions": s.GetMentions(), "none": s.GetNone()},
 		Favorites:   s.GetFavourites(),
+		Saved:       s.GetBookmarks().GetSaved(),
 	}
 	if until := profile.GetStatus().GetUntil(); until != 0 {
 		a.Account.StatusUntil = time.UnixMilli(until).UTC()

@@ -79,10 +79,11 @@ type Conversation struct {
 	Topic   string   `json:"topic,omitempty"`
 	Zone    string   `json:"zone,omitempty"`
 	Members []Member `json:"members,omitempty"`
-	// Notifications, Favorite and Blocked are the settings of the archive's user.
-	Notifications string `json:"notifications,omitempty"`
-	Favorite      bool   `json:"favorite,omitempty"`
-	Blocked       bool   `json:"blocked,omitempty"`
+	// Notifications, Favorite, Saved and Blocked are the settings of the archive's user.
+	Notifications string   `json:"notifications,omitempty"`
+	Favorite      bool     `json:"favorite,omitempty"`
+	Saved         []string `json:"saved,omitempty"` // IDs of messages
+	Blocked       bool     `json:"blocked,omitempty"`
 
 	Messages int      `json:"messages"`
 	Pages    []string `json:"pages,omitempty"` // the paths of the JSON files with its events, in order

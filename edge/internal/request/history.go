@@ -12,10 +12,13 @@ var historyRecords = []declaration{
 	declare(getHistory, parallel, readPolicy).route("GET /v1/conversations/{conv}/messages"),
 }
 
-// getHistory returns a page of a conversation or of a thread.
+// getHistory returns a page of a conversation or of a thread, or one message.
 func getHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFrame, error) {
 	if err := s.checkMember(ctx, f.Conv); err != nil {
 		return nil, err
+	}
+	if !f.Message.IsZero() {
+		return getMessage(ctx, s, f)
 	}
 	page, err := s.Region.History.Page(ctx, f.Conv, history.Query{
 		Forward:      f.Onward,
@@ -57,4 +60,30 @@ func getHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFr
 		}
 	}
 	return response, nil
+}
+
+// getMessage responds with one message or, if that has turned out to be a duplicate, with its original.
+func getMessage(ctx context.Context, s *Session, f *wire.History) (wire.ServerFrame, error) {
+	ids := []event.ID{f.Message}
+	stored, err := s.Region.ShardOf(f.Conv).Messages(ctx, f.Conv, ids, s.User)
+	if err != nil {
+		return nil, err
+	}
+	if len(stored) > 0 && stored[0].Kind == event.KindDup {
+		ids[0] = stored[0].Ref
+	}
+	return pageOfMessages(ctx, s, f.ID, f.Conv, ids, 1)
+}
+
+// pageOfMessages responds with up to limit of some messages, with their latest text and without deleted ones.
+func pageOfMessages(
+	ctx context.Context, s *Session, re uint64, conv event.Conv, ids []event.ID, limit int,
+) (wire.ServerFrame, error) {
+	query := history.Query{Messages: ids, Limit: limit, Bytes: s.Queues.PageBytes(), Member: s.User}
+	page, err := s.Region.History.Page(ctx, conv, query)
+	if err != nil {
+		return nil, err
+	}
+	events := wire.FitPage(page.Events, wire.PageBytes, false)
+	return &wire.Page{Re: re, Conv: conv, Events: events, More: page.More || len(events) < len(page.Events)}, nil
 }

@@ -58,13 +58,17 @@ func changeSettings(ctx context.Context, s *Session, f *wire.Notify) (wire.Serve
 		Level:        f.Level,
 		Favourite:    f.Favourite,
 		MarkedUnread: f.MarkedUnread,
+		Saved:        f.Saved,
 		Code:         f.EmailCode,
 	}
 	if !f.Conv.IsZero() {
-		if err := s.checkMember(ctx, f.Conv); err != nil {
+		if err := checkConvSettings(ctx, s, f); err != nil {
 			return nil, err
 		}
 		change.Conv = f.Conv[:]
+	}
+	if !f.Ref.IsZero() {
+		change.Message = &logpb.Pos{Origin: f.Ref.Origin, Seq: f.Ref.Seq}
 	}
 	if f.Quiet != nil {
 		var err error
@@ -85,7 +89,7 @@ func changeSettings(ctx context.Context, s *Session, f *wire.Notify) (wire.Serve
 			return nil, err
 		}
 	}
-	if f.Level != "" || f.Favourite != nil || f.MarkedUnread != nil || f.Quiet != nil || f.EmailCode != "" {
+	if f.Level != "" || !f.Conv.IsZero() || f.Quiet != nil || f.EmailCode != "" {
 		if err := changeNotifications(ctx, s, change); err != nil {
 			return nil, err
 		}
@@ -95,6 +99,25 @@ func changeSettings(ctx context.Context, s *Session, f *wire.Notify) (wire.Serve
 		return nil, err
 	}
 	return s.notificationSettings(f.ID, all[s.User]), nil
+}
+
+// checkConvSettings returns an error unless the user can change the settings of the frame's conversation. A saved
+// message can also be removed by someone who has left.
+func checkConvSettings(ctx context.Context, s *Session, f *wire.Notify) error {
+	if f.Saved == nil {
+		return s.checkMember(ctx, f.Conv)
+	}
+	canSave, err := s.Region.Accounts.CanSave(ctx, s.User)
+	switch {
+	case err != nil:
+		return err
+	case !canSave:
+		return refusal(wire.CodeUnsupported,
+			"saved: needs entry version %d: an operator can finalize the upgrade", state.VersionBookmarks)
+	case !*f.Saved && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil:
+		return nil
+	}
+	return s.checkMember(ctx, f.Conv)
 }
 
 // AnnounceNotifications sends changed settings to the user's clients on this node.
@@ -133,6 +156,8 @@ func (n *Node) notificationSettings(re uint64, x *logpb.NotificationSettings) *w
 		Favourites:   splitConvs(x.GetFavourites()),
 		MarkedUnread: splitConvs(x.GetMarkedUnread()),
 		Changed:      x.GetTs(),
+		Saved:        describeBookmarks(x.GetBookmarks().GetSaved()),
+		UnreadFrom:   describeBookmarks(state.UnreadFrom(x)),
 	}
 	for _, group := range []struct {
 		level string
@@ -149,6 +174,16 @@ func (n *Node) notificationSettings(re uint64, x *logpb.NotificationSettings) *w
 		f.Email, f.EmailConfirmed = &email, state.ConfirmedEmail(x) != ""
 	}
 	return f
+}
+
+func describeBookmarks(bookmarks []*logpb.Bookmark) (described []wire.Bookmark) {
+	for _, b := range bookmarks {
+		if conv, err := event.ConvFromBytes(b.GetConv()); err == nil {
+			ref := event.ID{Origin: b.GetMessage().GetOrigin(), Seq: b.GetMessage().GetSeq()}
+			described = append(described, wire.Bookmark{Conv: conv, Ref: ref})
+		}
+	}
+	return described
 }
 
 // splitConvs returns the IDs of conversations that follow each other.

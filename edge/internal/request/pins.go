@@ -7,7 +7,6 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/history"
 )
 
 var pinRecords = []declaration{
@@ -38,11 +37,5 @@ func listPins(ctx context.Context, s *Session, f *wire.ListPins) (wire.ServerFra
 	if len(ids) == 0 {
 		return &wire.Page{Re: f.ID, Conv: f.Conv}, nil
 	}
-	query := history.Query{Messages: ids, Limit: f.Limit, Bytes: s.Queues.PageBytes(), Member: s.User}
-	page, err := s.Region.History.Page(ctx, f.Conv, query)
-	if err != nil {
-		return nil, err
-	}
-	events := wire.FitPage(page.Events, wire.PageBytes, false)
-	return &wire.Page{Re: f.ID, Conv: f.Conv, Events: events, More: page.More || len(events) < len(page.Events)}, nil
+	return pageOfMessages(ctx, s, f.ID, f.Conv, ids, f.Limit)
 }

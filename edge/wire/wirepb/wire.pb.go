@@ -2024,6 +2024,7 @@ type History struct {
 	After         *string                `protobuf:"bytes,4,opt,name=after,proto3,oneof" json:"after,omitempty"`
 	Limit         *uint64                `protobuf:"varint,5,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
 	Thread        *string                `protobuf:"bytes,380,opt,name=thread,proto3,oneof" json:"thread,omitempty"`
+	Message       *string                `protobuf:"bytes,2610,opt,name=message,proto3,oneof" json:"message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2096,6 +2097,13 @@ func (x *History) GetLimit() uint64 {
 func (x *History) GetThread() string {
 	if x != nil && x.Thread != nil {
 		return *x.Thread
+	}
+	return ""
+}
+
+func (x *History) GetMessage() string {
+	if x != nil && x.Message != nil {
+		return *x.Message
 	}
 	return ""
 }
@@ -5071,6 +5079,8 @@ type Notify struct {
 	EmailCode     *string                `protobuf:"bytes,650,opt,name=email_code,json=emailCode,proto3,oneof" json:"email_code,omitempty"`
 	Favourite     *bool                  `protobuf:"varint,800,opt,name=favourite,proto3,oneof" json:"favourite,omitempty"`
 	MarkedUnread  *bool                  `protobuf:"varint,801,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"`
+	Ref           *string                `protobuf:"bytes,2610,opt,name=ref,proto3,oneof" json:"ref,omitempty"`
+	Saved         *bool                  `protobuf:"varint,2611,opt,name=saved,proto3,oneof" json:"saved,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5157,6 +5167,20 @@ func (x *Notify) GetFavourite() bool {
 func (x *Notify) GetMarkedUnread() bool {
 	if x != nil && x.MarkedUnread != nil {
 		return *x.MarkedUnread
+	}
+	return false
+}
+
+func (x *Notify) GetRef() string {
+	if x != nil && x.Ref != nil {
+		return *x.Ref
+	}
+	return ""
+}
+
+func (x *Notify) GetSaved() bool {
+	if x != nil && x.Saved != nil {
+		return *x.Saved
 	}
 	return false
 }
@@ -5557,6 +5581,8 @@ type Notifications struct {
 	Favourites     []string               `protobuf:"bytes,800,rep,name=favourites,proto3" json:"favourites,omitempty"`
 	MarkedUnread   []string               `protobuf:"bytes,801,rep,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
 	Changed        *uint64                `protobuf:"varint,802,opt,name=changed,proto3,oneof" json:"changed,omitempty"`
+	Saved          []*Bookmark            `protobuf:"bytes,2610,rep,name=saved,proto3" json:"saved,omitempty"`
+	UnreadFrom     []*Bookmark            `protobuf:"bytes,2611,rep,name=unread_from,json=unreadFrom,proto3" json:"unread_from,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -5654,6 +5680,72 @@ func (x *Notifications) GetChanged() uint64 {
 	return 0
 }
 
+func (x *Notifications) GetSaved() []*Bookmark {
+	if x != nil {
+		return x.Saved
+	}
+	return nil
+}
+
+func (x *Notifications) GetUnreadFrom() []*Bookmark {
+	if x != nil {
+		return x.UnreadFrom
+	}
+	return nil
+}
+
+type Bookmark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Ref           string                 `protobuf:"bytes,2,opt,name=ref,proto3" json:"ref,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Bookmark) Reset() {
+	*x = Bookmark{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Bookmark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Bookmark) ProtoMessage() {}
+
+func (x *Bookmark) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
+func (*Bookmark) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *Bookmark) GetConv() string {
+	if x != nil {
+		return x.Conv
+	}
+	return ""
+}
+
+func (x *Bookmark) GetRef() string {
+	if x != nil {
+		return x.Ref
+	}
+	return ""
+}
+
 // LevelOfConv is an entry of an object in JSON.
 type LevelOfConv struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5665,7 +5757,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5677,7 +5769,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5690,7 +5782,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -5724,7 +5816,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5736,7 +5828,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5749,7 +5841,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Profile) GetUser() string {
@@ -5826,7 +5918,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5838,7 +5930,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5851,7 +5943,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -5891,7 +5983,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5903,7 +5995,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5916,7 +6008,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -5986,7 +6078,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5998,7 +6090,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6011,7 +6103,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -6052,7 +6144,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6064,7 +6156,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6077,7 +6169,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -6154,7 +6246,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6166,7 +6258,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6179,7 +6271,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -6228,7 +6320,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6240,7 +6332,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6253,7 +6345,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -6389,7 +6481,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6401,7 +6493,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6414,7 +6506,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -6469,7 +6561,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6481,7 +6573,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6494,7 +6586,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Place) GetName() string {
@@ -6523,7 +6615,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6535,7 +6627,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6548,7 +6640,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -6609,7 +6701,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6621,7 +6713,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6634,7 +6726,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -6801,7 +6893,7 @@ type Records struct {
 
 func (x *Records) Reset() {
 	*x = Records{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6813,7 +6905,7 @@ func (x *Records) String() string {
 func (*Records) ProtoMessage() {}
 
 func (x *Records) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6826,7 +6918,7 @@ func (x *Records) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Records.ProtoReflect.Descriptor instead.
 func (*Records) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Records) GetRe() uint64 {
@@ -6858,7 +6950,7 @@ type RecordSet struct {
 
 func (x *RecordSet) Reset() {
 	*x = RecordSet{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6870,7 +6962,7 @@ func (x *RecordSet) String() string {
 func (*RecordSet) ProtoMessage() {}
 
 func (x *RecordSet) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6883,7 +6975,7 @@ func (x *RecordSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
 func (*RecordSet) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *RecordSet) GetUser() string {
@@ -6945,7 +7037,7 @@ type RecordsChanged struct {
 
 func (x *RecordsChanged) Reset() {
 	*x = RecordsChanged{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6957,7 +7049,7 @@ func (x *RecordsChanged) String() string {
 func (*RecordsChanged) ProtoMessage() {}
 
 func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6970,7 +7062,7 @@ func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordsChanged.ProtoReflect.Descriptor instead.
 func (*RecordsChanged) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RecordsChanged) GetUser() string {
@@ -6999,7 +7091,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7011,7 +7103,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7024,7 +7116,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -7066,7 +7158,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7078,7 +7170,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7091,7 +7183,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -7127,7 +7219,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7139,7 +7231,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7152,7 +7244,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -7198,7 +7290,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7210,7 +7302,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7223,7 +7315,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Room) GetId() string {
@@ -7289,7 +7381,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7301,7 +7393,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7314,7 +7406,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -7370,7 +7462,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7382,7 +7474,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7395,7 +7487,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Member) GetUser() string {
@@ -7431,7 +7523,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7443,7 +7535,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7456,7 +7548,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -7514,7 +7606,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7526,7 +7618,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7539,7 +7631,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Event) GetConv() string {
@@ -7690,7 +7782,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7702,7 +7794,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7715,7 +7807,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *File) GetId() string {
@@ -7783,7 +7875,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7795,7 +7887,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7808,7 +7900,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -7880,7 +7972,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7892,7 +7984,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7905,7 +7997,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -7963,7 +8055,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7975,7 +8067,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7988,7 +8080,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -8087,7 +8179,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8099,7 +8191,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8112,7 +8204,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Preview) GetId() string {
@@ -8155,7 +8247,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8167,7 +8259,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8180,7 +8272,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -8223,7 +8315,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8235,7 +8327,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8248,7 +8340,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -8289,7 +8381,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8301,7 +8393,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8314,7 +8406,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Gap) GetConv() string {
@@ -8344,7 +8436,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8356,7 +8448,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8369,7 +8461,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -8417,7 +8509,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8429,7 +8521,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8442,7 +8534,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -8469,7 +8561,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8481,7 +8573,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8494,7 +8586,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -8521,7 +8613,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8533,7 +8625,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8546,7 +8638,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -8576,7 +8668,7 @@ type SignalNotice struct {
 
 func (x *SignalNotice) Reset() {
 	*x = SignalNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8588,7 +8680,7 @@ func (x *SignalNotice) String() string {
 func (*SignalNotice) ProtoMessage() {}
 
 func (x *SignalNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8601,7 +8693,7 @@ func (x *SignalNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignalNotice.ProtoReflect.Descriptor instead.
 func (*SignalNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *SignalNotice) GetConv() string {
@@ -8651,7 +8743,7 @@ type ICE struct {
 
 func (x *ICE) Reset() {
 	*x = ICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8663,7 +8755,7 @@ func (x *ICE) String() string {
 func (*ICE) ProtoMessage() {}
 
 func (x *ICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8676,7 +8768,7 @@ func (x *ICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICE.ProtoReflect.Descriptor instead.
 func (*ICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ICE) GetRe() uint64 {
@@ -8718,7 +8810,7 @@ type ICEServer struct {
 
 func (x *ICEServer) Reset() {
 	*x = ICEServer{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8730,7 +8822,7 @@ func (x *ICEServer) String() string {
 func (*ICEServer) ProtoMessage() {}
 
 func (x *ICEServer) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8743,7 +8835,7 @@ func (x *ICEServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
 func (*ICEServer) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ICEServer) GetUsername() string {
@@ -8779,7 +8871,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8791,7 +8883,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8804,7 +8896,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Presence) GetUser() string {
@@ -8845,7 +8937,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8857,7 +8949,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8870,7 +8962,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -8900,7 +8992,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8912,7 +9004,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8925,7 +9017,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -8974,7 +9066,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8986,7 +9078,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8999,7 +9091,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Goaway) GetReason() string {
@@ -9032,7 +9124,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9044,7 +9136,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9057,7 +9149,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -9234,18 +9326,21 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bOpenFile\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04file\x18\x03 \x01(\tR\x04file\"\xc8\x01\n" +
+	"\x04file\x18\x03 \x01(\tR\x04file\"\xf4\x01\n" +
 	"\aHistory\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x1b\n" +
 	"\x06before\x18\x03 \x01(\tH\x00R\x06before\x88\x01\x01\x12\x19\n" +
 	"\x05after\x18\x04 \x01(\tH\x01R\x05after\x88\x01\x01\x12\x19\n" +
 	"\x05limit\x18\x05 \x01(\x04H\x02R\x05limit\x88\x01\x01\x12\x1c\n" +
-	"\x06thread\x18\xfc\x02 \x01(\tH\x03R\x06thread\x88\x01\x01B\t\n" +
+	"\x06thread\x18\xfc\x02 \x01(\tH\x03R\x06thread\x88\x01\x01\x12\x1e\n" +
+	"\amessage\x18\xb2\x14 \x01(\tH\x04R\amessage\x88\x01\x01B\t\n" +
 	"\a_beforeB\b\n" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\t\n" +
-	"\a_thread\"\x8c\x01\n" +
+	"\a_threadB\n" +
+	"\n" +
+	"\b_message\"\x8c\x01\n" +
 	"\x04List\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x19\n" +
 	"\x05after\x18\x02 \x01(\tH\x00R\x05after\x88\x01\x01\x12\x19\n" +
@@ -9535,7 +9630,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04auth\x18\x02 \x01(\tR\x04auth\"4\n" +
 	"\x06Unpush\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
-	"\bendpoint\x18\x02 \x01(\tR\bendpoint\"\xea\x02\n" +
+	"\bendpoint\x18\x02 \x01(\tR\bendpoint\"\xb0\x03\n" +
 	"\x06Notify\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x04conv\x18\x02 \x01(\tH\x00R\x04conv\x88\x01\x01\x12\x19\n" +
@@ -9545,7 +9640,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"email_code\x18\x8a\x05 \x01(\tH\x04R\temailCode\x88\x01\x01\x12\"\n" +
 	"\tfavourite\x18\xa0\x06 \x01(\bH\x05R\tfavourite\x88\x01\x01\x12)\n" +
-	"\rmarked_unread\x18\xa1\x06 \x01(\bH\x06R\fmarkedUnread\x88\x01\x01B\a\n" +
+	"\rmarked_unread\x18\xa1\x06 \x01(\bH\x06R\fmarkedUnread\x88\x01\x01\x12\x16\n" +
+	"\x03ref\x18\xb2\x14 \x01(\tH\aR\x03ref\x88\x01\x01\x12\x1a\n" +
+	"\x05saved\x18\xb3\x14 \x01(\bH\bR\x05saved\x88\x01\x01B\a\n" +
 	"\x05_convB\b\n" +
 	"\x06_levelB\b\n" +
 	"\x06_quietB\b\n" +
@@ -9553,7 +9650,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\v_email_codeB\f\n" +
 	"\n" +
 	"_favouriteB\x10\n" +
-	"\x0e_marked_unread\"l\n" +
+	"\x0e_marked_unreadB\x06\n" +
+	"\x04_refB\b\n" +
+	"\x06_saved\"l\n" +
 	"\n" +
 	"QuietHours\x12\x17\n" +
 	"\x04from\x18\x01 \x01(\tH\x00R\x04from\x88\x01\x01\x12\x13\n" +
@@ -9593,7 +9692,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05spans\x18\x02 \x03(\v2\x16.parley.client.v1.SpanR\x05spans\".\n" +
 	"\x04Span\x12\x14\n" +
 	"\x05start\x18\x01 \x01(\x04R\x05start\x12\x10\n" +
-	"\x03end\x18\x02 \x01(\x04R\x03end\"\xa3\x03\n" +
+	"\x03end\x18\x02 \x01(\x04R\x03end\"\x94\x04\n" +
 	"\rNotifications\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x19\n" +
 	"\x05level\x18\x02 \x01(\tH\x01R\x05level\x88\x01\x01\x123\n" +
@@ -9605,14 +9704,20 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"favourites\x18\xa0\x06 \x03(\tR\n" +
 	"favourites\x12$\n" +
 	"\rmarked_unread\x18\xa1\x06 \x03(\tR\fmarkedUnread\x12\x1e\n" +
-	"\achanged\x18\xa2\x06 \x01(\x04H\x05R\achanged\x88\x01\x01B\x05\n" +
+	"\achanged\x18\xa2\x06 \x01(\x04H\x05R\achanged\x88\x01\x01\x121\n" +
+	"\x05saved\x18\xb2\x14 \x03(\v2\x1a.parley.client.v1.BookmarkR\x05saved\x12<\n" +
+	"\vunread_from\x18\xb3\x14 \x03(\v2\x1a.parley.client.v1.BookmarkR\n" +
+	"unreadFromB\x05\n" +
 	"\x03_reB\b\n" +
 	"\x06_levelB\b\n" +
 	"\x06_quietB\b\n" +
 	"\x06_emailB\x12\n" +
 	"\x10_email_confirmedB\n" +
 	"\n" +
-	"\b_changed\"7\n" +
+	"\b_changed\"0\n" +
+	"\bBookmark\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x10\n" +
+	"\x03ref\x18\x02 \x01(\tR\x03ref\"7\n" +
 	"\vLevelOfConv\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x14\n" +
 	"\x05level\x18\x02 \x01(\tR\x05level\"\xf9\x02\n" +
@@ -10044,7 +10149,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 107)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -10109,49 +10214,50 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FoundMessage)(nil),     // 60: parley.client.v1.FoundMessage
 	(*Span)(nil),             // 61: parley.client.v1.Span
 	(*Notifications)(nil),    // 62: parley.client.v1.Notifications
-	(*LevelOfConv)(nil),      // 63: parley.client.v1.LevelOfConv
-	(*Profile)(nil),          // 64: parley.client.v1.Profile
-	(*Profiles)(nil),         // 65: parley.client.v1.Profiles
-	(*Invitation)(nil),       // 66: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 67: parley.client.v1.Invitations
-	(*Bot)(nil),              // 68: parley.client.v1.Bot
-	(*Bots)(nil),             // 69: parley.client.v1.Bots
-	(*Welcome)(nil),          // 70: parley.client.v1.Welcome
-	(*Limits)(nil),           // 71: parley.client.v1.Limits
-	(*Place)(nil),            // 72: parley.client.v1.Place
-	(*Conversations)(nil),    // 73: parley.client.v1.Conversations
-	(*Conversation)(nil),     // 74: parley.client.v1.Conversation
-	(*Records)(nil),          // 75: parley.client.v1.Records
-	(*RecordSet)(nil),        // 76: parley.client.v1.RecordSet
-	(*RecordsChanged)(nil),   // 77: parley.client.v1.RecordsChanged
-	(*Bans)(nil),             // 78: parley.client.v1.Bans
-	(*BannedUser)(nil),       // 79: parley.client.v1.BannedUser
-	(*Rooms)(nil),            // 80: parley.client.v1.Rooms
-	(*Room)(nil),             // 81: parley.client.v1.Room
-	(*Unread)(nil),           // 82: parley.client.v1.Unread
-	(*Member)(nil),           // 83: parley.client.v1.Member
-	(*Members)(nil),          // 84: parley.client.v1.Members
-	(*Event)(nil),            // 85: parley.client.v1.Event
-	(*File)(nil),             // 86: parley.client.v1.File
-	(*Sent)(nil),             // 87: parley.client.v1.Sent
-	(*Page)(nil),             // 88: parley.client.v1.Page
-	(*Thread)(nil),           // 89: parley.client.v1.Thread
-	(*Preview)(nil),          // 90: parley.client.v1.Preview
-	(*Threads)(nil),          // 91: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 92: parley.client.v1.ThreadMark
-	(*Gap)(nil),              // 93: parley.client.v1.Gap
-	(*MarkNotice)(nil),       // 94: parley.client.v1.MarkNotice
-	(*DmSettings)(nil),       // 95: parley.client.v1.DmSettings
-	(*MemberMark)(nil),       // 96: parley.client.v1.MemberMark
-	(*TypingNotice)(nil),     // 97: parley.client.v1.TypingNotice
-	(*SignalNotice)(nil),     // 98: parley.client.v1.SignalNotice
-	(*ICE)(nil),              // 99: parley.client.v1.ICE
-	(*ICEServer)(nil),        // 100: parley.client.v1.ICEServer
-	(*Presence)(nil),         // 101: parley.client.v1.Presence
-	(*OK)(nil),               // 102: parley.client.v1.OK
-	(*Error)(nil),            // 103: parley.client.v1.Error
-	(*Goaway)(nil),           // 104: parley.client.v1.Goaway
-	(*Outage)(nil),           // 105: parley.client.v1.Outage
+	(*Bookmark)(nil),         // 63: parley.client.v1.Bookmark
+	(*LevelOfConv)(nil),      // 64: parley.client.v1.LevelOfConv
+	(*Profile)(nil),          // 65: parley.client.v1.Profile
+	(*Profiles)(nil),         // 66: parley.client.v1.Profiles
+	(*Invitation)(nil),       // 67: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 68: parley.client.v1.Invitations
+	(*Bot)(nil),              // 69: parley.client.v1.Bot
+	(*Bots)(nil),             // 70: parley.client.v1.Bots
+	(*Welcome)(nil),          // 71: parley.client.v1.Welcome
+	(*Limits)(nil),           // 72: parley.client.v1.Limits
+	(*Place)(nil),            // 73: parley.client.v1.Place
+	(*Conversations)(nil),    // 74: parley.client.v1.Conversations
+	(*Conversation)(nil),     // 75: parley.client.v1.Conversation
+	(*Records)(nil),          // 76: parley.client.v1.Records
+	(*RecordSet)(nil),        // 77: parley.client.v1.RecordSet
+	(*RecordsChanged)(nil),   // 78: parley.client.v1.RecordsChanged
+	(*Bans)(nil),             // 79: parley.client.v1.Bans
+	(*BannedUser)(nil),       // 80: parley.client.v1.BannedUser
+	(*Rooms)(nil),            // 81: parley.client.v1.Rooms
+	(*Room)(nil),             // 82: parley.client.v1.Room
+	(*Unread)(nil),           // 83: parley.client.v1.Unread
+	(*Member)(nil),           // 84: parley.client.v1.Member
+	(*Members)(nil),          // 85: parley.client.v1.Members
+	(*Event)(nil),            // 86: parley.client.v1.Event
+	(*File)(nil),             // 87: parley.client.v1.File
+	(*Sent)(nil),             // 88: parley.client.v1.Sent
+	(*Page)(nil),             // 89: parley.client.v1.Page
+	(*Thread)(nil),           // 90: parley.client.v1.Thread
+	(*Preview)(nil),          // 91: parley.client.v1.Preview
+	(*Threads)(nil),          // 92: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 93: parley.client.v1.ThreadMark
+	(*Gap)(nil),              // 94: parley.client.v1.Gap
+	(*MarkNotice)(nil),       // 95: parley.client.v1.MarkNotice
+	(*DmSettings)(nil),       // 96: parley.client.v1.DmSettings
+	(*MemberMark)(nil),       // 97: parley.client.v1.MemberMark
+	(*TypingNotice)(nil),     // 98: parley.client.v1.TypingNotice
+	(*SignalNotice)(nil),     // 99: parley.client.v1.SignalNotice
+	(*ICE)(nil),              // 100: parley.client.v1.ICE
+	(*ICEServer)(nil),        // 101: parley.client.v1.ICEServer
+	(*Presence)(nil),         // 102: parley.client.v1.Presence
+	(*OK)(nil),               // 103: parley.client.v1.OK
+	(*Error)(nil),            // 104: parley.client.v1.Error
+	(*Goaway)(nil),           // 105: parley.client.v1.Goaway
+	(*Outage)(nil),           // 106: parley.client.v1.Outage
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	2,   // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -10210,37 +10316,37 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	24,  // 53: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
 	24,  // 54: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
 	25,  // 55: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	70,  // 56: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	73,  // 57: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	74,  // 58: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	84,  // 59: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	78,  // 60: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	80,  // 61: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	85,  // 62: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	87,  // 63: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	88,  // 64: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	93,  // 65: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	94,  // 66: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	89,  // 67: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	91,  // 68: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	92,  // 69: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	97,  // 70: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	98,  // 71: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
-	99,  // 72: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
-	101, // 73: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	102, // 74: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	102, // 75: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	103, // 76: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	104, // 77: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	105, // 78: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	68,  // 79: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	69,  // 80: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	64,  // 81: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	65,  // 82: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	75,  // 83: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
-	77,  // 84: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
-	66,  // 85: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	67,  // 86: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	71,  // 56: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	74,  // 57: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	75,  // 58: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	85,  // 59: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	79,  // 60: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	81,  // 61: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	86,  // 62: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	88,  // 63: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	89,  // 64: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	94,  // 65: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	95,  // 66: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	90,  // 67: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	92,  // 68: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	93,  // 69: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	98,  // 70: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	99,  // 71: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
+	100, // 72: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
+	102, // 73: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	103, // 74: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	103, // 75: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	104, // 76: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	105, // 77: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	106, // 78: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	69,  // 79: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	70,  // 80: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	65,  // 81: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	66,  // 82: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	76,  // 83: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
+	78,  // 84: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
+	67,  // 85: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	68,  // 86: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
 	59,  // 87: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
 	57,  // 88: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
 	62,  // 89: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
@@ -10254,43 +10360,45 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	53,  // 97: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
 	56,  // 98: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
 	58,  // 99: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	85,  // 100: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	85,  // 101: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	86,  // 100: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	86,  // 101: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
 	60,  // 102: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	85,  // 103: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	86,  // 103: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
 	61,  // 104: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	63,  // 105: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	64,  // 105: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
 	56,  // 106: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	64,  // 107: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	66,  // 108: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	68,  // 109: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	74,  // 110: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	71,  // 111: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	72,  // 112: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	74,  // 113: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	83,  // 114: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	85,  // 115: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	85,  // 116: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	82,  // 117: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	76,  // 118: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	79,  // 119: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	81,  // 120: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	83,  // 121: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	86,  // 122: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	85,  // 123: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	89,  // 124: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	90,  // 125: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	90,  // 126: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	89,  // 127: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	96,  // 128: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	95,  // 129: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	100, // 130: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	72,  // 131: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	132, // [132:132] is the sub-list for method output_type
-	132, // [132:132] is the sub-list for method input_type
-	132, // [132:132] is the sub-list for extension type_name
-	132, // [132:132] is the sub-list for extension extendee
-	0,   // [0:132] is the sub-list for field type_name
+	63,  // 107: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	63,  // 108: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	65,  // 109: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	67,  // 110: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	69,  // 111: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	75,  // 112: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	72,  // 113: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	73,  // 114: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	75,  // 115: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	84,  // 116: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	86,  // 117: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	86,  // 118: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	83,  // 119: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	77,  // 120: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	80,  // 121: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	82,  // 122: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	84,  // 123: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	87,  // 124: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	86,  // 125: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	90,  // 126: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	91,  // 127: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	91,  // 128: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	90,  // 129: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	97,  // 130: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	96,  // 131: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	101, // 132: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	73,  // 133: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	134, // [134:134] is the sub-list for method output_type
+	134, // [134:134] is the sub-list for method input_type
+	134, // [134:134] is the sub-list for extension type_name
+	134, // [134:134] is the sub-list for extension extendee
+	0,   // [0:134] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -10427,41 +10535,41 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[91].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[94].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[98].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[95].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[99].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[103].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[104].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   106,
+			NumMessages:   107,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57, 0}
 }
 
 type Event struct {
@@ -4694,6 +4694,7 @@ type NotificationSettings struct {
 	Stamps         *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                        // set by the state, from version 4 on
 	UnsubscribeKey string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"` // in the links of digests, until another address is set; from version 4 on
 	EmailEpoch     *AccessEpoch           `protobuf:"bytes,2530,opt,name=email_epoch,json=emailEpoch,proto3" json:"email_epoch,omitempty"`             // in which email was set; set by the state, from version 5 on
+	Bookmarks      *Bookmarks             `protobuf:"bytes,2610,opt,name=bookmarks,proto3" json:"bookmarks,omitempty"`                                 // from version 5 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -4840,6 +4841,134 @@ func (x *NotificationSettings) GetEmailEpoch() *AccessEpoch {
 	return nil
 }
 
+func (x *NotificationSettings) GetBookmarks() *Bookmarks {
+	if x != nil {
+		return x.Bookmarks
+	}
+	return nil
+}
+
+// Bookmarks are the messages that a user wants to return to: see state/bookmarks.go.
+type Bookmarks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Saved         []*Bookmark            `protobuf:"bytes,1,rep,name=saved,proto3" json:"saved,omitempty"`                             // the oldest first
+	UnreadFrom    []*Bookmark            `protobuf:"bytes,2,rep,name=unread_from,json=unreadFrom,proto3" json:"unread_from,omitempty"` // at most one for each conversation; it counts while that is marked as unread
+	Ts            int64                  `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"`                                  // of the latest change
+	Stamps        *FieldStamps           `protobuf:"bytes,4,opt,name=stamps,proto3" json:"stamps,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Bookmarks) Reset() {
+	*x = Bookmarks{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Bookmarks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Bookmarks) ProtoMessage() {}
+
+func (x *Bookmarks) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
+func (*Bookmarks) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Bookmarks) GetSaved() []*Bookmark {
+	if x != nil {
+		return x.Saved
+	}
+	return nil
+}
+
+func (x *Bookmarks) GetUnreadFrom() []*Bookmark {
+	if x != nil {
+		return x.UnreadFrom
+	}
+	return nil
+}
+
+func (x *Bookmarks) GetTs() int64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *Bookmarks) GetStamps() *FieldStamps {
+	if x != nil {
+		return x.Stamps
+	}
+	return nil
+}
+
+type Bookmark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Message       *Pos                   `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Bookmark) Reset() {
+	*x = Bookmark{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Bookmark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Bookmark) ProtoMessage() {}
+
+func (x *Bookmark) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
+func (*Bookmark) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *Bookmark) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *Bookmark) GetMessage() *Pos {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
 // EmailCode confirms an e-mail address to which it was sent.
 type EmailCode struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4852,7 +4981,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4864,7 +4993,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4877,7 +5006,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -4913,7 +5042,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4925,7 +5054,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4938,7 +5067,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -4977,7 +5106,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4989,7 +5118,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5002,7 +5131,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5059,7 +5188,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5071,7 +5200,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5084,7 +5213,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -5125,13 +5254,15 @@ type NotificationChange struct {
 	MarkedUnread   *bool                  `protobuf:"varint,801,opt,name=marked_unread,json=markedUnread,proto3,oneof" json:"marked_unread,omitempty"` // conv is shown as unread
 	Issued         int64                  `protobuf:"varint,820,opt,name=issued,proto3" json:"issued,omitempty"`                                       // with email: when the token of the request was issued, Unix seconds; 0 if unknown
 	UnsubscribeKey string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"` // is stored unless the settings have one
+	Message        *Pos                   `protobuf:"bytes,2610,opt,name=message,proto3" json:"message,omitempty"`                                     // of conv: the first unread one for marked_unread, and the subject of saved; from version 5 on
+	Saved          *bool                  `protobuf:"varint,2611,opt,name=saved,proto3,oneof" json:"saved,omitempty"`                                  // from version 5 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5143,7 +5274,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5156,7 +5287,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -5257,6 +5388,20 @@ func (x *NotificationChange) GetUnsubscribeKey() string {
 	return ""
 }
 
+func (x *NotificationChange) GetMessage() *Pos {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *NotificationChange) GetSaved() bool {
+	if x != nil && x.Saved != nil {
+		return *x.Saved
+	}
+	return false
+}
+
 // Notice records that a user was notified of unread messages in a conversation, or is to be. It is in the shard of the
 // conversation. Without a conversation, in the shard of the user, it records that a digest by e-mail is due. The regions that may
 // serve the user have it.
@@ -5281,7 +5426,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5293,7 +5438,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5306,7 +5451,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Notice) GetUser() string {
@@ -5413,7 +5558,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5425,7 +5570,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5438,7 +5583,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -5489,7 +5634,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5501,7 +5646,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5514,7 +5659,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5607,7 +5752,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5619,7 +5764,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5632,7 +5777,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -5675,7 +5820,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5687,7 +5832,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5700,7 +5845,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -5737,7 +5882,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5749,7 +5894,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5762,7 +5907,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -5810,7 +5955,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5822,7 +5967,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5835,7 +5980,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -5906,7 +6051,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5918,7 +6063,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5931,7 +6076,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -5971,7 +6116,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5983,7 +6128,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5996,7 +6141,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -6066,7 +6211,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6078,7 +6223,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6091,7 +6236,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -6143,7 +6288,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6155,7 +6300,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6168,7 +6313,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Conversation) GetKind() string {
@@ -6370,7 +6515,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6382,7 +6527,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6395,7 +6540,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -6418,7 +6563,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6430,7 +6575,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6443,7 +6588,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -6487,7 +6632,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6499,7 +6644,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6512,7 +6657,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Replica) GetRegion() string {
@@ -6559,7 +6704,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6571,7 +6716,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6584,7 +6729,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -6664,7 +6809,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6676,7 +6821,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6689,7 +6834,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -6845,7 +6990,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6857,7 +7002,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6870,7 +7015,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -6926,7 +7071,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6938,7 +7083,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6951,7 +7096,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Row) GetConv() []byte {
@@ -7087,7 +7232,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7099,7 +7244,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7112,7 +7257,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -7686,7 +7831,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"hides_time\x18\x04 \x01(\bH\x01R\thidesTime\x88\x01\x01B\f\n" +
 	"\n" +
 	"_time_zoneB\r\n" +
-	"\v_hides_time\"\xe2\x04\n" +
+	"\v_hides_time\"\x9b\x05\n" +
 	"\x14NotificationSettings\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12E\n" +
 	"\rsubscriptions\x18\x02 \x03(\v2\x1f.parley.log.v1.PushSubscriptionR\rsubscriptions\x12\x14\n" +
@@ -7707,7 +7852,17 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12(\n" +
 	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\x12<\n" +
 	"\vemail_epoch\x18\xe2\x13 \x01(\v2\x1a.parley.log.v1.AccessEpochR\n" +
-	"emailEpoch\"U\n" +
+	"emailEpoch\x127\n" +
+	"\tbookmarks\x18\xb2\x14 \x01(\v2\x18.parley.log.v1.BookmarksR\tbookmarks\"\xb8\x01\n" +
+	"\tBookmarks\x12-\n" +
+	"\x05saved\x18\x01 \x03(\v2\x17.parley.log.v1.BookmarkR\x05saved\x128\n" +
+	"\vunread_from\x18\x02 \x03(\v2\x17.parley.log.v1.BookmarkR\n" +
+	"unreadFrom\x12\x0e\n" +
+	"\x02ts\x18\x03 \x01(\x03R\x02ts\x122\n" +
+	"\x06stamps\x18\x04 \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\"L\n" +
+	"\bBookmark\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12,\n" +
+	"\amessage\x18\x02 \x01(\v2\x12.parley.log.v1.PosR\amessage\"U\n" +
 	"\tEmailCode\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\aexpires\x18\x02 \x01(\x03R\aexpires\x12\x1a\n" +
@@ -7728,7 +7883,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"QuietHours\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\rR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\rR\x02to\x12\x12\n" +
-	"\x04zone\x18\x03 \x01(\tR\x04zone\"\x9c\x04\n" +
+	"\x04zone\x18\x03 \x01(\tR\x04zone\"\xf1\x04\n" +
 	"\x12NotificationChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12=\n" +
 	"\tsubscribe\x18\x02 \x01(\v2\x1f.parley.log.v1.PushSubscriptionR\tsubscribe\x12 \n" +
@@ -7743,11 +7898,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tfavourite\x18\xa0\x06 \x01(\bH\x01R\tfavourite\x88\x01\x01\x12)\n" +
 	"\rmarked_unread\x18\xa1\x06 \x01(\bH\x02R\fmarkedUnread\x88\x01\x01\x12\x17\n" +
 	"\x06issued\x18\xb4\x06 \x01(\x03R\x06issued\x12(\n" +
-	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKeyB\b\n" +
+	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\x12-\n" +
+	"\amessage\x18\xb2\x14 \x01(\v2\x12.parley.log.v1.PosR\amessage\x12\x1a\n" +
+	"\x05saved\x18\xb3\x14 \x01(\bH\x03R\x05saved\x88\x01\x01B\b\n" +
 	"\x06_emailB\f\n" +
 	"\n" +
 	"_favouriteB\x10\n" +
-	"\x0e_marked_unread\"\x80\x03\n" +
+	"\x0e_marked_unreadB\b\n" +
+	"\x06_saved\"\x80\x03\n" +
 	"\x06Notice\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12.\n" +
@@ -7965,7 +8123,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -8014,99 +8172,101 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*UserStatus)(nil),           // 44: parley.log.v1.UserStatus
 	(*ProfileChange)(nil),        // 45: parley.log.v1.ProfileChange
 	(*NotificationSettings)(nil), // 46: parley.log.v1.NotificationSettings
-	(*EmailCode)(nil),            // 47: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 48: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 49: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 50: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 51: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 52: parley.log.v1.Notice
-	(*Notices)(nil),              // 53: parley.log.v1.Notices
-	(*Invitation)(nil),           // 54: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 55: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 56: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 57: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 58: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 59: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 60: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 61: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 62: parley.log.v1.Conversation
-	(*Thread)(nil),               // 63: parley.log.v1.Thread
-	(*EventRef)(nil),             // 64: parley.log.v1.EventRef
-	(*Replica)(nil),              // 65: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 66: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 67: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 68: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 69: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 70: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 71: parley.log.v1.Pos
-	(*Place)(nil),                // 72: parley.log.v1.Place
-	(*Ban)(nil),                  // 73: parley.log.v1.Ban
-	(*Decision)(nil),             // 74: parley.log.v1.Decision
-	(*RoomSettings)(nil),         // 75: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 76: parley.log.v1.Zone
-	(*Imported)(nil),             // 77: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 78: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 79: parley.log.v1.SignUpRule
-	(*Report)(nil),               // 80: parley.log.v1.Report
-	(*AddRecords)(nil),           // 81: parley.log.v1.AddRecords
-	(*RecordSet)(nil),            // 82: parley.log.v1.RecordSet
-	(*Retention)(nil),            // 83: parley.log.v1.Retention
-	(*Measurements)(nil),         // 84: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 85: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 86: parley.log.v1.Seen
-	(*Binding)(nil),              // 87: parley.log.v1.Binding
-	(*Reservation)(nil),          // 88: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 89: parley.log.v1.LoginChange
-	(*Login)(nil),                // 90: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 91: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 92: parley.log.v1.Newcomers
-	(*Account)(nil),              // 93: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 94: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 95: parley.log.v1.Placement
-	(*Warrant)(nil),              // 96: parley.log.v1.Warrant
-	(*AccessEpoch)(nil),          // 97: parley.log.v1.AccessEpoch
-	(*DeliveryTrace)(nil),        // 98: parley.log.v1.DeliveryTrace
+	(*Bookmarks)(nil),            // 47: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 48: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 49: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 50: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 51: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 52: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 53: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 54: parley.log.v1.Notice
+	(*Notices)(nil),              // 55: parley.log.v1.Notices
+	(*Invitation)(nil),           // 56: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 57: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 58: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 59: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 60: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 61: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 62: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 63: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 64: parley.log.v1.Conversation
+	(*Thread)(nil),               // 65: parley.log.v1.Thread
+	(*EventRef)(nil),             // 66: parley.log.v1.EventRef
+	(*Replica)(nil),              // 67: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 68: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 69: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 70: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 71: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 72: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 73: parley.log.v1.Pos
+	(*Place)(nil),                // 74: parley.log.v1.Place
+	(*Ban)(nil),                  // 75: parley.log.v1.Ban
+	(*Decision)(nil),             // 76: parley.log.v1.Decision
+	(*RoomSettings)(nil),         // 77: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 78: parley.log.v1.Zone
+	(*Imported)(nil),             // 79: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 80: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 81: parley.log.v1.SignUpRule
+	(*Report)(nil),               // 82: parley.log.v1.Report
+	(*AddRecords)(nil),           // 83: parley.log.v1.AddRecords
+	(*RecordSet)(nil),            // 84: parley.log.v1.RecordSet
+	(*Retention)(nil),            // 85: parley.log.v1.Retention
+	(*Measurements)(nil),         // 86: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 87: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 88: parley.log.v1.Seen
+	(*Binding)(nil),              // 89: parley.log.v1.Binding
+	(*Reservation)(nil),          // 90: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 91: parley.log.v1.LoginChange
+	(*Login)(nil),                // 92: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 93: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 94: parley.log.v1.Newcomers
+	(*Account)(nil),              // 95: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 96: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 97: parley.log.v1.Placement
+	(*Warrant)(nil),              // 98: parley.log.v1.Warrant
+	(*AccessEpoch)(nil),          // 99: parley.log.v1.AccessEpoch
+	(*DeliveryTrace)(nil),        // 100: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	71,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	73,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	3,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	5,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	72,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	74,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	6,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	71,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	73,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	11,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	12,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	10,  // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	73,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	74,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	75,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	76,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
 	9,   // 12: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	8,   // 13: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	75,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	76,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	77,  // 16: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	71,  // 17: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	72,  // 18: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	71,  // 19: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	77,  // 14: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	78,  // 15: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	79,  // 16: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	73,  // 17: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	74,  // 18: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	73,  // 19: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	18,  // 20: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	13,  // 21: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	71,  // 22: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	71,  // 23: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	71,  // 24: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	71,  // 25: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	71,  // 26: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	71,  // 27: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	73,  // 22: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	73,  // 23: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	73,  // 24: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	73,  // 25: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	73,  // 26: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	73,  // 27: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	17,  // 28: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	17,  // 29: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	71,  // 30: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	71,  // 31: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	71,  // 32: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	78,  // 33: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	73,  // 30: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	73,  // 31: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	73,  // 32: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	80,  // 33: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	20,  // 34: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	21,  // 35: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	58,  // 36: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	60,  // 36: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	31,  // 37: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	79,  // 38: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	81,  // 38: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
 	2,   // 39: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
 	38,  // 40: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
 	38,  // 41: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
@@ -8120,65 +8280,65 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	35,  // 49: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	36,  // 50: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	34,  // 51: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	80,  // 52: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	81,  // 53: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	82,  // 54: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
-	80,  // 55: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	82,  // 52: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	83,  // 53: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	84,  // 54: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
+	82,  // 55: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	38,  // 56: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	83,  // 57: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	84,  // 58: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	85,  // 59: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	86,  // 60: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	85,  // 57: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	86,  // 58: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	87,  // 59: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	88,  // 60: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
 	22,  // 61: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	87,  // 62: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	87,  // 63: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	88,  // 64: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	88,  // 65: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	89,  // 66: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	90,  // 67: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	89,  // 62: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	89,  // 63: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	90,  // 64: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	90,  // 65: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	91,  // 66: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	92,  // 67: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	12,  // 68: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	14,  // 69: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
 	38,  // 70: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	38,  // 71: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	38,  // 72: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	91,  // 73: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	56,  // 74: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	92,  // 75: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	93,  // 73: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	58,  // 74: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	94,  // 75: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	27,  // 76: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	32,  // 77: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	28,  // 78: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	29,  // 79: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	30,  // 80: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	93,  // 81: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	95,  // 81: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	24,  // 82: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	24,  // 83: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
 	33,  // 84: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
 	43,  // 85: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
 	45,  // 86: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	57,  // 87: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	51,  // 88: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	53,  // 89: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	59,  // 87: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	53,  // 88: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	55,  // 89: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
 	42,  // 90: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	31,  // 91: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	55,  // 92: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	48,  // 93: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	56,  // 94: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	79,  // 95: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	94,  // 96: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	95,  // 97: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	57,  // 92: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	50,  // 93: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	58,  // 94: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	81,  // 95: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	96,  // 96: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	97,  // 97: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	23,  // 98: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	71,  // 99: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	96,  // 100: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	73,  // 99: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	98,  // 100: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
 	42,  // 101: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
 	42,  // 102: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	71,  // 103: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	73,  // 103: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
 	9,   // 104: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	71,  // 105: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	73,  // 105: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
 	2,   // 106: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	71,  // 107: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	73,  // 107: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
 	5,   // 108: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	71,  // 109: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	76,  // 110: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	73,  // 109: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	78,  // 110: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
 	5,   // 111: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
 	5,   // 112: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
 	40,  // 113: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
@@ -8187,84 +8347,90 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	2,   // 116: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
 	22,  // 117: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
 	43,  // 118: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	87,  // 119: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	90,  // 120: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	89,  // 119: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	92,  // 120: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
 	46,  // 121: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
 	24,  // 122: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	85,  // 123: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	83,  // 124: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	80,  // 125: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	82,  // 126: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	93,  // 127: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	53,  // 128: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	78,  // 129: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	87,  // 123: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	85,  // 124: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	82,  // 125: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	84,  // 126: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	95,  // 127: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	55,  // 128: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	80,  // 129: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
 	44,  // 130: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
 	43,  // 131: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
 	44,  // 132: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	49,  // 133: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	50,  // 134: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	47,  // 135: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	78,  // 136: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	97,  // 137: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
-	49,  // 138: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	50,  // 139: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	47,  // 140: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	71,  // 141: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	71,  // 142: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	71,  // 143: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	52,  // 144: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	52,  // 145: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	52,  // 146: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	52,  // 147: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	96,  // 148: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	54,  // 149: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 150: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	54,  // 151: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 152: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 153: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	60,  // 154: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	59,  // 155: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 156: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	2,   // 157: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 158: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	61,  // 159: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 160: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	98,  // 161: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 162: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	71,  // 163: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	71,  // 164: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	71,  // 165: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	65,  // 166: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	64,  // 167: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 168: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	71,  // 169: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	71,  // 170: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 171: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	75,  // 172: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	76,  // 173: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	77,  // 174: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	71,  // 175: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 176: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 177: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	71,  // 178: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	31,  // 179: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	79,  // 180: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	70,  // 181: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 182: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 183: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	98,  // 184: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 185: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	12,  // 186: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	71,  // 187: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 188: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 189: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	75,  // 190: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	76,  // 191: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	192, // [192:192] is the sub-list for method output_type
-	192, // [192:192] is the sub-list for method input_type
-	192, // [192:192] is the sub-list for extension type_name
-	192, // [192:192] is the sub-list for extension extendee
-	0,   // [0:192] is the sub-list for field type_name
+	51,  // 133: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	52,  // 134: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	49,  // 135: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	80,  // 136: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	99,  // 137: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
+	47,  // 138: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	48,  // 139: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	48,  // 140: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	80,  // 141: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	73,  // 142: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	51,  // 143: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	52,  // 144: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	49,  // 145: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	73,  // 146: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	73,  // 147: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	73,  // 148: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	73,  // 149: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	54,  // 150: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	54,  // 151: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	54,  // 152: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	54,  // 153: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	98,  // 154: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	56,  // 155: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 156: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	56,  // 157: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 158: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 159: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	62,  // 160: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	61,  // 161: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 162: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	2,   // 163: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 164: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	63,  // 165: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 166: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	100, // 167: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 168: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	73,  // 169: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	73,  // 170: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	73,  // 171: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	67,  // 172: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	66,  // 173: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 174: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	73,  // 175: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	73,  // 176: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 177: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	77,  // 178: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	78,  // 179: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	79,  // 180: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	73,  // 181: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 182: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 183: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	73,  // 184: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	31,  // 185: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	81,  // 186: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	72,  // 187: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 188: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 189: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	100, // 190: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 191: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 192: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	73,  // 193: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 194: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 195: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	77,  // 196: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	78,  // 197: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	198, // [198:198] is the sub-list for method output_type
+	198, // [198:198] is the sub-list for method input_type
+	198, // [198:198] is the sub-list for extension type_name
+	198, // [198:198] is the sub-list for extension extendee
+	0,   // [0:198] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -8291,14 +8457,14 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
 	file_region_commitlog_logpb_log_proto_msgTypes[43].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[49].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[51].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   69,
+			NumMessages:   71,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

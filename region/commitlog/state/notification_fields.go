@@ -125,10 +125,12 @@ func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) err
 		hasChanged = s.merge(received)
 	}
 	merged := notificationsOf(x.GetUser(), s)
+	bookmarks, hasNewBookmarks := t.mergeBookmarks(old.GetBookmarks(), bookmarksIn(x))
+	merged.Bookmarks = bookmarks
 	if hasLostDelivery(old, merged) || hasLostDelivery(x, merged) {
 		t.recordDeletion()
 	}
-	if !hasChanged {
+	if !hasChanged && !hasNewBookmarks {
 		return nil
 	}
 	if err := t.applyRevocations(merged); err != nil {
@@ -174,5 +176,7 @@ func (t *txn) storeWithoutRevoked(x *logpb.NotificationSettings, former []*logpb
 	}
 	s := notificationFields(x)
 	s.latest++ // likewise, in regions of an earlier version
-	return t.storeAndSendNotifications(notificationsOf(x.GetUser(), s), former, t.s.region)
+	stored := notificationsOf(x.GetUser(), s)
+	stored.Bookmarks, _ = t.mergeBookmarks(x.GetBookmarks(), nil)
+	return t.storeAndSendNotifications(stored, former, t.s.region)
 }

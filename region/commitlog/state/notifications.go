@@ -153,12 +153,18 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	if t.version >= versionGrants && settings.GetEmail() != "" {
 		settings.EmailIssued = issued
 	}
+	bookmarks, refusal := t.changeBookmarks(settings, x)
+	if refusal != nil {
+		return Result{Refusal: refusal}, nil
+	}
 	result := Result{}
 	if x.GetCode() != "" {
 		result = confirmEmail(settings, x.GetCode(), t.now)
 	}
 	if t.version >= versionFields {
-		return result, t.mergeNotifications(stampNotifications(former, settings, x), t.s.region)
+		stamped := stampNotifications(former, settings, x)
+		stamped.Bookmarks = bookmarks
+		return result, t.mergeNotifications(stamped, t.s.region)
 	}
 	if err := t.putNotifications(settings); err != nil {
 		return Result{}, err
