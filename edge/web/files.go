@@ -52,6 +52,8 @@ var lazyFolders = []string{
 	pageFolder + "js/e2e",
 	pageFolder + "js/panel",
 	pageFolder + "js/peer",
+	pageFolder + "js/settings",
+	pageFolder + "js/thread",
 	pageFolder + "lib/e2e",
 	pageFolder + "lib/highlight",
 }

@@ -6,7 +6,7 @@ import { count, hue } from '../shared/format.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { form, menu } from '../views/view_dialog.mjs';
 import { confirmBan, confirmSignedRemoval } from '../views/view_moderation.mjs';
-import { people } from '../views/view_profile.mjs';
+import { people } from '../views/view_people_field.mjs';
 import { bans } from './bans.mjs';
 import { inviteLinks } from './invite_links.mjs';
 import { confirm, listEnd, PRESENCE, searchField } from './parts.mjs';

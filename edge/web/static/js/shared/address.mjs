@@ -7,6 +7,12 @@ const EVENT = /^[a-z][a-z0-9-]*(\.[0-9a-z]+)?\/\d+$/;
 const PUNCTUATION = /(?:[.,;:!?)\]}>'"*]|%[\dA-F]{2})+$/;
 const trimmed = (/** @type {string} */ fragment) => fragment.slice(0, 600).replace(PUNCTUATION, '');
 
+/**
+ * Reports whether a fragment has a token or a link, which the page takes out of the address.
+ * @param {string} fragment
+ */
+export const isOneTimeAddress = (fragment) => /^#(token|join|setup|reset|email|terminal)=/.test(fragment);
+
 // invitationIn returns the token of an invitation to a room that a fragment has, or null.
 export function invitationIn(fragment) {
   return /^#join=(\S{1,500})$/.exec(trimmed(fragment))?.[1] ?? null;

@@ -15,7 +15,7 @@ import { draw, face } from './view_message.mjs';
 import { MissedView } from './view_missed.mjs';
 import { chooseLevel } from './view_notify.mjs';
 import { UnreadThreadsView } from './view_summary.mjs';
-import { ThreadView } from './view_thread.mjs';
+import { ThreadLink } from './view_thread_link.mjs';
 
 const NEAR = 2000; // px from the oldest message held where older ones are fetched
 const AT_END = 48; // px from the end that count as being there
@@ -29,7 +29,7 @@ const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
 export class ConversationView {
-  constructor(client, store, { callButtons, onBack, onDetails, onGo, onThread, onSearch, onWrite }) {
+  constructor(client, store, { callButtons, loadThread, onBack, onDetails, onGo, onThread, onSearch, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
     this.items = [];
     this.stick = true; // the end is in view, and stays there
@@ -84,8 +84,10 @@ export class ConversationView {
       discard: (key) => client.discard(key),
     };
     this.el = h('section', { class: 'conversation', 'aria-label': 'Conversation' }, this.body);
-    this.thread = new ThreadView(client, store, this.el, { ...on, write: onWrite, close: () => onThread(null) });
-    for (const [el, { composer }] of [[this.body, this], [this.thread.el, this.thread]]) composer.takeDrops(el);
+    const close = () => onThread(null);
+    const makeThread = ({ ThreadView }) => new ThreadView(client, store, this.el, { ...on, write: onWrite, close });
+    this.thread = new ThreadLink(client, () => loadThread().then(makeThread), close);
+    this.composer.takeDrops(this.body);
     this.virtualList = new VirtualList(this.scroller, this.list, new Rows(this.list, { face: (item) => face(item, this.context), make: (f) => draw(f, on) }));
     this.keys = new Keys(this.scroller, this.list, {
       beginning: () => this.#place(0),
@@ -117,7 +119,7 @@ export class ConversationView {
     const reply = message && !thread && this.#replyInThread(message);
     if (reply) this.openReply(reply); // first: what a thread covers isn't seen
     else this.thread.show(c, thread, thread && message);
-    this.wanted = message && !this.thread.thread ? { message } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
+    this.wanted = message && !this.thread.isOpen ? { message } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
     this.stick = true;
     this.announcer.clear();
     this.virtualList.clear();
@@ -196,7 +198,8 @@ export class ConversationView {
   }
 
   get #looking() {
-    return document.visibilityState === 'visible' && document.hasFocus() && getComputedStyle(this.body).visibility === 'visible'; // a thread may cover it
+    return document.visibilityState === 'visible' && document.hasFocus() && !this.thread.isLoading
+      && getComputedStyle(this.body).visibility === 'visible'; // a thread may cover it
   }
 
   // seen tells what is on screen, and shows what remains above and below it.

@@ -1,11 +1,8 @@
-// When the user is notified: of one conversation, and in general.
+// Which messages of a conversation notify the user.
 
-import { h } from '../shared/dom.mjs';
-import { field, form, menu, toggle } from './view_dialog.mjs';
+import { menu } from './view_dialog.mjs';
 
-const LEVELS = { all: 'All messages', mentions: 'Mentions only', none: 'Nothing' };
-const DEFAULT = 'Direct messages and mentions';
-const NIGHT = { from: '22:00', to: '07:00' };
+export const LEVELS = { all: 'All messages', mentions: 'Mentions only', none: 'Nothing' };
 
 // chooseLevel asks which messages of c notify. A server without notifications leaves the choice between all and mentions to this browser.
 export function chooseLevel(client, c, beside) {
@@ -18,55 +15,4 @@ export function chooseLevel(client, c, beside) {
   const choose = (level) => notify.change({ conv: c.id, level }).catch((error) => client.on.notice(error.message));
   const levels = { default: `Use my default (${LEVELS[notify.general(c)].toLowerCase()})`, ...LEVELS };
   menu(beside, { name: 'Notifications', entries: Object.entries(levels).map(([level, label]) => [`${level === current ? '✓ ' : ''}${label}`, () => choose(level), `${label}${level === current ? ', selected' : ''}`]) });
-}
-
-// notifications returns the fields for all conversations, quiet hours and e-mail.
-export function notifications(client) {
-  const { notify } = client;
-  const { level, quiet, email } = notify.settings;
-  const problem = h('p', { class: 'problem', role: 'alert' });
-  const change = async (fields) => {
-    problem.textContent = '';
-    await notify.change(fields).catch((error) => { problem.textContent = error.message; });
-  };
-  const levels = h('select', { id: 'notify-level', onchange: () => change({ level: levels.value }) },
-    Object.entries({ default: DEFAULT, ...LEVELS }).map(([value, label]) => h('option', { value, selected: value === (level ?? 'default') }, label)));
-
-  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const time = (name, label) => h('label', {}, label, ' ', h('input', { type: 'time', required: true, value: (quiet ?? NIGHT)[name], onchange: () => setQuiet() }));
-  const [from, to] = [time('from', 'From'), time('to', 'To')];
-  const setQuiet = () => {
-    const [begin, end] = [from, to].map((label) => label.querySelector('input').value);
-    if (begin && end) change({ quiet: { from: begin, to: end, zone } });
-  };
-  const hours = h('div', { class: 'hours', hidden: !quiet }, from, to);
-  const isQuiet = toggle('Quiet hours', `Pause notifications during these hours (${(quiet?.zone ?? zone).replaceAll('_', ' ')} time).`, Boolean(quiet), (on) => {
-    hours.hidden = !on;
-    if (on) setQuiet();
-    else change({ quiet: null });
-  });
-  return h('section', { class: 'notify', 'aria-label': 'Notifications' },
-    h('div', { class: 'field' }, h('label', { for: 'notify-level' }, 'Notify me about'), levels), isQuiet, hours, problem,
-    email !== undefined && digests(notify));
-}
-
-// digests returns the fields for the address to which summaries go, and for the code that confirms it.
-function digests(notify) {
-  const address = field('Email for unread messages', 'Get a summary of messages you missed. Leave blank to turn this off.', { type: 'email', value: notify.settings.email, autocomplete: 'email' });
-  const code = field('Confirmation code', 'Check your inbox for the code. To get a new one, save your address again.', { inputmode: 'numeric', autocomplete: 'one-time-code', required: true });
-  const state = h('p', { role: 'status' });
-  const update = () => {
-    const { email, email_confirmed: isConfirmed } = notify.settings;
-    confirm.hidden = !email || Boolean(isConfirmed);
-    state.textContent = email && (isConfirmed ? `${email} is confirmed.` : `Enter the code sent to ${email} to start getting summaries.`);
-  };
-  const save = async (fields) => {
-    await notify.change(fields);
-    update();
-    code.input.value = '';
-    (confirm.hidden ? address : code).input.focus();
-  };
-  const confirm = form('Confirm', () => save({ email_code: code.input.value.trim() }), code.el);
-  update();
-  return h('div', { class: 'digests' }, form('Save', () => save({ email: address.input.value.trim() }), address.el), state, confirm);
 }

@@ -2,7 +2,7 @@
 
 import { uuid } from '../shared/random.mjs';
 import { dialog, field, form, select, toggle } from './view_dialog.mjs';
-import { people } from './view_profile.mjs';
+import { people } from './view_people_field.mjs';
 import { accessToggles, entered } from './view_room_settings.mjs';
 
 // newConversation starts a direct conversation or a room. isPublic starts with the choice of a public room.

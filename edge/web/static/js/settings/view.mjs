@@ -1,15 +1,15 @@
 // The settings, in sections: the user's profile, notifications, appearance, connection and account.
 
-import { allow, allowed } from './alerts.mjs';
+import { allow, allowed } from '../views/alerts.mjs';
 import { h, Rows } from '../shared/dom.mjs';
 import { count, duration, hue } from '../shared/format.mjs';
 import * as settings from '../state/settings.mjs';
 import { unsubscribe } from '../state/push.mjs';
-import { actionRow, dialog, toggle, twice } from './view_dialog.mjs';
-import { shortcuts } from './view_keys.mjs';
-import { notifications } from './view_notify.mjs';
-import { profile } from './view_profile.mjs';
-import { Tabs } from './view_tabs.mjs';
+import { actionRow, dialog, toggle, twice } from '../views/view_dialog.mjs';
+import { shortcuts } from '../views/view_keys.mjs';
+import { notifications } from './notifications.mjs';
+import { profile } from './profile.mjs';
+import { Tabs } from '../views/view_tabs.mjs';
 
 // describePlace returns the name of another region, and the path to it unless that is direct.
 function describePlace({ name, unreachable, via }) {

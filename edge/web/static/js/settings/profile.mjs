@@ -1,11 +1,11 @@
-// The user's own profile, as others see it; and a field in which users are found by their names.
+// The user's own profile, as others see it.
 
 import { avatar, h } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { dayAt, ownZone, until } from '../shared/format.mjs';
-import { Completion } from './view_complete.mjs';
-import { field, form, select, toggle } from './view_dialog.mjs';
-import { emojiCodes } from './view_emoji.mjs';
+import { Completion } from '../views/view_complete.mjs';
+import { field, form, select, toggle } from '../views/view_dialog.mjs';
+import { emojiCodes } from '../views/view_emoji.mjs';
 
 const SIZE = 128; // px of a picture
 const QUALITIES = [0.9, 0.7, 0.5];
@@ -116,17 +116,4 @@ async function small(file) {
   to.drawImage(image, (image.width - side) / 2, (image.height - side) / 2, side, side, 0, 0, SIZE, SIZE);
   image.close();
   return QUALITIES.map((quality) => canvas.toDataURL('image/jpeg', quality)).find((url) => url.length <= MOST);
-}
-
-// people is a field for user names. It offers users whose name has the words that are typed.
-export function people(client, label, hint, props = {}) {
-  const part = field(label, hint, { ...props, onkeydown: (event) => { if (completion.key(event)) event.preventDefault(); }, oninput: () => completion.update() });
-  const completion = new Completion(part.input, [{ pattern: /([^,;\s][^,;]*)$/, find: (text) => found(client, text) }]);
-  part.input.after(completion.el);
-  return part;
-}
-
-async function found(client, text) {
-  const users = await client.profiles.find(text).catch(() => []);
-  return users.filter(({ user }) => user !== client.me).map(({ user, name }) => ({ text: `${user}, `, label: name || user, detail: name && user }));
 }

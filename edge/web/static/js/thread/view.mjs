@@ -1,16 +1,16 @@
 // The thread of a message, beside its conversation: the message, the replies to it, and a composer for more.
 
-import { Announcer } from './announcer.mjs';
+import { Announcer } from '../views/announcer.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
 import { arrange, itemsOf, unsentEvent } from '../state/items.mjs';
-import { Keys } from './keys.mjs';
+import { Keys } from '../views/keys.mjs';
 import { Thread } from '../state/replies.mjs';
 import { rootOf } from '../state/summaries.mjs';
-import { Actions } from './view_actions.mjs';
-import { ComposerView } from './view_composer.mjs';
-import { draw, face } from './view_message.mjs';
-import { MissedView } from './view_missed.mjs';
+import { Actions } from '../views/view_actions.mjs';
+import { ComposerView } from '../views/view_composer.mjs';
+import { draw, face } from '../views/view_message.mjs';
+import { MissedView } from '../views/view_missed.mjs';
 
 const AT_END = 48; // px from the end that count as being there
 const MAX_LOADED = 2000; // events that are loaded without a click, to reach a linked or an unread reply
@@ -68,6 +68,7 @@ export class ThreadView {
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
       this.composer.el);
+    this.composer.takeDrops(this.el);
     const own = {
       ...on, get me() { return client.me; }, menu: (id, el) => this.actions.menu(id, el), react: (id, text) => this.actions.react(id, text),
       jump: (id) => this.#jumpTo(id),

@@ -1,0 +1,128 @@
+// What concerns the signed-in user's account: the settings, signing out, and links that were opened in this tab.
+
+import { download } from '../state/download.mjs';
+import { unsubscribe } from '../state/push.mjs';
+import { endSession, isCookie } from '../state/session.mjs';
+import { userOf } from '../state/token.mjs';
+import { invited } from '../views/view_invitations.mjs';
+import { hasAccounts } from '../views/view_signin.mjs';
+import { showError } from '../views/view_toasts.mjs';
+import { parts } from './parts.mjs';
+
+/** @import { Shell } from './shell.mjs' */
+
+export class AccountLink {
+  #shell;
+  #client;
+  #session;
+
+  /** @param {Shell} shell */
+  constructor(shell) {
+    this.#shell = shell;
+    this.#client = shell.client;
+    this.#session = shell.session;
+    shell.client.onFrame('welcome', () => {
+      this.join();
+      this.askAboutTerminal();
+      if (this.#take('invite')) this.invite(); // the first administrator starts by inviting the team
+      if (this.#take('review') === this.#client.me) this.reviewAccess(); // after a reset, or a sign-out everywhere
+    });
+  }
+
+  /**
+   * Returns what this tab has kept until the user is online, and forgets it.
+   * @param {string} name
+   */
+  #take(name) {
+    if (this.#client.connection.state !== 'online') return null;
+    const value = this.#session.tab.get(name);
+    this.#session.tab.set(name, null);
+    return value;
+  }
+
+  /** Asks about the invitation that was opened in this tab, if there is one. */
+  join() {
+    const invitation = this.#take('join');
+    if (invitation) invited(this.#client, invitation, this.#shell.navigation.open);
+  }
+
+  /** Asks whether to sign in the parley chat whose link was opened in this tab, if there is one. */
+  askAboutTerminal() {
+    const request = this.#take('terminal');
+    if (!request) return;
+    parts.terminal().then(({ approveTerminal }) => approveTerminal(this.#session.token, request)).catch(showError);
+  }
+
+  invite = () => parts.invite()
+    .then(({ invitePeople }) => invitePeople(this.#session.token, this.#client, this.#shell.navigation.open))
+    .catch(showError);
+
+  /** @type {() => Promise<void>} */
+  #manage = async () => (await parts.account()).openAccount(this.#session.token, () => this.#review(true));
+
+  /** @param {boolean} isAfterSignOut */
+  async #review(isAfterSignOut) {
+    const options = { token: this.#session.token, isAfterSignOut, onAccount: hasAccounts && this.#manage };
+    await (await parts.review()).reviewAccess(this.#client, options);
+  }
+
+  reviewAccess = () => this.#review(true).catch(showError);
+
+  openSettings = () => parts.settings().then(({ me }) => {
+    const client = this.#client;
+    if (document.querySelector('.settings')) return; // the button was pressed again during the download
+    const exportData = () => download('/v1/export', `parley-${client.me}.zip`, this.#session.token);
+    const calls = client.connection.welcome?.calls && this.#shell.calls.settings();
+    const review = () => this.#review(false);
+    this.#shell.dialog = me(client, this.#signOut, hasAccounts && this.#manage, exportData, calls, review);
+  }, showError);
+
+  /**
+   * Ends this session, or all of the user's.
+   * @param {boolean} isEverywhere
+   */
+  async #end(isEverywhere) {
+    const { connection } = this.#client;
+    await unsubscribe(this.#client);
+    if (!isEverywhere && !isCookie(this.#session.token)) return;
+    connection.close(); // the server would end it
+    try {
+      await endSession(this.#session.token, isEverywhere);
+    } catch (error) {
+      connection.open();
+      throw error;
+    }
+  }
+
+  /**
+   * Signs out and forgets the user's data. It resolves with false if the user changes their mind.
+   * @param {boolean} isEverywhere
+   */
+  #signOut = async (isEverywhere) => {
+    const client = this.#client;
+    const { signedOut, tab, token, tokens } = this.#session;
+    const keyring = client.encrypted.hasKeys ? await client.encrypted.load() : client.encrypted.keyring;
+    if (keyring && !await keyring.screens.confirmSignOut(isEverywhere)) return false;
+    await this.#end(isEverywhere);
+    if (isEverywhere) tab.set('review', client.me);
+    await keyring?.forget();
+    client.forget();
+    this.#shell.archive.remove();
+    tokens.tellSignOut(userOf(token));
+    signedOut('');
+    return true;
+  };
+
+  /** Locks out an intruder. This browser keeps its keys, which may be the only ones to the history. */
+  signOutEverywhere = async () => {
+    await this.#end(true);
+    this.#session.signedOut('You’ve been signed out everywhere. Sign in again to finish securing your account.');
+  };
+
+  /** Leaves the shell after the server has refused the token. */
+  onRefused() {
+    unsubscribe(this.#client).catch(() => {}); // who is signed out from elsewhere is not notified here either
+    this.#session.signedOut(this.#client.connection.welcome ? 'You’ve been signed out. Sign in again to continue.'
+      : 'Your sign-in is invalid or has expired. Sign in again, or contact your administrator.');
+  }
+}
