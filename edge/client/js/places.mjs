@@ -8,6 +8,7 @@ export class Places {
   constructor(own) {
     this.own = { name: '', url: own };
     this.others = []; // {name, url, unreachable?, via?: from the region that was asked}
+    this.count = 0; // of the regions, or 0 until they are known
     this.at = this.own;
     this.failures = 0; // one after the other, at this place
     this.knowing = new Set(); // names of other regions that have the session of this browser
@@ -21,6 +22,7 @@ export class Places {
   // learn takes regions as /v1/locate and goaway list them, maybe with the one that is here.
   learn(regions, here = this.own.name) {
     if (!this.away) this.own.name = here;
+    this.count = new Set([here, ...regions.map(({ name }) => name)]).size;
     this.others = regions.map((region) => this.#onOwnSite(region))
       .filter(({ name, url }) => name !== this.own.name && url !== this.own.url && /^https?:/.test(url));
   }

@@ -234,6 +234,12 @@ export class Scripted {
         answer({ t: 'ok' });
         break;
       case 'history': {
+        if (frame.message) {
+          const [latest] = conv.events.filter((e) => e.ref === frame.message && ['edit', 'delete'].includes(e.kind)).slice(-1);
+          const found = conv.events.filter((e) => `${e.origin}/${e.seq}` === frame.message && latest?.kind !== 'delete');
+          answer({ t: 'page', conv: conv.id, events: found.map((e) => ({ ...e, text: (latest ?? e).text })), more: false });
+          break;
+        }
         if (frame.thread) {
           answer({ t: 'page', conv: conv.id, events: conv.events.filter((e) => [`${e.origin}/${e.seq}`, e.ref].includes(frame.thread)), more: false });
           break;
@@ -282,13 +288,15 @@ export class Scripted {
   }
 
   // notify changes the settings for conversations and notifications, tells all devices of the user, and returns them.
-  #notify(user, { conv, level, favourite, marked_unread: marked, email, email_code, ...others }) {
+  #notify(user, { conv, level, favourite, marked_unread: marked, ref, saved, email, email_code, ...others }) {
     if (!this.pushKey) throw refusal('unsupported', 'no notifications here');
     const settings = this.notified.get(user) ?? { convs: {}, favourites: [], marked_unread: [], changed: 0 }; // with an email, which may be empty, the server sends some
     this.notified.set(user, settings);
     for (const [name, on] of [['favourites', favourite], ['marked_unread', marked]]) {
       if (on !== undefined) settings[name] = [...settings[name].filter((id) => id !== conv), ...(on ? [conv] : [])];
     }
+    if (saved !== undefined) settings.saved = [...(settings.saved ?? []).filter((b) => b.conv !== conv || b.ref !== ref), ...(saved ? [{ conv, ref }] : [])];
+    if (marked !== undefined) settings.unread_from = [...(settings.unread_from ?? []).filter((b) => b.conv !== conv), ...(ref ? [{ conv, ref }] : [])];
     if (level === 'default' && conv) delete settings.convs[conv];
     else if (level === 'default') delete settings.level;
     else if (level && conv) settings.convs[conv] = level;

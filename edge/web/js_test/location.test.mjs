@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { withoutLocation } from '../static/js/shared/location.mjs';
+import { withoutLocation } from '../static/js/media/location.mjs';
 import { Files } from '../static/js/state/files.mjs';
 
 const sample = (name) => readFileSync(new URL(`../../../region/files/testdata/${name}`, import.meta.url));
@@ -134,7 +134,7 @@ function draft(file) {
     return { status: 201, header: (name) => headers[name] };
   };
   const connection = { token: 't', places: { at: { url: '' } }, welcome: { limits: { file_bytes: 1e6 } } };
-  const files = new Files({ connection, on: { changed() {} } }, { put });
+  const files = new Files({ connection, on: { changed() {} } }, { put, withoutLocation });
   files.add('draft', [file], 'room');
   return { files, bodies };
 }

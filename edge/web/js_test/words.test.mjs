@@ -49,10 +49,10 @@ test('names match in any case, unless that is ambiguous, and an exact username w
   for (const [text, want] of [
     ['@Bob!', ['bob']], ['@bob', ['bob']], ['@Sam', ['Sam']], ['@SAM', undefined], ['@bob lee', ['bob']],
     ['@Twin', ['sam']], ['@TWIN', undefined], ['@émile.', ['u1']], ['@Émiles', undefined], ['@田中さん', ['u2']],
-    ['@here is news', ['@room']], ['@Channel:', ['@room']], ['@channels', undefined],
+    ['@here is news', ['@active']], ['@Channel:', ['@room']], ['@channels', undefined],
   ]) assert.deepEqual(addressed(text, members, true, (user) => names[user]), want, text);
   assert.deepEqual(addressed('@here', [{ user: 'here' }], true), ['here']);
-  assert.deepEqual(addressed('@Bob, @Here.', members, false), ['Bob', '@room'], 'the server knows the others');
+  assert.deepEqual(addressed('@Bob, @Here.', members, false), ['Bob', '@active'], 'the server knows the others');
   const shown = withNames('@BOB, @bob lee, @émile, @here', ['bob', 'u1', '@room'], (user) => names[user]);
   assert.equal(shown, '@Bob Lee, @Bob Lee, @Émile, @here');
 });

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { check } from '../accessible.mjs';
 import { ConsolePage } from '../admin/console_page.mjs';
 import { eventually, PHONE } from '../person.mjs';
@@ -367,4 +368,22 @@ step('a name is suggested without its accents', async () => {
   await ada.field.pressSequentially('@alv');
   await ada.page.getByRole('option', { name: 'Marta Álvarez' }).waitFor();
   await marta.leave();
+});
+
+step('an administrator sets the team’s name and logo, which other regions show before a sign-in', async () => {
+  await adminConsole.go('Team');
+  await ada.page.getByLabel('Team name').fill('Analytical Engines');
+  await ada.page.getByLabel('Upload logo').setInputFiles(fileURLToPath(new URL('../../static/icon-192.png', import.meta.url)));
+  await ada.button('Remove logo').waitFor();
+  await ada.button('Save').click();
+  await ada.page.locator('.toast', { hasText: 'Saved.' }).waitFor();
+  await ada.button('Back to chat').click();
+  await ada.page.locator('.side .brand:has(img)', { hasText: 'Analytical Engines' }).waitFor();
+  const visitor = await arrive('visitor', pageOf('ap-south'));
+  await eventually(async () => {
+    await visitor.page.reload({ waitUntil: 'networkidle' });
+    assert.equal(await visitor.page.title(), 'Sign in · Analytical Engines');
+  });
+  await visitor.page.waitForFunction(() => document.querySelector('.signin .brand img')?.naturalWidth === 128);
+  await visitor.leave();
 });

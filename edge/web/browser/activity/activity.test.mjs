@@ -120,7 +120,7 @@ test('the view says when it is incomplete, has failed or is offline', async () =
   world.response = { t: 'error', code: 'unsupported', message: 'unknown frame type' };
   alice.mend();
   await alice.conv('Launch').waitFor();
-  assert.equal(await page.locator('.side-link').isVisible(), false, 'an earlier server has no activity');
+  assert.equal(await page.locator('.side-link', { hasText: 'Activity' }).isVisible(), false, 'an earlier server has no activity');
   await alice.leave();
 });
 

@@ -185,7 +185,7 @@ step('edits, reactions, threads, pins and search work, also after a reload', asy
   await bob.page.locator('.result mark', { hasText: 'greet' }).waitFor();
   await inspect(bob, 'search');
   await bob.page.keyboard.press('Escape');
-  await bob.page.locator('.side-link').click();
+  await bob.page.locator('.side-link', { hasText: 'Activity' }).click();
   await bob.page.locator('.activity-row', { hasText: 'secret reply' }).first().waitFor();
   await bob.page.reload();
 });

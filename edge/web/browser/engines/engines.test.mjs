@@ -96,6 +96,8 @@ async function act(text, action) {
   const { x, y } = await message(text);
   await page.move(x, y);
   await click('[data-id]:hover .more-button');
+  await find('[role=menuitem]', action);
+  await photograph('menu');
   await click('[role=menuitem]', action);
 }
 
@@ -162,6 +164,36 @@ step('a picture is uploaded and shown', async () => {
   });
 });
 
+step('a member formats, links, pins, saves and finds messages', async () => {
+  const { id } = (await api(alice, 'conversations')).conversations.find((c) => c.name === 'Plans');
+  const { origin, seq } = (await eventsOf('Plans')).find(({ text }) => text === 'Lunch at noon?');
+  await api(bob, `conversations/${id}/messages`, { text: `As I said: ${ORIGIN}/#conv=${id}&message=${origin}/${seq}` });
+  await find('.preview .excerpt', 'Lunch at noon?');
+  writeFileSync(`${FOLDER}/menu.txt`, 'Soup');
+  await page.upload('.composer input[type=file]', `${FOLDER}/menu.txt`);
+  await find('[aria-label=Attachments] li');
+  await click('button', 'Strikethrough');
+  await page.type('Pizza');
+  await page.press('Enter');
+  await find('[data-id] .bubble s', 'Pizza');
+  await send('Ask in #Plans today');
+  await find('[data-id] .room-link', '#Plans');
+  await act('Ask in', 'Pin message');
+  await find('.notice', 'alice pinned');
+  await act('Ask in', 'Save for later');
+  await find('.saved');
+  await photograph('habits');
+  await click('.side-link', 'Saved');
+  await find('dialog .excerpt', 'Ask in #Plans');
+  await photograph('saved');
+  await page.press('Escape');
+  await click('.search input');
+  await page.type('lunch');
+  await find('.conversation > .found .result');
+  await photograph('search');
+  await click('button', 'Close search');
+});
+
 step('a dialog is as tall as its content, and Escape closes one with a search field', async () => {
   const { id } = await api(bob, 'conversations', { name: 'Board', members: [] });
   const { token } = await api(bob, `conversations/${id}/invitations`, {});
@@ -175,7 +207,7 @@ step('a dialog is as tall as its content, and Escape closes one with a search fi
   await click('.conv-title', 'Plans');
   for (const [name, open] of Object.entries({
     rooms: () => click('button', 'Browse rooms'),
-    emoji: () => act('Gladly', 'Add reaction'),
+    emoji: () => act('Ask in', 'Add reaction'),
   })) {
     await open();
     await find('dialog input[type=search]:focus');
@@ -197,9 +229,10 @@ step('the page opens offline, and sends what was written once it is back', async
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => null));
   await stopServer();
   await reload();
-  await message('Gladly');
+  await message('Ask in');
   await send('From the tunnel');
   await find('.pale');
+  await page.evaluate(() => document.querySelector('.photo').scrollIntoView());
   await find('.photo .problem', 'Can’t reach Parley');
   await photograph('offline');
   await startServer();

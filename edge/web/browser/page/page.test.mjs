@@ -136,6 +136,7 @@ test('after a dialog, the focus is where the user expects it', async () => {
   await page.keyboard.press('Enter');
   await alice.receives('first words edited');
   await page.getByRole('button', { name: 'New conversation' }).click();
+  await page.getByRole('dialog').waitFor();
   await page.keyboard.press('Escape');
   assert.equal(await page.evaluate(() => document.activeElement.getAttribute('aria-label')), 'New conversation');
 });
@@ -165,6 +166,7 @@ test('Alt with the arrow keys selects conversations in the list, which shows dra
   await page.keyboard.press('Alt+Shift+ArrowUp');
   await title('Step 1');
   await page.keyboard.press('Control+/');
+  await page.getByRole('dialog').waitFor();
   await check(page, 'the list of keys');
   await page.keyboard.press('Escape');
 });
@@ -205,8 +207,8 @@ test('everything can be done with the keyboard', async () => {
   await alice.choose('Keys');
   await alice.receives('message 30');
   await check(page, 'a conversation');
-  const stops = (await order(page, 15)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
-  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Details$/, /^Messages$/, /^Message$/, /^Insert emoji$/];
+  const stops = (await order(page, 16)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
+  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Details$/, /^Messages$/, /^Message$/, /^Bold$/, /^Insert emoji$/];
   want.forEach((stop, i) => assert.match(stops[i], stop));
   const focused = () => page.evaluate(() => document.activeElement.querySelector('.bubble > p')?.innerText ?? document.activeElement.getAttribute('aria-label'));
   const press = async (key, want) => {
@@ -271,6 +273,7 @@ test('on a phone one pane fills the window, and all targets are large enough for
 
 test('a room can be pinned to a zone, which its header, its details and the list for forwarding show', async () => {
   await alice.page.getByRole('button', { name: 'New conversation' }).click();
+  await alice.page.getByRole('dialog').waitFor();
   assert.equal(await alice.page.getByLabel('Data residency').count(), 0, 'a server without zones');
   await alice.page.keyboard.press('Escape');
   world.zones = ['de', 'eu'];
@@ -279,6 +282,7 @@ test('a room can be pinned to a zone, which its header, its details and the list
   const { page } = bob;
   await page.getByRole('button', { name: 'New conversation' }).click();
   const residency = page.getByRole('combobox', { name: 'Data residency' });
+  await residency.waitFor();
   assert.deepEqual(await residency.locator('option').allTextContents(), ['No restriction', 'Store only in de', 'Store only in eu']);
   await residency.selectOption('eu');
   await page.getByLabel('To', { exact: true }).fill('carol');

@@ -92,7 +92,7 @@ async function scripts() {
   await alice.page.getByText('This message is too long. Shorten it by 808 characters.').waitFor();
   await alice.send('שלום לכולם');
   await all((p) => p.receives('שלום לכולם'));
-  assert.equal(await carol.conv('שלום').locator('.conv-title').evaluate((title) => getComputedStyle(title).direction), 'rtl');
+  assert.equal(await carol.conv('שלום').locator('.side .conv-title').evaluate((title) => getComputedStyle(title).direction), 'rtl');
   const message = await bob.message('שלום לכולם').getAttribute('data-id');
   for (const [name, text] of [['bob', '❤'], ['carol', '❤️'], ['carol', 'w'.repeat(16_000)]]) await post(name, `${idOf(alice)}/messages/${message}/reactions`, { text });
   await all((p) => eventually(async () => assert.deepEqual((await p.reactions('שלום לכולם')).map(([text, n]) => [text, n]), [['❤️', 2], [`${'w'.repeat(24)}…`, 1]])));
@@ -167,7 +167,7 @@ async function search() {
     await eventually(async () => assert.equal(await focused(p), 'the saffron is in the kitchen'));
     await p.page.keyboard.press('Control+k');
     await p.page.keyboard.type('plac');
-    await eventually(async () => assert.deepEqual(await p.page.locator('.conv-title').allTextContents(), ['Places']));
+    await eventually(async () => assert.deepEqual(await p.page.locator('.side .conv-title').allTextContents(), ['Places']));
     await p.page.keyboard.press('Escape');
   }
 }
@@ -300,7 +300,7 @@ async function keys() {
   await bob.choose('Plans');
   await keyboard.press('Control+k');
   await keyboard.type('calm');
-  await eventually(async () => assert.deepEqual(await bob.page.locator('.conv-title').allTextContents(), ['Calm']));
+  await eventually(async () => assert.deepEqual(await bob.page.locator('.side .conv-title').allTextContents(), ['Calm']));
   await keyboard.press('Enter');
   await bob.page.locator('.conversation-title h2', { hasText: 'Calm' }).waitFor();
   await bob.receives('from the tunnel');

@@ -303,7 +303,7 @@ async function profile() {
   await bob.page.locator('.me').click();
   await bob.page.getByRole('textbox', { name: 'Display name' }).fill('Robert Brown');
   await bob.page.locator('.profile').getByRole('button', { name: 'Save' }).click();
-  await bob.page.getByText('Saved').waitFor();
+  await bob.page.getByText('Saved', { exact: true }).waitFor();
   await bob.page.keyboard.press('Escape');
   await alice.send('thank you, @BOB');
   await all((p) => p.receives('thank you, @Robert Brown'));

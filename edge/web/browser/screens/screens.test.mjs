@@ -145,9 +145,11 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await judged(page, 'what a search has found');
     await page.getByRole('searchbox').fill('');
     await page.getByRole('button', { name: 'New conversation' }).click();
+    await page.getByRole('dialog').waitFor();
     await judged(page, 'a new conversation');
     await closed();
     await page.locator('.me').click();
+    await page.getByRole('dialog').waitFor();
     await judged(page, 'the dialog about oneself');
     await page.getByRole('tab', { name: 'Network' }).click();
     await page.getByRole('checkbox', { name: 'Network view' }).check();
@@ -178,6 +180,7 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await alice.message('an answer').focus();
     await page.keyboard.press('Enter');
     await page.getByRole('menuitem', { name: 'Forward…' }).click();
+    await page.locator('.targets').waitFor();
     await judged(page, 'the choice of where to forward');
     await closed();
     await page.getByRole('button', { name: 'Pinned messages' }).click();

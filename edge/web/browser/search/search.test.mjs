@@ -20,7 +20,7 @@ const other = room('Trains');
 other.send('carol', 'no words about it');
 other.read();
 
-test('the search lists messages below the conversations, marks the words, and links to each message, however old', async () => {
+test('the search lists messages in the main pane, marks the words, and links to each message, however old', async () => {
   await page.keyboard.press('Control+k');
   await page.keyboard.type('train');
   await eventually(async () => assert.equal((await found()).length, 20));
@@ -37,7 +37,12 @@ test('the search lists messages below the conversations, marks the words, and li
   await eventually(async () => assert.equal(await focused(), 'the train leaves at nine, the train back at ten'));
   assert.equal(await page.evaluate(() => CSS.highlights.get('found').size), 2);
   await alice.receives('message 1'); // and what was said after it
-  assert.equal((await found()).length, 20, 'the others can still be chosen');
+  await page.getByRole('button', { name: 'Back to search results' }).click();
+  assert.equal(await page.locator('.conversation > .found .result:visible').count(), 20, 'the others can still be chosen');
+  await page.keyboard.press('Enter');
+  await alice.receives('message 1');
+  await page.goBack();
+  await best.click();
   await page.getByRole('button', { name: 'Jump to latest' }).click();
   await alice.receives('message 1000');
 });

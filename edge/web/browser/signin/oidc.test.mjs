@@ -91,6 +91,8 @@ test('two tabs sign in at once, and each returns to its message', async () => {
 test('another region accepts the session while the page’s own host does not answer', async () => {
   const { context, page } = alice;
   await eventually(async () => assert.equal((await context.cookies(EU)).length, 1));
+  await alice.settings('Network'); // the page downloads the settings from its host
+  await page.keyboard.press('Escape');
   await page.route(`${US}/**`, (route) => route.abort());
   own.isLost = true;
   for (const socket of own.sockets) socket.close({ code: 1001 });

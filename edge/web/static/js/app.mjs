@@ -7,6 +7,7 @@ import { session } from './state/session.mjs';
 import * as settings from './state/settings.mjs';
 import { moveFormer, Store } from './state/store.mjs';
 import { tokenIn, Tokens, userOf } from './state/token.mjs';
+import { loadTeam, teamName } from './views/view_brand.mjs';
 import { hasAccounts, loadFailure, question, restoreAddress, signIn, single } from './views/view_signin.mjs';
 
 const root = document.getElementById('app');
@@ -100,7 +101,7 @@ async function enter(message = '', refused = null) {
   }
   const token = tokens.get();
   if (token) running = new Shell(root, { token, tokens, store, tab, signedOut });
-  else document.title = 'Parley';
+  else document.title = teamName();
   if (linked) askAboutLink();
   if (token || linked) return;
   if (single || hasAccounts) {
@@ -139,6 +140,7 @@ function signedOut(message) {
 window.addEventListener('hashchange', () => { if (isOneTimeAddress(location.hash)) arrive(); });
 shieldComposition(window);
 settings.apply();
+loadTeam(store);
 arrive();
 
 // A file that is dropped beside a conversation would replace the page.

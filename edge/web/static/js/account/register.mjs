@@ -5,7 +5,7 @@ import { format as addressOf } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
 import { call } from '../state/accounts.mjs';
 import { field } from '../views/view_dialog.mjs';
-import { invitedBy } from '../views/view_invitations.mjs';
+import { invitedBy } from '../dialogs/invitations.mjs';
 import { accountForm, button, newCredential, usernameField } from './forms.mjs';
 import { signIn } from './sign_in.mjs';
 

@@ -2,7 +2,8 @@
 
 import { h } from '../shared/dom.mjs';
 import { AccountError, call, describeLink } from '../state/accounts.mjs';
-import { invitedBy } from '../views/view_invitations.mjs';
+import { brand, teamName } from '../views/view_brand.mjs';
+import { invitedBy } from '../dialogs/invitations.mjs';
 import { signIn as signInWithToken } from '../views/view_signin.mjs';
 import { button } from './forms.mjs';
 import { confirmEmail, resetCredentials } from './recovery.mjs';
@@ -109,7 +110,7 @@ export class Screens {
    */
   show(title, ...body) {
     return this.#replace(title, h('main', { class: 'signin' }, h('div', { class: 'account' },
-      h('p', { class: 'brand' }, 'Parley'), h('h1', { dir: 'auto', tabindex: -1 }, title), ...body)));
+      brand('p'), h('h1', { dir: 'auto', tabindex: -1 }, title), ...body)));
   }
 
   /**
@@ -121,7 +122,7 @@ export class Screens {
     if (signal.aborted) return signal;
     this.#current.abort();
     this.#current = new AbortController();
-    document.title = `${title} · Parley`;
+    document.title = `${title} · ${teamName()}`;
     root.replaceChildren(screen);
     /** @type {HTMLElement} */ (screen.querySelector('[autofocus]') ?? screen.querySelector('h1')).focus();
     return this.#current.signal;

@@ -2,6 +2,7 @@
 
 import { h, iconButton } from '../shared/dom.mjs';
 import { exactTime } from '../shared/format.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { summarize } from './audit_words.mjs';
 import { Listing, table } from './listing.mjs';
@@ -32,7 +33,7 @@ export const auditSection = {
   id: 'audit',
   title: 'Audit log',
   icon: 'list',
-  about: 'What administrators and operators have done, in all regions.',
+  about: 'What administrators and operators have done.',
   render(admin, search) {
     const words = (/** @type {Entry} */ entry) => summarize(entry, (id) => admin.roomName(id));
     /** @type {Listing<Entry>} */
@@ -48,7 +49,7 @@ export const auditSection = {
           h('span', { class: 'meta' }, h('bdi', {}, words(entry).subject)))],
         ['By', ({ who, role }) => group(who, role === 'operator' && tag('Operator'))],
         ['Time', ({ time }) => moment(time, exactTime)],
-        ['Region', ({ region }) => region],
+        hasRegions() && ['Region', ({ region }) => region],
         ['Result', ({ outcome }) => tag(...OUTCOMES[outcome])],
         ['', (entry) => iconButton('more', `Details: ${words(entry).action}`, () => show(entry, words(entry).action))],
       ]),
@@ -66,7 +67,7 @@ function show({ time, who, role, from, node, region, action, request, outcome, e
     ['Time', moment(time, exactTime)],
     ['By', `${who} (${role})`],
     ['From', from],
-    ['Node', `${node} in ${region}`],
+    ['Node', hasRegions() ? `${node} in ${region}` : node],
     ['Command', h('code', {}, action)],
     ['Request', request && h('code', {}, request)],
     ['Result', tag(...OUTCOMES[outcome])],

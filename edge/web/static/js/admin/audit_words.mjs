@@ -33,6 +33,7 @@ const ACTIONS = {
   '/rooms/unarchive': 'Unarchive room',
   '/rooms/unban': 'Unban from room',
   '/setup-link': 'Create setup link',
+  '/team/set': 'Change team name or logo',
   '/unbind': 'Unbind sign-in identity',
   '/undo': 'Undone after a conflict',
   '/users/move': 'Move user',
@@ -52,6 +53,7 @@ export function summarize({ action, request }, roomName) {
   const describe = (/** @type {[string, unknown]} */ [name, value]) => {
     if (typeof value !== 'string') return value === true ? name : `${name}: ${JSON.stringify(value)}`;
     if (name === 'action') return ACTIONS[value] ?? value;
+    if (name === 'logo') return name;
     if (name === 'room') return roomName(value);
     return name === 'user' || name === 'outcome' ? value : `${name}: ${value}`;
   };

@@ -41,7 +41,7 @@ export const botsSection = {
         ['Rooms', ({ convs }) => (convs ? listed(convs.map((id) => admin.roomName(id))) : 'Any that it joins')],
         ['Created', ({ created }) => moment(created)],
         ['', ({ user }) => actionMenu(admin, user, [
-          ['Revoke…', () => revokeBot(admin, user, () => list.remove((bot) => bot.user === user)), 'danger'],
+          ['trash', 'Revoke…', () => revokeBot(admin, user, () => list.remove((bot) => bot.user === user)), 'danger'],
         ])],
       ]),
     });

@@ -11,6 +11,7 @@ import { regionsSection } from './regions.mjs';
 import { reportsSection } from './reports.mjs';
 import { retentionSection } from './retention.mjs';
 import { roomsSection } from './rooms.mjs';
+import { teamSection } from './team.mjs';
 import { usersSection } from './users.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -25,8 +26,8 @@ import { usersSection } from './users.mjs';
  */
 
 const SECTIONS = [
-  usersSection, roomsSection, botsSection, reportsSection, retentionSection, exportSection, regionsSection,
-  auditSection,
+  usersSection, roomsSection, botsSection, reportsSection, retentionSection, exportSection, teamSection,
+  regionsSection, auditSection,
 ];
 
 await loadStyles(new URL('console.css', import.meta.url));

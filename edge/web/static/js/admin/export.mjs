@@ -2,7 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { confirm } from './confirm.mjs';
-import { download } from '../state/download.mjs';
+import { download } from '../settings/download.mjs';
 import { counted, switcher } from './parts.mjs';
 import { roomChoice, userChoice } from './sources.mjs';
 

@@ -35,10 +35,11 @@ const MAX_QUERY = 64; // characters, which stay below the server's limit in byte
  * Returns the layout of a table. The first column names the row, and one without a heading has its buttons.
  * @template T
  * @param {string} name
- * @param {[heading: string, cell: (row: T) => Content, style?: string][]} columns
+ * @param {([heading: string, cell: (row: T) => Content, style?: string] | false)[]} all the columns
  * @returns {Layout<T>}
  */
-export function table(name, columns) {
+export function table(name, all) {
+  const columns = all.filter((column) => column !== false);
   const parent = h('tbody');
   const headings = columns.map(([heading, , style]) => (
     h('th', { scope: 'col', class: style }, heading || h('span', { class: 'sr' }, 'Actions'))));

@@ -1,6 +1,7 @@
 // The dialog with a room's members and bans.
 
 import { h } from '../shared/dom.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { confirm } from './confirm.mjs';
 import { Listing, table } from './listing.mjs';
@@ -73,12 +74,14 @@ function memberList(admin, room, onMember) {
     load: (page) => admin.read('rooms/members', { ...page, room }),
     key: ({ user }) => user,
     layout: table('Members', [
-      ['Name', ({ user, home, role }) => identity(user, user, { below: role === 'owner' ? `Owner · ${home}` : home })],
+      ['Name', ({ user, home, role }) => identity(user, user, {
+        below: [role === 'owner' && 'Owner', hasRegions() && home].filter(Boolean).join(' · '),
+      })],
       ['', (member) => actionMenu(admin, member.user, [
         member.role === 'owner'
-          ? ['Remove as owner…', () => setRole(member, false)]
-          : !member.user.includes(':') && ['Make owner…', () => setRole(member, true)],
-        member.user !== admin.client.me && ['Ban…', () => ban(member.user), 'danger'],
+          ? ['person', 'Remove as owner…', () => setRole(member, false)]
+          : !member.user.includes(':') && ['shield', 'Make owner…', () => setRole(member, true)],
+        member.user !== admin.client.me && ['ban', 'Ban…', () => ban(member.user), 'danger'],
       ])],
     ]),
   });

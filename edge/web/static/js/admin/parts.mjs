@@ -8,7 +8,7 @@ import { menu } from '../views/view_dialog.mjs';
 /** @import { Admin } from './api.mjs' */
 
 /** @typedef {Node | string | false | undefined} Content */
-/** @typedef {[label: string, run: () => unknown, style?: string]} Action */
+/** @typedef {import('../views/view_dialog.mjs').Entry} Action */
 
 const numbers = new Intl.NumberFormat();
 
@@ -125,9 +125,10 @@ export const reporting = (admin, run) => async () => {
  */
 export function actionMenu(admin, subject, actions) {
   const name = `Actions for ${subject}`;
-  const entries = actions.flatMap((action) => (
-    action ? [[action[0], reporting(admin, action[1]), action[0], action[2]]] : []));
-  const el = iconButton('more', name, () => menu(el, { name, entries, details: null }), { 'aria-haspopup': 'menu' });
+  /** @type {Action[]} */
+  const entries = actions.flatMap((action) => (action ? [[action[0], action[1], reporting(admin, action[2]), action[3]]] : []));
+  const groups = [entries.filter((entry) => !entry[3]), entries.filter((entry) => entry[3])]; // the dangerous ones last
+  const el = iconButton('more', name, () => menu(el, { name, groups }), { 'aria-haspopup': 'menu' });
   return el;
 }
 

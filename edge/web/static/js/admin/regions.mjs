@@ -1,9 +1,10 @@
 // The console's overview of the regions, and the way to the SLO report.
 
 import { h, Rows, setText } from '../shared/dom.mjs';
-import { duration, exactTime, hue } from '../shared/format.mjs';
+import { duration, exactTime, regionClass } from '../shared/format.mjs';
 import { isCookie } from '../state/session.mjs';
-import { download } from '../state/download.mjs';
+import { download } from '../settings/download.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { button, counted, facts, number, reporting, tag } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */
@@ -28,9 +29,9 @@ const PERIODS = { '1h': 'Last hour', '24h': 'Last 24 hours', '7d': 'Last 7 days'
 /** @type {Section} */
 export const regionsSection = {
   id: 'regions',
-  title: 'Regions',
+  title: hasRegions() ? 'Regions' : 'Status',
   icon: 'globe',
-  about: 'The nodes, links and standby of each region, updated every 15 seconds.',
+  about: `The ${hasRegions() ? 'nodes, links and standby of each region' : 'servers'}, updated every 15 seconds.`,
   render(admin) {
     const summary = h('p', { class: 'figure', role: 'status' }, 'Loading…');
     const cards = h('ul', { class: 'cards tiles', 'aria-label': 'Regions' });
@@ -41,7 +42,8 @@ export const regionsSection = {
         const { regions } = await admin.read('regions');
         const ailing = regions.filter(({ error, problems }) => error || problems.length > 0).length;
         rows.update(regions);
-        setText(summary, ailing === 0 ? 'All regions are healthy'
+        if (regions.length === 1) setText(summary, ailing === 0 ? 'Parley is healthy' : 'Parley needs attention');
+        else setText(summary, ailing === 0 ? 'All regions are healthy'
           : `${counted(ailing, 'region')} ${ailing === 1 ? 'needs' : 'need'} attention`);
       } catch (error) {
         rows.update([]); // they may no longer be true
@@ -61,7 +63,7 @@ export const regionsSection = {
 function card({ region, error, problems, status }) {
   const health = problems.length > 0 ? tag('Needs attention', 'warn') : tag('Healthy', 'good');
   return h('li', { class: 'card' },
-    h('div', { class: 'card-head' }, h('h2', { class: `region ${hue(region)}` }, region),
+    h('div', { class: 'card-head' }, h('h2', { class: regionClass(region) }, region),
       status ? health : tag('Unreachable', 'bad')),
     error && h('p', { class: 'banner' }, `This region didn’t respond. (${error})`),
     problems.length > 0 && h('ul', { class: 'banner' },
@@ -76,7 +78,7 @@ function details({ nodes, links, standby, served_by: servedBy, failovers = [], b
   return [
     facts([
       ['Sessions', number(sessions)],
-      ['Standby', standby?.region ?? 'None'],
+      ['Standby', hasRegions() && (standby?.region ?? 'None')],
       ['Failed over to', servedBy],
       ['Standby for', standsBy.join(', ')],
       ['Last backup', backup && (backup.began ? exactTime(Date.parse(backup.began)) : 'None yet')],

@@ -142,9 +142,9 @@ function decisions(admin, r, close) {
     r.content !== 'deleted' && button('Delete message…', () => deleteMessage(admin, r, close), 'secondary danger'),
     !r.direct && button('Ban from room…', () => ban(admin, r, close), 'secondary danger'),
     actionMenu(admin, `the report about ${author}`, [
-      ['Mark as resolved', closeAs('resolved')],
-      isBot && [`Revoke ${author}…`, () => revokeBot(admin, author), 'danger'],
-      !isBot && [`Deactivate ${author}…`, () => deactivate(admin, author), 'danger'],
+      ['check', 'Mark as resolved', closeAs('resolved')],
+      isBot && ['trash', `Revoke ${author}…`, () => revokeBot(admin, author), 'danger'],
+      !isBot && ['ban', `Deactivate ${author}…`, () => deactivate(admin, author), 'danger'],
     ]));
 }
 

@@ -20,7 +20,7 @@ export const roomsSection = {
   id: 'rooms',
   title: 'Rooms',
   icon: 'hash',
-  about: 'Public and private rooms in all regions. You can see who is in a private room, but not its messages.',
+  about: 'All public and private rooms. You can see who is in a private room, but not its messages.',
   render(admin, search) {
     const members = (/** @type {Room} */ room) => showMembers(admin, room, (changes) => list.change(room, changes));
     /** @type {Listing<Room>} */
@@ -38,14 +38,14 @@ export const roomsSection = {
           `${counted(room.member_count, 'member')} of ${admin.roomName(room.id)}`, () => members(room), 'link'),
         'numeric'],
         ['', (room) => actionMenu(admin, admin.roomName(room.id), [
-          ['Members and bans', () => members(room)],
-          ['Message retention…', () => changeRoomRetention(admin, room.id)],
-          canExport(admin, room) && ['Export…', () => exportRoom(admin, room.id)],
-          room.default && ['Remove from default rooms', () => setDefault(admin, room, list)],
+          ['people', 'Members and bans', () => members(room)],
+          ['clock', 'Message retention…', () => changeRoomRetention(admin, room.id)],
+          canExport(admin, room) && ['download', 'Export…', () => exportRoom(admin, room.id)],
+          room.default && ['star', 'Remove from default rooms', () => setDefault(admin, room, list)],
           !room.default && room.public && !room.archived
-            && ['Add to default rooms', () => setDefault(admin, room, list)],
-          [room.archived ? 'Unarchive…' : 'Archive…', () => archive(admin, room, list)],
-          ['Delete…', () => remove(admin, room, list), 'danger'],
+            && ['star', 'Add to default rooms', () => setDefault(admin, room, list)],
+          ['inbox', room.archived ? 'Unarchive…' : 'Archive…', () => archive(admin, room, list)],
+          ['trash', 'Delete…', () => remove(admin, room, list), 'danger'],
         ])],
       ]),
     });

@@ -2,7 +2,8 @@
 
 import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
-import { bytes, exactTime, hue } from '../shared/format.mjs';
+import { bytes, exactTime, regionClass } from '../shared/format.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { field, select } from '../views/view_dialog.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { confirm } from './confirm.mjs';
@@ -22,7 +23,7 @@ export const usersSection = {
   id: 'users',
   title: 'Users',
   icon: 'people',
-  about: 'Everyone with an account, in all regions.',
+  about: 'Everyone with an account.',
   render(admin, search) {
     /** @type {Listing<User>} */
     const list = new Listing({
@@ -32,7 +33,7 @@ export const usersSection = {
         ['Name', (u) => userIdentity(admin, u)],
         ['Role', (u) => group(u.administrator && tag('Administrator', 'good'),
           u.deactivated ? tag('Deactivated', 'bad') : !u.administrator && 'Member')],
-        ['Home region', ({ home }) => h('span', { class: `region ${hue(home)}` }, home)],
+        hasRegions() && ['Home region', ({ home }) => h('span', { class: regionClass(home) }, home)],
         ['Last seen', (u) => (u.online ? 'Online' : u.last_seen && moment(u.last_seen))],
         ['Bots', (u) => u.bots > 0 && searchLink('bots', `${u.user}:`, number(u.bots)), 'numeric'],
         ['Storage', (u) => u.storage_bytes !== undefined && bytes(u.storage_bytes), 'numeric'],
@@ -53,15 +54,15 @@ function menuOf(admin, u, onChange) {
   const isOther = user !== admin.client.me; // nobody can lock themselves out
   const roleLabel = administrator ? 'Remove administrator role…' : 'Make administrator…';
   return actionMenu(admin, user, [
-    isOther && (administrator || !deactivated) && [roleLabel, () => changeRole(admin, u, onChange)],
-    hasAccounts && !deactivated && ['Send password reset…', () => sendReset(admin, user)],
-    hasAccounts && !deactivated && !administrator && ['Create reset link…', () => createResetLink(admin, user)],
-    ['Change home region…', () => move(admin, u, onChange)],
-    ['Export data…', () => exportUser(admin, user)],
-    isOther && !deactivated && ['Sign out everywhere…', () => signOut(admin, user, onChange)],
-    deactivated && ['Reactivate…', () => reactivate(admin, user, onChange)],
-    isOther && !deactivated && ['Deactivate…', () => deactivate(admin, user, onChange), 'danger'],
-    isOther && ['Erase…', () => erase(admin, user, onChange), 'danger'],
+    isOther && (administrator || !deactivated) && ['shield', roleLabel, () => changeRole(admin, u, onChange)],
+    hasAccounts && !deactivated && ['send', 'Send password reset…', () => sendReset(admin, user)],
+    hasAccounts && !deactivated && !administrator && ['link', 'Create reset link…', () => createResetLink(admin, user)],
+    hasRegions() && ['globe', 'Change home region…', () => move(admin, u, onChange)],
+    ['download', 'Export data…', () => exportUser(admin, user)],
+    isOther && !deactivated && ['lock', 'Sign out everywhere…', () => signOut(admin, user, onChange)],
+    deactivated && ['refresh', 'Reactivate…', () => reactivate(admin, user, onChange)],
+    isOther && !deactivated && ['ban', 'Deactivate…', () => deactivate(admin, user, onChange), 'danger'],
+    isOther && ['trash', 'Erase…', () => erase(admin, user, onChange), 'danger'],
   ]);
 }
 
@@ -221,8 +222,8 @@ function erase(admin, user, onChange) {
   ).then((text) => total.replaceChildren(h('strong', {}, text)));
   confirm(admin, {
     title: `Erase ${user}?`,
-    body: ['This deactivates the account, and permanently deletes its messages, files, profile, password and passkeys '
-      + 'in all regions, along with its bots’ messages. It can’t be undone.', total],
+    body: ['This deactivates the account, and permanently deletes its messages, files, profile, password and passkeys, '
+      + 'along with its bots’ messages. It can’t be undone.', total],
     label: 'Erase user',
     isDestructive: true,
     typed: user,

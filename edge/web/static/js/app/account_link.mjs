@@ -1,10 +1,8 @@
 // What concerns the signed-in user's account: the settings, signing out, and links that were opened in this tab.
 
-import { download } from '../state/download.mjs';
 import { unsubscribe } from '../state/push.mjs';
 import { endSession, isCookie } from '../state/session.mjs';
 import { userOf } from '../state/token.mjs';
-import { invited } from '../views/view_invitations.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { showError } from '../views/view_toasts.mjs';
 import { parts } from './parts.mjs';
@@ -41,9 +39,10 @@ export class AccountLink {
   }
 
   /** Asks about the invitation that was opened in this tab, if there is one. */
-  join() {
-    const invitation = this.#take('join');
-    if (invitation) invited(this.#client, invitation, this.#shell.navigation.open);
+  async join() {
+    const { tab } = this.#session;
+    if (!tab.get('join') || this.#client.connection.state !== 'online') return;
+    if (await this.#shell.showDialog('invited', tab.get('join'), this.#shell.navigation.open)) tab.set('join', null);
   }
 
   /** Asks whether to sign in the parley chat whose link was opened in this tab, if there is one. */
@@ -71,10 +70,9 @@ export class AccountLink {
   openSettings = () => parts.settings().then(({ me }) => {
     const client = this.#client;
     if (document.querySelector('.settings')) return; // the button was pressed again during the download
-    const exportData = () => download('/v1/export', `parley-${client.me}.zip`, this.#session.token);
     const calls = client.connection.welcome?.calls && this.#shell.calls.settings();
     const review = () => this.#review(false);
-    this.#shell.dialog = me(client, this.#signOut, hasAccounts && this.#manage, exportData, calls, review);
+    this.#shell.dialog = me(client, this.#signOut, hasAccounts && this.#manage, this.#session.token, calls, review);
   }, showError);
 
   /**

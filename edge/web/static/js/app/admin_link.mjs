@@ -12,8 +12,7 @@ export class AdminLink {
   /** @type {import('../admin/console.mjs').Console | null} once it is downloaded */
   view = null;
   #shell;
-  /** @type {Promise<void> | null} */
-  #loading = null;
+  #isRequested = false;
   /** @type {string | null} the conversation that was open */
   #before = null;
   /** @type {(() => unknown) | undefined} */
@@ -52,18 +51,19 @@ export class AdminLink {
 
   #load() {
     const { client, el, session } = this.#shell;
-    return parts.console().then(({ Console }) => {
+    this.#isRequested = true;
+    parts.console().then(({ Console }) => {
       this.view = new Console(client, session.token, el, this.#leave);
       client.on.changed();
     }, (error) => {
       showError(error);
-      this.#loading = null;
+      this.#isRequested = false;
       this.#leave();
     });
   }
 
   update() {
-    if (consoleIn(location.hash)) this.#loading ??= this.#load();
+    if (consoleIn(location.hash) && !this.#isRequested) this.#load();
     this.view?.update();
   }
 }

@@ -11,8 +11,7 @@ export class DetailsLink {
   /** @type {import('../panel/details.mjs').Details | null} once it is downloaded */
   view = null;
   #shell;
-  /** @type {Promise<void> | null} */
-  #loading = null;
+  #isRequested = false;
   /** Going back takes a moment, and a double click must do it once. */
   #isClosing = false;
 
@@ -53,11 +52,13 @@ export class DetailsLink {
 
   load() {
     const { client, conversation, navigation } = this.#shell;
-    this.#loading ??= parts.details().then(({ Details }) => {
+    if (this.#isRequested) return;
+    this.#isRequested = true;
+    parts.details().then(({ Details }) => {
       this.view = new Details(client, conversation.el, { go: navigation.go, close: this.close, left: navigation.close });
       client.on.changed();
     }, (error) => {
-      this.#loading = null;
+      this.#isRequested = false;
       if (!detailsIn(location.hash)) return;
       showError(error);
       replace({ within: history.state?.within }, addressOf(client.open));

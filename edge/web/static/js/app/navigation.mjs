@@ -3,12 +3,17 @@
 
 import { consoleIn, format as addressOf, isOneTimeAddress, parse as parseAddress } from '../shared/address.mjs';
 import { isVisible } from '../shared/dom.mjs';
+import { clip } from '../shared/format.mjs';
+import { isEncrypted } from '../state/encrypted.mjs';
 import { neighborOf } from '../state/sections.mjs';
 import { notice, showError } from '../views/view_toasts.mjs';
 
 /** @import { Shell } from './shell.mjs' */
 
 /** @typedef {string | null} ID of a conversation or a message, or null for none */
+
+const NAME_QUERY = 40; // characters of a room's name by which it is looked up
+const ROOMS = 200; // in a page of the directory
 
 /** @type {(state: object | null, fragment: string) => void} */
 export const push = (state, fragment) => history.pushState(state, '', location.pathname + fragment);
@@ -32,18 +37,21 @@ export class Navigation {
    */
   open = (id, message = null, thread = null) => {
     const now = parseAddress(location.hash);
+    const { found } = this.#shell.list;
+    if (found.isCovering) history.replaceState({ ...history.state, search: found.id }, ''); // Back shows them again
     if (id !== now.conv || now.thread || this.#shell.isCovered) push({ within: true }, addressOf(id));
     if (thread) push({ within: true, thread: true }, addressOf(id, null, thread));
     this.show(id, message, thread);
   };
 
-  /** @type {(id: ID, message?: ID, thread?: ID) => void} */
-  show(id, message = null, thread = null) {
-    const { admin, client, conversation, details, el, sidebar } = this.#shell;
+  /** @type {(id: ID, message?: ID, thread?: ID, isBehindResults?: boolean) => void} */
+  show(id, message = null, thread = null, isBehindResults = false) {
+    const { admin, client, conversation, details, el, list, sidebar } = this.#shell;
     if (!consoleIn(location.hash)) admin.view?.update(); // closes it: a hidden chat can't scroll or take the focus
     const scrolled = conversation.leave();
+    list.showResults(isBehindResults); // at once: what they cover is neither read nor focused
     el.dataset.pane = id ? 'conversation' : 'list';
-    client.select(id, scrolled);
+    client.select(id, scrolled, isBehindResults);
     details.view?.update();
     conversation.show(message, thread);
     if (!id) sidebar.focus();
@@ -72,6 +80,20 @@ export class Navigation {
   go = async (id, message, thread) => {
     if (await this.#shell.client.directory.find(id)) this.open(id, message, thread);
     else notice('Couldn’t open this conversation. Check your connection, or ask a member to add you.');
+  };
+
+  /**
+   * Opens a room, or offers to join it if the directory has it. A name from an encrypted message isn't sent.
+   * @type {(id: string, name: string) => Promise<void>}
+   */
+  visit = async (id, name) => {
+    const { client } = this.#shell;
+    const isMember = (await client.directory.find(id))?.member;
+    const query = isEncrypted(client.open) ? '' : clip(name, NAME_QUERY).replace(/…$/, '');
+    const page = !isMember && await client.rooms.list(query, ROOMS).catch(() => null);
+    const room = page && page.results.find((listed) => listed.id === id);
+    if (room) client.on.dialog('confirmJoin', room, this.open);
+    else await this.go(id);
   };
 
   /**
@@ -125,7 +147,7 @@ export class Navigation {
 
   /** Follows Back, Forward and an edited address. */
   onPopState() {
-    const { activity, admin, client, conversation, details } = this.#shell;
+    const { activity, admin, client, conversation, details, list } = this.#shell;
     details.onPopState();
     if (isOneTimeAddress(location.hash)) {
       admin.view?.update(); // closes it, before the link opens a dialog
@@ -134,12 +156,15 @@ export class Navigation {
     const { conv, message, thread } = parseAddress(location.hash);
     activity.onPopState();
     const leavesAdmin = admin.view?.title && !consoleIn(location.hash);
+    const hasResults = history.state?.search === list.found.id;
+    list.showResults(hasResults);
     if (conv && message) {
       replace(history.state, addressOf(conv)); // otherwise Back would follow the link again
       this.go(conv, message, thread);
     } else if (conv !== client.open || leavesAdmin) {
-      this.show(client.get(conv) ? conv : null, null, client.get(conv) && thread);
+      this.show(client.get(conv) ? conv : null, null, client.get(conv) && thread, hasResults);
     } else if (client.open) conversation.thread.show(client.get(client.open), thread);
+    if (hasResults) list.found.reveal();
     client.on.changed();
   }
 }

@@ -5,21 +5,35 @@
  * @returns {never}
  */
 function fail() {
-  throw new Error('Couldn’t load this part of Parley. Reload the page and try again.');
+  const message = 'Couldn’t load this part of Parley. Reload the page and try again.';
+  throw Object.assign(new Error(message), { code: 'download' });
+}
+
+/**
+ * Returns a function that downloads a part. Once the part is there, it resolves before the next key press.
+ * @template T
+ * @param {() => Promise<T>} load
+ */
+function once(load) {
+  /** @type {T | undefined} */
+  let part;
+  return async () => (part ??= await load().catch(fail));
 }
 
 export const parts = {
-  account: () => import('../account/settings.mjs').catch(fail),
-  activity: () => import('../activity/view.mjs').catch(fail),
-  calls: () => Promise.all([import('../call/view.mjs'), import('../direct/view.mjs')]).catch(fail),
-  console: () => import('../admin/console.mjs').catch(fail),
-  details: () => import('../panel/details.mjs').catch(fail),
-  encryption: () => import('../e2e/screens.mjs').catch(fail),
-  invite: () => import('../account/invite.mjs').catch(fail),
-  profileCard: () => import('../panel/profile_card.mjs').catch(fail),
-  reportBadge: () => import('../admin/report_badge.mjs').catch(fail),
-  review: () => import('../account/review.mjs').catch(fail),
-  settings: () => import('../settings/view.mjs').catch(fail),
-  terminal: () => import('../account/terminal.mjs').catch(fail),
-  thread: () => import('../thread/view.mjs').catch(fail),
+  account: once(() => import('../account/settings.mjs')),
+  activity: once(() => import('../activity/view.mjs')),
+  calls: once(() => Promise.all([import('../call/view.mjs'), import('../direct/view.mjs')])),
+  console: once(() => import('../admin/console.mjs')),
+  details: once(() => import('../panel/details.mjs')),
+  dialogs: once(() => import('../dialogs/index.mjs')),
+  encryption: once(() => import('../e2e/screens.mjs')),
+  invite: once(() => import('../account/invite.mjs')),
+  location: once(() => import('../media/location.mjs')),
+  profileCard: once(() => import('../panel/profile_card.mjs')),
+  reportBadge: once(() => import('../admin/report_badge.mjs')),
+  review: once(() => import('../account/review.mjs')),
+  settings: once(() => import('../settings/view.mjs')),
+  terminal: once(() => import('../account/terminal.mjs')),
+  thread: once(() => import('../thread/view.mjs')),
 };

@@ -13,10 +13,8 @@ import { Alerts } from '../views/alerts.mjs';
 import { ActivityLink } from '../views/view_activity_link.mjs';
 import { CallLink } from '../views/view_call_link.mjs';
 import { ConversationView } from '../views/view_conversation.mjs';
-import { isControl, shortcuts } from '../views/view_keys.mjs';
+import { isControl } from '../views/view_keys.mjs';
 import { ListView } from '../views/view_list.mjs';
-import { newConversation } from '../views/view_people.mjs';
-import { RoomBrowser } from '../views/view_rooms.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { notice, showError } from '../views/view_toasts.mjs';
 import { WelcomeView } from '../views/view_welcome.mjs';
@@ -38,6 +36,7 @@ import { parts } from './parts.mjs';
 const LINKS_EVERY = 5000; // ms
 const SAVE_AFTER = 2000; // ms after a change
 const PRELOAD_AFTER = 5000; // ms after a welcome
+const ACTIVE_FOR = 600_000; // ms after the page was hidden in which @here still reaches the user
 const HIDDEN_FRAME = 250; // ms; a hidden tab has no frames
 
 const isShown = () => document.visibilityState === 'visible';
@@ -47,7 +46,9 @@ export class Shell {
   dialog = null;
   /** @type {import('../direct/view.mjs').DirectView | null} it is downloaded with calls */
   #direct = null;
+  #opening = new Set();
   #stopped = new AbortController();
+  #hiddenAt = -Infinity;
   #isDue = false;
   #isSaveDue = false;
   /** @type {object[] | null} what the archive had, until it is shown or not needed */
@@ -77,10 +78,10 @@ export class Shell {
     this.calls = new CallLink(this.client, () => this.#loadCalls());
     /** @type {ActivityLink} */
     this.activity = new ActivityLink(this.client, parts.activity, this.navigation.go);
-    /** @type {ListView} */
-    this.list = this.#makeList();
     /** @type {ConversationView} */
     this.conversation = this.#makeConversation();
+    /** @type {ListView} */
+    this.list = this.#makeList();
     /** @type {WelcomeView} */
     this.welcome = this.#makeWelcome();
     this.alerts = new Alerts(this.client, { looking: this.#isLookingAt, open: this.navigation.open });
@@ -112,7 +113,7 @@ export class Shell {
 
   /** Whether something has taken the place of the open conversation. */
   get isCovered() {
-    return Boolean(this.details.view?.isCovering);
+    return Boolean(this.details.view?.isCovering) || this.list.found.isCovering;
   }
 
   /** @param {string} conv */
@@ -124,6 +125,7 @@ export class Shell {
     const on = {
       changed: this.#changed,
       notice,
+      dialog: this.showDialog,
       profile: (/** @type {string} */ user) => parts.profileCard()
         .then(({ profileCard }) => profileCard(this.client, user, this.navigation.write)).catch(showError),
       connect: () => {
@@ -145,9 +147,12 @@ export class Shell {
       /** @type {typeof fetch} */
       fetch: (...args) => fetch(...args),
       put,
+      withoutLocation: async (/** @type {File} */ file) => (await parts.location()).withoutLocation(file),
       loadEncryption: () => this.#loadEncryption(),
     };
-    return new Client({ url: location.origin, token, user: userOf(token), store, away: () => !isShown(), on, env });
+    const away = () => !isShown();
+    const isActive = () => isShown() || Date.now() - this.#hiddenAt < ACTIVE_FOR;
+    return new Client({ url: location.origin, token, user: userOf(token), store, away, isActive, on, env });
   }
 
   async #loadEncryption() {
@@ -166,12 +171,14 @@ export class Shell {
     const { open, go, write } = this.navigation;
     const list = new ListView(this.client, {
       links: this.activity.el,
+      main: this.conversation.el,
       onOpen: open,
       onGo: go,
       onNew: this.#begin,
       onAdmin: this.admin.open,
       onInvite: hasAccounts && this.account.invite,
       onBrowse: this.#browse,
+      onSaved: () => this.showDialog('savedMessages', go),
       onWrite: write,
       onDetails: (/** @type {string} */ id) => {
         open(id);
@@ -191,6 +198,7 @@ export class Shell {
       onGo: this.navigation.go,
       onThread: this.navigation.openThread,
       onSearch: () => this.#find(this.client.open),
+      onVisit: this.navigation.visit,
       onWrite: this.navigation.write,
       onDetails: this.details.toggle,
     });
@@ -207,13 +215,28 @@ export class Shell {
     });
   }
 
-  #begin = () => newConversation(this.client, this.navigation.open);
-
-  #createRoom = () => newConversation(this.client, this.navigation.open, true);
-
-  #browse = () => {
-    this.dialog = new RoomBrowser(this.client, { open: this.navigation.go, create: this.#createRoom });
+  /**
+   * Opens one of the dialogs in dialogs/index.mjs, and reports whether it did.
+   * @param {string} name
+   * @param {unknown[]} args
+   */
+  showDialog = async (name, ...args) => {
+    if (this.#opening.has(name)) return false; // a second click during the download
+    this.#opening.add(name);
+    /** @type {any} */
+    const dialogs = await parts.dialogs().catch(showError);
+    this.#opening.delete(name);
+    if (!dialogs || this.#stopped.signal.aborted) return false;
+    const opened = dialogs[name](this.client, ...args);
+    if (opened?.update) this.dialog = opened;
+    return true;
   };
+
+  #begin = () => this.showDialog('newConversation', this.navigation.open);
+
+  #createRoom = () => this.showDialog('newConversation', this.navigation.open, true);
+
+  #browse = () => this.showDialog('browseRooms', { open: this.navigation.go, create: this.#createRoom });
 
   /** @param {any} within the conversation to which the search is limited */
   #find(within = null) {
@@ -235,6 +258,8 @@ export class Shell {
     if (!this.#isSaveDue) setTimeout(this.#save, SAVE_AFTER);
     this.#isSaveDue = true;
     if (this.#archived && client.restore(this.#archived)) this.#archived = null;
+    const regions = connection.places.count > 1 ? 'several' : 'one';
+    if (connection.places.count > 0 && settings.get('regions') !== regions) settings.set('regions', regions);
     this.el.dataset.state = connection.state;
     this.#offline.hidden = connection.state === 'online' || !connection.reason;
     setText(this.#why, explainDisconnect(connection));
@@ -264,9 +289,13 @@ export class Shell {
    * or no longer serve this version.
    */
   #preload() {
+    const { state, places } = this.client.connection;
+    if (state !== 'online' || places.away) return; // a browser may never repeat an import that has failed
     this.details.load();
     this.conversation.thread.load();
-    for (const load of [parts.settings, parts.profileCard]) load().catch(() => {}); // their use reports it
+    for (const load of [parts.dialogs, parts.settings, parts.profileCard, parts.location]) {
+      load().catch(() => {}); // their use reports it
+    }
     if (this.client.connection.welcome?.calls) this.calls.load().catch(() => {});
   }
 
@@ -287,6 +316,7 @@ export class Shell {
       if (client.files.isBusy || (client.outbox.items.length > 0 && !isStored)) event.preventDefault(); // or it's lost
     });
     listen(document, 'visibilitychange', () => {
+      this.#hiddenAt = Date.now();
       if (!isShown()) return;
       connection.retryNow();
       connection.check();
@@ -314,7 +344,7 @@ export class Shell {
       this.activity.open();
     });
     const move = (/** @type {-1 | 1} */ by) => () => this.navigation.openNeighbor(by, event.shiftKey);
-    const act = isControl(event) ? { k: () => this.#find(), m, M: m, '/': shortcuts }[event.key]
+    const act = isControl(event) ? { k: () => this.#find(), m, M: m, '/': () => this.showDialog('shortcuts') }[event.key]
       : event.altKey && { ArrowUp: move(-1), ArrowDown: move(1) }[event.key];
     if (!act || document.querySelector('dialog:modal')) return;
     event.preventDefault();

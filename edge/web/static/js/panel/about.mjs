@@ -1,9 +1,10 @@
 // The About tab: what a conversation is, and what the user can do with it as a whole.
 
 import { avatar, h, Rows } from '../shared/dom.mjs';
-import { count, hue } from '../shared/format.mjs';
+import { count, regionClass } from '../shared/format.mjs';
 import { peerOf } from '../state/calls.mjs';
 import { listed } from '../state/items.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { actionRow } from '../views/view_dialog.mjs';
 import { confirm, PRESENCE } from './parts.mjs';
 import { confirmDelete, editRoom } from './room_settings.mjs';
@@ -94,7 +95,7 @@ function directParts(client, c, on) {
       ['Username', user],
       ['Status', client.profiles.statusOf(user)],
       ['Time', client.profiles.localTimeOf(user)],
-      ['Home region', home, `region ${hue(home ?? '')}`],
+      ['Home region', hasRegions() && home, regionClass(home ?? '')],
       retention(c),
     ]),
     Boolean(peerOf(client, c)) && action('Connect', 'Send files of any size directly between your devices.', connect),

@@ -2,7 +2,7 @@
 
 import { detailsAddress, detailsIn, format as addressOf } from '../shared/address.mjs';
 import { h, iconButton, isVisible, loadStyles, setText } from '../shared/dom.mjs';
-import { Tabs } from '../views/view_tabs.mjs';
+import { Tabs } from '../dialogs/tabs.mjs';
 import { aboutTab } from './about.mjs';
 import { filesTab } from './files.mjs';
 import { integrationsTab } from './integrations.mjs';

@@ -2,11 +2,11 @@
 
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { fold } from '../shared/fold.mjs';
-import { count, hue } from '../shared/format.mjs';
+import { count, regionClass } from '../shared/format.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { form, menu } from '../views/view_dialog.mjs';
-import { confirmBan, confirmSignedRemoval } from '../views/view_moderation.mjs';
-import { people } from '../views/view_people_field.mjs';
+import { confirmBan, confirmSignedRemoval } from '../dialogs/moderation.mjs';
+import { people } from '../dialogs/people_field.mjs';
 import { bans } from './bans.mjs';
 import { inviteLinks } from './invite_links.mjs';
 import { confirm, listEnd, PRESENCE, searchField } from './parts.mjs';
@@ -131,13 +131,12 @@ function row(client, c, face) {
     c.isPublic && !isBot && ' They can join again, unless you ban them.',
   ], 'Remove', () => client.remove(c.id, [user]));
   const removeSigned = () => confirmSignedRemoval(client, c, user, false);
-  const entries = [
-    [isOwner ? 'Make member' : 'Make owner', changeRole],
-    ['Remove from room…', c.isEncrypted ? removeSigned : remove, undefined, 'danger'],
-    ['Ban from room…', () => confirmBan(client, c, user), undefined, 'danger'],
-  ];
-  const options = iconButton('more', `Manage ${user}`, () => menu(options, /** @type {any} */ ({ name, entries })),
-    { 'aria-haspopup': 'menu' });
+  /** @type {import('../views/view_dialog.mjs').Entry[][]} */
+  const groups = [[['shield', isOwner ? 'Make member' : 'Make owner', changeRole]], [
+    ['close', 'Remove from room…', c.isEncrypted ? removeSigned : remove, 'danger'],
+    ['ban', 'Ban from room…', () => confirmBan(client, c, user), 'danger'],
+  ]];
+  const options = iconButton('more', `Manage ${user}`, () => menu(options, { name, groups }), { 'aria-haspopup': 'menu' });
   const showProfile = () => client.on.profile(user);
   return h('li', { 'data-user': user },
     avatar(user, 'person', presence, { name, picture }),
@@ -145,7 +144,7 @@ function row(client, c, face) {
       h('button', { class: 'name', type: 'button', onclick: showProfile }, h('bdi', {}, name), isMe && ' (you)'),
       h('span', { class: 'meta' },
         hasUsername && h('span', {}, user),
-        h('span', { class: 'net' }, h('span', { class: `region ${hue(home)}`, title: 'Home region' }, home)),
+        h('span', { class: 'net' }, h('span', { class: regionClass(home), title: 'Home region' }, home)),
         PRESENCE[presence] && h('span', {}, PRESENCE[presence]),
         face.addedBy && h('span', {}, 'Added by ', h('bdi', {}, face.addedBy)),
         access && h('span', {}, access),

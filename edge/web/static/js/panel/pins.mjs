@@ -1,17 +1,14 @@
 // The Pins tab: the pinned messages of a conversation. Each leads to its place.
 
 import { h, Rows } from '../shared/dom.mjs';
-import { when } from '../shared/format.mjs';
-import { idOf } from '../state/log.mjs';
-import { excerpt } from '../state/search.mjs';
-import { row } from '../views/view_search.mjs';
+import { faceOf, row } from '../views/view_search.mjs';
 import { placeholder } from './parts.mjs';
 
 /** @import { MakeTab } from './details.mjs' */
 
 /** @type {MakeTab} */
 export function pinsTab(client, c, on) {
-  const who = c.direct ? 'You can' : 'Room owners can';
+  const who = client.pins.may(c) ? 'You can' : 'Room owners can';
   const none = placeholder('No pinned messages', `${who} pin a message from its menu, to keep it easy to find.`);
   const offline = placeholder('You’re offline', 'Pinned messages will load when you’re back online.');
   const list = h('ul', { class: 'pinned', 'aria-label': 'Pinned messages' });
@@ -19,16 +16,7 @@ export function pinsTab(client, c, on) {
     .catch((error) => client.on.notice(error.message));
   const rows = new Rows(list, {
     face: (/** @type {any} */ event) => ({
-      key: idOf(event),
-      id: idOf(event),
-      conv: c.id,
-      from: event.from,
-      name: client.profiles.name(event.from, c.id),
-      picture: client.profiles.of(event.from).picture,
-      at: when(event.ts),
-      parts: excerpt({ event }),
-      warning: event.warning,
-      written: event.written,
+      ...faceOf(client, c.id, { event }),
       stop: true,
       canUnpin: client.pins.may(c),
     }),

@@ -2,7 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { dialog, field, form } from '../views/view_dialog.mjs';
-import { accessToggles, entered } from '../views/view_room_settings.mjs';
+import { accessToggles, entered } from '../dialogs/room_access.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */

@@ -1,15 +1,13 @@
 // The user's own profile, as others see it.
 
-import { avatar, h } from '../shared/dom.mjs';
+import { h } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { dayAt, ownZone, until } from '../shared/format.mjs';
 import { Completion } from '../views/view_complete.mjs';
 import { field, form, select, toggle } from '../views/view_dialog.mjs';
 import { emojiCodes } from '../views/view_emoji.mjs';
+import { pictureField } from './picture.mjs';
 
-const SIZE = 128; // px of a picture
-const QUALITIES = [0.9, 0.7, 0.5];
-const MOST = 32_768; // bytes of a picture as a data URL
 const HOUR = 3_600_000;
 
 /** @type {Record<string, (now: number) => number | undefined>} when a status expires, by the label of the choice */
@@ -26,39 +24,16 @@ const EXPIRIES = {
 export function profile(client) {
   const { me, profiles } = client;
   const known = profiles.of(me);
-  let picture; // the new one, '' for none, or undefined if it stays
-  const face = h('span', {});
-  const none = h('button', { class: 'link', type: 'button', onclick: () => show('') }, 'Remove photo');
-  const show = (chosen) => {
-    if (chosen !== undefined) picture = chosen;
-    const shown = picture ?? known.picture;
-    face.replaceChildren(avatar(me, 'person', '', { name: known.name || me, picture: shown }));
-    none.hidden = !shown;
-  };
-  const problem = h('p', { class: 'problem', role: 'alert' });
-  const file = h('input', {
-    type: 'file', accept: 'image/*', class: 'sr',
-    onchange: async () => {
-      problem.textContent = '';
-      try {
-        if (file.files[0]) show(await small(file.files[0]));
-      } catch {
-        problem.textContent = 'Couldn’t read this image. Try a JPEG or PNG file.';
-      }
-      file.value = '';
-    },
-  });
-  show();
+  const photo = pictureField('photo', { id: me, name: known.name || me, picture: known.picture });
   const name = field('Display name', `Shown instead of your username, ${me}.`, { value: known.name, autocapitalize: 'words', dir: 'auto', maxlength: 64 });
   const status = profiles.canSetStatus ? statusFields(client) : null;
   const saved = h('span', { class: 'hint', role: 'status' });
   const el = form('Save', async () => {
     saved.textContent = '';
-    await profiles.set({ name: name.input.value.trim(), picture, ...await status?.changes() });
+    await profiles.set({ name: name.input.value.trim(), picture: photo.chosen, ...await status?.changes() });
     status?.markSaved();
     saved.textContent = 'Saved';
-  }, name.el, h('div', { class: 'picture' }, face, h('label', { class: 'link' }, 'Upload photo', file), none), problem,
-  ...status?.parts ?? [], saved);
+  }, name.el, ...photo.parts, ...status?.parts ?? [], saved);
   el.classList.add('profile');
   return el;
 }
@@ -102,18 +77,4 @@ function statusFields({ profiles, me }) {
       [isStatusEdited, sharesTime] = [false, undefined];
     },
   };
-}
-
-// small returns a picture as a square data URL that the server takes.
-async function small(file) {
-  const image = await createImageBitmap(file);
-  const side = Math.min(image.width, image.height);
-  const canvas = h('canvas', { width: SIZE, height: SIZE });
-  const to = canvas.getContext('2d');
-  to.fillStyle = '#fff'; // JPEG has no transparency
-  to.fillRect(0, 0, SIZE, SIZE);
-  to.imageSmoothingQuality = 'high';
-  to.drawImage(image, (image.width - side) / 2, (image.height - side) / 2, side, side, 0, 0, SIZE, SIZE);
-  image.close();
-  return QUALITIES.map((quality) => canvas.toDataURL('image/jpeg', quality)).find((url) => url.length <= MOST);
 }

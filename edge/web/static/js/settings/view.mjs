@@ -2,14 +2,15 @@
 
 import { allow, allowed } from '../views/alerts.mjs';
 import { h, Rows } from '../shared/dom.mjs';
-import { count, duration, hue } from '../shared/format.mjs';
+import { count, duration, regionClass } from '../shared/format.mjs';
 import * as settings from '../state/settings.mjs';
 import { unsubscribe } from '../state/push.mjs';
 import { actionRow, dialog, toggle, twice } from '../views/view_dialog.mjs';
-import { shortcuts } from '../views/view_keys.mjs';
+import { shortcuts } from '../dialogs/shortcuts.mjs';
+import { download } from './download.mjs';
 import { notifications } from './notifications.mjs';
 import { profile } from './profile.mjs';
-import { Tabs } from '../views/view_tabs.mjs';
+import { Tabs } from '../dialogs/tabs.mjs';
 
 // describePlace returns the name of another region, and the path to it unless that is direct.
 function describePlace({ name, unreachable, via }) {
@@ -19,14 +20,14 @@ function describePlace({ name, unreachable, via }) {
 
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
 // It resolves with false if the user has changed their mind.
-// onAccount opens the account's dialog, if the server has built-in accounts. onExport downloads the user's data.
+// onAccount opens the account's dialog, if the server has built-in accounts. token is the user's.
 // calls is the section for calls, if the server has them. onReview shows what gives access to the account.
-export function me(client, onSignOut, onAccount, onExport, calls, onReview) {
+export function me(client, onSignOut, onAccount, token, calls, onReview) {
   const { connection, outbox } = client;
   const facts = h('dl', { class: 'facts' });
   const rows = new Rows(facts, {
     face: ([key, value, region]) => ({ key, value, region }),
-    make: ({ key, value, region }) => h('div', {}, h('dt', {}, key), h('dd', region ? { class: `region ${hue(region)}` } : {}, value)),
+    make: ({ key, value, region }) => h('div', {}, h('dt', {}, key), h('dd', region ? { class: regionClass(region) } : {}, value)),
   });
   // update shows how the connection is by now.
   const update = () => {
@@ -89,13 +90,14 @@ export function me(client, onSignOut, onAccount, onExport, calls, onReview) {
       layout,
       matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, 'Keyboard shortcuts'),
     ],
-    Network: [network, facts],
+    Network: settings.hasRegions() && [network, facts],
     Account: [
       onAccount && actionRow('Manage sign-in', 'Your password, passkeys and devices.', onAccount),
       client.encrypted.isAvailable && actionRow('Manage encryption', 'The devices that can read your encrypted conversations.',
         async () => (await client.encrypted.load()).screens.manage()),
       actionRow('Review access', 'Your bots, and what else can reach your account.', onReview),
-      actionRow('Download my data', 'Get a ZIP file of your messages and files.', onExport),
+      actionRow('Download my data', 'Get a ZIP file of your messages and files.',
+        () => download('/v1/export', `parley-${client.me}.zip`, token)),
       unsent
         ? signOutRow('Sign out', 'If you sign out, your unsent messages will be lost.', twice(leave(false)))
         : signOutRow('Sign out', 'Sign out in this browser.', leave(false)),

@@ -72,6 +72,7 @@ export function parse(fragment) {
 }
 
 // format writes the fragment of a conversation, of one of its messages, or of a thread.
+/** @type {(conv?: string | null, message?: string | null, thread?: string | null) => string} */
 export function format(conv, message = null, thread = null) {
   if (!conv) return '';
   return `#conv=${conv}${message ? `&message=${message}` : ''}${thread ? `&thread=${thread}` : ''}`;

@@ -70,6 +70,15 @@ const ICONS = {
   exchange: 'M4 7h12M13 4l3 3-3 3M16 13H4M7 10l-3 3 3 3',
   hash: 'M8.2 3.5 6.6 16.5M13.4 3.5l-1.6 13M4.2 7.4h12.3M3.5 12.6h12.3',
   sliders: 'M3.5 6.5h7M14.5 6.5h2M12.5 8.5a2 2 0 1 0 0-4 2 2 0 0 0 0 4ZM3.5 13.5h2M9.5 13.5h7M7.5 15.5a2 2 0 1 0 0-4 2 2 0 0 0 0 4Z',
+  bookmark: 'M5.5 3.5h9v13L10 13l-4.5 3.5Z',
+  unread: 'M16 10v5.5H4v-10h6M15 7.5a2 2 0 1 0 0-4 2 2 0 0 0 0 4Z',
+  copy: 'M7.5 7.5h9v9h-9ZM4.5 12.5h-1v-9h9v1',
+  link: 'M8.5 11.5l3-3M9 6l1.5-1.5a3.5 3.5 0 0 1 5 5L14 11M11 14l-1.5 1.5a3.5 3.5 0 0 1-5-5L6 9',
+  forward: 'M12 5l4.5 4.5L12 14M16 9.5H8.5a5 5 0 0 0-5 5v.5',
+  person: 'M10 9.5a3 3 0 1 0 0-6 3 3 0 0 0 0 6ZM4.5 16.5c.3-2.8 2.5-4.3 5.5-4.3s5.2 1.5 5.5 4.3',
+  ban: 'M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM5 5l10 10',
+  trash: 'M4 6h12M8 6V3.5h4V6M5.5 6l.7 10.5h7.6L14.5 6',
+  star: 'M10 3l2.1 4.6 4.9.5-3.7 3.4 1.1 4.9L10 13.9l-4.4 2.5 1.1-4.9L3 8.1l4.9-.5Z',
   up: 'M10 15.5v-11M5.5 9 10 4.5 14.5 9',
   down: 'M10 4.5v11M5.5 11l4.5 4.5 4.5-4.5',
 };
@@ -104,6 +113,9 @@ function hideUntilReconnect({ target }) {
  * @param {Element} el
  */
 export const isVisible = (el) => el.getClientRects().length > 0 && getComputedStyle(el).visibility === 'visible';
+
+/** Matches while the page shows one pane at a time, as in app.css. */
+export const isNarrow = globalThis.matchMedia?.('(max-width: 760px)');
 
 // mark highlights words in an element, until it is called again. The element does not change.
 export function mark(el, words) {

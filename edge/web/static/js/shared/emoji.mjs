@@ -1,12 +1,11 @@
 // Emoji by name, and by codes such as :+1:. The list (lib/emoji.txt) is loaded when it is first needed.
 
-import { parse as parseMarkdown } from './markdown.mjs';
+import { replaceInProse } from './markdown.mjs';
 
 const LIST = new URL('../../lib/emoji.txt', import.meta.url);
 const RECENT = 24;
 // Adjacent codes, but not in 10:100:5 or std::thread::spawn.
 const CODES = /(?<![A-Za-z0-9:])(?::[a-z0-9_+-]+:)+(?!:?[A-Za-z0-9])/g;
-const VERBATIM = new Set(['code', 'pre', 'a']);
 // A skin tone belongs right after the person, also in a sequence such as a woman and a laptop.
 const TONED = /(\p{Emoji_Modifier_Base})\ufe0f?((?:\u200d\p{Extended_Pictographic}\ufe0f?)*)(\p{Emoji_Modifier})/gu;
 const SKIN_TONE = /^skin-tone-([2-6])$/;
@@ -58,11 +57,6 @@ export const hasCodes = (text) => text.search(CODES) >= 0;
  * @param {{emoji: string, codes: string[]}[][]} groups
  */
 export function withEmoji(text, groups) {
-  // The parser keeps no positions, so each match gets a number, by which it is found in the tree.
-  let count = 0;
-  const prose = (node) => node.text ?? (VERBATIM.has(node.tag) ? '' : node.nodes.map(prose).join(' '));
-  const numbered = parseMarkdown(text.replace(CODES, () => `:${count++}:`));
-  const inProse = new Set(numbered.map(prose).join(' ').match(CODES));
   const all = groups.flat();
   const emojiOf = (name) => {
     const tone = SKIN_TONE.exec(name)?.[1];
@@ -70,8 +64,7 @@ export function withEmoji(text, groups) {
     return all.find(({ codes }) => codes.includes(name))?.emoji ?? `:${name}:`;
   };
   const convert = (codes) => codes.slice(1, -1).split('::').map(emojiOf).join('').replace(TONED, '$1$3$2');
-  count = 0;
-  return text.replace(CODES, (codes) => (inProse.has(`:${count++}:`) ? convert(codes) : codes));
+  return replaceInProse(text, CODES, convert);
 }
 
 // recent returns the emoji that this browser's user chose last.

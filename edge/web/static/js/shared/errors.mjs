@@ -21,6 +21,7 @@
  * @property {string} [email_code]
  * @property {boolean} [favourite]
  * @property {boolean} [marked_unread]
+ * @property {boolean} [saved]
  * @property {object} [quiet]
  */
 
@@ -163,6 +164,7 @@ const BY_ACTION = {
   notify: { conflict: 'Up to 1,000 conversations can have custom notifications. Reset one to your default first.' },
   favourite: { conflict: 'You can have up to 1,000 favorites. Remove one first.' },
   marked_unread: { conflict: 'You can mark up to 1,000 conversations as unread. Mark one as read first.' },
+  saved: { conflict: 'You can save up to 500 messages. Remove one first.' },
   quiet: { bad_request: 'Couldn’t save your quiet hours. Check the start and end times and your device’s time zone.' },
   email: {
     bad_request: 'Can’t send email to this address. Check it and try again.',
@@ -280,7 +282,7 @@ function actionOf(request) {
   if (t === 'send' && forward) return 'forward';
   if (t === 'send') return files ? 'attach' : kind;
   if (t !== 'notify') return t;
-  return ['email', 'email_code', 'favourite', 'marked_unread', 'quiet'].find((field) => field in request) ?? t;
+  return ['email', 'email_code', 'favourite', 'marked_unread', 'saved', 'quiet'].find((field) => field in request) ?? t;
 }
 
 /**

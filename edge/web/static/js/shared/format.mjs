@@ -6,6 +6,8 @@ const dayMonth = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'sh
 const date = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
 const longDay = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
 
+const REGION_SEED = 343; // it keeps the usual regions apart
+
 const graphemes = new Intl.Segmenter();
 
 export const time = (ts) => clock.format(ts);
@@ -135,10 +137,18 @@ export function regionOf(origin) {
 }
 
 // hue is the class of the colour that a name always has, in every tab.
-export function hue(name) {
-  let hash = 29; // a seed that keeps the usual regions apart
+export const hue = (name) => `hue-${hashOf(name, 29) % 8}`;
+
+/**
+ * Returns the classes of a region's name. Its color is never red, orange or yellow, which look like warnings.
+ * @param {string} name
+ */
+export const regionClass = (name) => `region region-${hashOf(name, REGION_SEED) % 5}`;
+
+function hashOf(name, seed) {
+  let hash = seed;
   for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 16777619);
-  return `hue-${((hash ^ (hash >>> 15)) >>> 0) % 8}`;
+  return (hash ^ (hash >>> 15)) >>> 0;
 }
 
 // initials are up to two characters, as users see them: with the marks that belong to a letter. A name of emoji has its first one.

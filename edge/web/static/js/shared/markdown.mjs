@@ -150,6 +150,23 @@ export function plain(text, author) {
 export const authorOf = ({ forwarded, event }) => forwarded || event.from;
 
 /**
+ * Replaces the matches of a global pattern, except in code and links.
+ * @param {string} text
+ * @param {RegExp} pattern
+ * @param {(match: string) => string} replace
+ */
+export function replaceInProse(text, pattern, replace) {
+  // The parser keeps no positions, so each match gets a number, by which it is found in the tree.
+  let count = 0;
+  /** @type {(node: import('./markdown_inline.mjs').Node) => string} */
+  const prose = ({ text: words, tag = '', nodes = [] }) =>
+    words ?? (['code', 'pre', 'a'].includes(tag) ? '' : nodes.map(prose).join(' '));
+  const inProse = parse(text.replace(pattern, () => `:${count++}\u2063:`)).map(prose).join(' ');
+  count = 0;
+  return text.replace(pattern, (match) => (inProse.includes(`:${count++}\u2063:`) ? replace(match) : match));
+}
+
+/**
  * Reports whether a text ends within a code block that it has not closed.
  * @param {string} text
  */

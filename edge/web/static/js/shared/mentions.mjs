@@ -6,11 +6,17 @@ import { parse } from './markdown.mjs';
 // ROOM mentions all members.
 export const ROOM = '@room';
 
+/** Mentions the members who are active when the message arrives. */
+export const ACTIVE = '@active';
+
+/** @param {string} user */
+export const isGroup = (user) => user === ROOM || user === ACTIVE;
+
 const MOST = 50; // mentions that one message can have
 const UNMARKED = new Set(['code', 'pre', 'a']); // elements in which an @ mentions nobody
 
-/** The names that mean ROOM. */
-export const EVERYONE = ['room', 'here', 'channel'];
+/** The names that mean ROOM. Here means ACTIVE instead, except in the messages of earlier clients. */
+const EVERYONE = ['room', 'here', 'channel'];
 const isEveryone = (name) => EVERYONE.includes(name.toLowerCase());
 
 // An @ that is not within a word or an e-mail address, and the username that may follow.
@@ -37,8 +43,10 @@ const readingsOf = (word) => (word ? [word, ...(TRAILING.test(word) ? readingsOf
  */
 function exactMatch(word, users) {
   for (const name of readingsOf(word)) {
-    const isRoom = users.has(ROOM) && (name === 'room' || (isEveryone(name) && !users.has(name)));
-    if (isRoom || users.has(name)) return { user: isRoom ? ROOM : name, length: name.length };
+    const isForAll = name === 'room' || (isEveryone(name) && !users.has(name));
+    const groups = isForAll ? /^here$/i.test(name) ? [ACTIVE, ROOM] : [ROOM] : [];
+    const user = [...groups, name].find((candidate) => users.has(candidate));
+    if (user) return { user, length: name.length };
   }
   return undefined;
 }
@@ -56,7 +64,7 @@ function bestMatch(rest, word, people) {
   const readings = readingsOf(word.toLowerCase());
   const matches = exact ? [{ ...exact, rank: 0 }] : [];
   for (const [user, name] of people) {
-    if (user === ROOM || (exact && user !== exact.user)) continue;
+    if (isGroup(user) || (exact && user !== exact.user)) continue;
     if (!exact && readings.includes(user.toLowerCase())) matches.push({ user, length: user.length, rank: 0 });
     const typed = rest.slice(0, name.length);
     if (name && fold(typed) === fold(name) && !IN_WORD.test(rest.slice(name.length))) {
@@ -84,7 +92,7 @@ export function mentions(text, people) {
     at = index + 1 + match.length;
     const { user } = match;
     const typed = text.slice(index + 1, at);
-    parts.push({ text: `@${typed}`, user, name: user === ROOM ? typed : people.get(user) || user });
+    parts.push({ text: `@${typed}`, user, name: isGroup(user) ? typed : people.get(user) || user });
   }
   if (at < text.length) parts.push({ text: text.slice(at) });
   return parts;
@@ -104,7 +112,7 @@ const namedExactly = (text, users) =>
  * @param {(user: string) => string} nameOf
  * @returns {People}
  */
-const peopleOf = (users, nameOf) => new Map(users.map((user) => [user, user === ROOM ? '' : nameOf(user)]));
+const peopleOf = (users, nameOf) => new Map(users.map((user) => [user, isGroup(user) ? '' : nameOf(user)]));
 
 /**
  * Returns those whose mentions are marked in a message, with their names.
@@ -133,7 +141,7 @@ export function withNames(text, users, nameOf) {
  */
 export function addressed(text, members, areAll, nameOf = () => '') {
   if (!text?.includes('@')) return undefined;
-  const people = peopleOf([...members.map(({ user }) => user), ROOM], nameOf);
+  const people = peopleOf([...members.map(({ user }) => user), ROOM, ACTIVE], nameOf);
   const anybody = { has: (name) => people.has(name) || !(TRAILING.test(name) || isEveryone(name)) };
   const usersIn = (words) =>
     (areAll ? mentions(words, people).flatMap(({ user }) => user ?? []) : namedExactly(words, anybody));

@@ -10,13 +10,14 @@ import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
 import { Files } from './files.mjs';
 import { Log } from './log.mjs';
-import { addressed } from '../shared/mentions.mjs';
+import { ACTIVE, addressed, calls } from '../shared/mentions.mjs';
 import { Marks } from './marks.mjs';
 import { Notify } from './notify.mjs';
 import { Outbox } from './outbox.mjs';
 import { Pages } from './pages.mjs';
 import { Pins } from './pins.mjs';
 import { Profiles } from './profiles.mjs';
+import { Quotes } from './quotes.mjs';
 import { Rooms } from './rooms.mjs';
 import { Search } from './search.mjs';
 import { Sender } from './sender.mjs';
@@ -36,10 +37,11 @@ const WORDED = new Set(['message', 'edit']); // what can mention users
 
 export class Client {
   // on: { changed(), notice(message), signedOut(message), message?(conversation, event): a new message of another user }
-  // Views also call on.profile(user), which shows a user's profile, and on.connect() for a direct connection.
+  // Views also call on.profile(user), which shows a user's profile, on.dialog(name, ...args), and on.connect() for a
+  // direct connection.
   // env.now() is a clock that nobody sets: it tells how long something takes. env.date() is the time of day.
   // user is the one that the token names, for the time before the server has confirmed it.
-  constructor({ url, token, user = '', store, away, on, env }) {
+  constructor({ url, token, user = '', store, away, isActive = () => true, on, env }) {
     this.observers = new Set();
     let isDue = false;
     const changed = () => {
@@ -53,6 +55,7 @@ export class Client {
     };
     this.on = { ...on, changed };
     this.user = user;
+    this.isActive = isActive; // whether @here reaches the user
     this.env = env;
     this.now = env.now;
     this.after = env.setTimeout;
@@ -81,6 +84,7 @@ export class Client {
     this.activity = new Activity(this, env.random);
     this.notify = new Notify(this);
     this.pins = new Pins(this);
+    this.quotes = new Quotes(this);
     this.threads = new Threads(this);
     this.rooms = new Rooms(this);
     /** @type {any} the Links of js/direct, once that is downloaded */
@@ -231,15 +235,17 @@ export class Client {
   // ---- what the user does
 
   // select opens a conversation. scrolled says that the place where the user has left the one before is to be kept.
-  select(id, scrolled = false) {
+  // While something covers the conversation, it stays marked as unread.
+  select(id, scrolled = false, isCovered = false) {
     const before = this.get(this.open);
     if (before && !(scrolled && before.log.events.length <= SCROLLED)) this.trim(before);
     this.open = id;
     const c = this.get(id);
     if (c) {
       c.newAfter = c.isUnread ? c.read : null;
+      c.newFrom = this.notify.unreadFrom(c);
       if (!c.log.loaded) this.pages.load(c);
-      this.notify.markUnread(c, false);
+      if (!isCovered) this.notify.markUnread(c, false);
       this.directory.refresh(c);
       this.pins.load(c);
     }
@@ -248,13 +254,20 @@ export class Client {
 
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
   send(conv, { text, kind = 'message', ref, thread, inThread, files }) {
-    const c = this.get(conv);
-    const people = c.people.length > 0 ? c.people : c.listed; // until they are verified
-    const nameOf = (user) => this.profiles.known.get(user)?.name ?? '';
-    const mentions = WORDED.has(kind) ? addressed(text, people, people.length >= c.count, nameOf) : undefined;
+    const mentions = WORDED.has(kind) ? this.mentionsIn(this.get(conv), text) : undefined;
     this.outbox.add({ conv, text, kind, ref, thread, inThread, mentions, files, target: this.encrypted.targetOf(conv, ref) });
     this.signals.onSent(conv);
     this.sender.flush();
+  }
+
+  /**
+   * Returns whom a text for a conversation mentions.
+   * @param {Conversation} c
+   * @param {string} text
+   */
+  mentionsIn(c, text) {
+    const people = c.people.length > 0 ? c.people : c.listed; // until they are verified
+    return addressed(text, people, people.length >= c.count, (user) => this.profiles.known.get(user)?.name ?? '');
   }
 
   // forward sends a message of c to another conversation. The server names the author of the original.
@@ -429,6 +442,7 @@ export class Client {
   #take(c, frame) {
     switch (frame.t) {
       case 'event':
+        if (this.#hails(frame)) frame.isHailed = true;
         if (c && !c.stale) this.#event(c, frame);
         else this.directory.meet(frame);
         break;
@@ -464,6 +478,12 @@ export class Client {
     if (left || changed || (c.id === this.open && isOfMembers)) this.directory.refresh(c);
     else if (isOfMembers) c.isCountStale = true;
     if (mine) this.sender.flush();
+  }
+
+  /** Reports whether a message reaches the user by @here alone: it has arrived live, while they are active. */
+  #hails(event) {
+    return event.kind === 'message' && event.mentions?.includes(ACTIVE) && event.from !== this.me && !event.imported
+      && this.#took(event) !== undefined && !calls(event, this.me) && this.isActive();
   }
 
   // onEvent updates c after a new event, which the server has sent or accepted.

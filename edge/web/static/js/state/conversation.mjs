@@ -49,6 +49,7 @@ export class Conversation {
     this.lastMessageAt = new Map(); // user -> local time at which their latest message arrived
     this.seen = new Map(); // cursor of the other's read mark, in a direct one
     this.newAfter = null; // cursor up to where the user had read when new messages began, or null
+    this.newFrom = null; // the message from which the user has marked it as unread, or null
     this.update(frame);
   }
 
@@ -66,6 +67,7 @@ export class Conversation {
       .map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
+    unread.mentions -= this.counter.hails.size; // restore finds those in the events
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, loaded, threads, ...settings,
@@ -84,6 +86,7 @@ export class Conversation {
     this.log = new Log(cursor);
     this.log.ask();
     this.log.page(events, more);
+    for (const event of events) if (event.text || event.data) this.counter.hail(event, this.read);
   }
 
   update(frame) {

@@ -135,7 +135,9 @@ export class Directory {
   }
 
   // meet asks for a conversation of which only an event has told, or has told again.
-  async meet({ conv, origin, seq }) {
+  async meet(event) {
+    const { conv, origin, seq } = event;
+    if (event.isHailed) this.find(conv).then((c) => c?.counter.hail(event, c.read)).then(this.client.on.changed);
     const met = this.strangers.get(conv);
     if (met) {
       met.set(origin, seq);

@@ -186,7 +186,7 @@ export class Encrypted {
   /**
    * Veils the events of encrypted conversations in a frame, and returns the frame.
    * @param {any} frame
-   * @param {{t?: string, conv?: string}} [request] what it answers
+   * @param {{t?: string, conv?: string, message?: string}} [request] what it answers
    */
   screen(frame, request = {}) {
     this.keyring?.receive(frame);
@@ -198,7 +198,7 @@ export class Encrypted {
       }
     }
     if (frame.t === 'event') this.#veil(frame, conv, false);
-    for (const event of frame.events ?? []) this.#veil(event, conv, request.t === 'pins');
+    for (const event of frame.events ?? []) this.#veil(event, conv, request.t === 'pins' || Boolean(request.message));
     for (const { event, parent } of frame.items ?? []) for (const e of [event, parent]) this.#veil(e, event.conv, true);
     for (const { last_reply: last } of frame.threads ?? []) if (last && isEncrypted(conv)) Object.assign(last, NOTHING);
     frame.results &&= frame.results.filter((/** @type {any} */ { event }) => !isEncrypted(event.conv));

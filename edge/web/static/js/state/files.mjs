@@ -3,15 +3,14 @@
 import { credentialsFor } from '../../../../client/js/cookie.mjs';
 import { isEncrypted } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
-import { withoutLocation } from '../shared/location.mjs';
 import { Upload } from './uploads.mjs';
 
 export const MOST = 10; // files in one message
 const FRESH = 3_600_000; // ms that a URL must remain valid
 
 export class Files {
-  constructor(client, { fetch, put, date }) {
-    Object.assign(this, { client, fetch, put, date });
+  constructor(client, { fetch, put, date, withoutLocation }) {
+    Object.assign(this, { client, fetch, put, date, withoutLocation });
     this.urls = new Map(); // id -> promise of {url, expires}
     this.added = new Map(); // draft -> uploads
   }
@@ -48,11 +47,13 @@ export class Files {
   // upload begins an upload. If the file says where it was made, the upload's location is "removed" or "included".
   #upload(original, conv, includesLocation) {
     const { connection, after, on } = this.client;
-    const content = includesLocation ? original : withoutLocation(original).then((stripped) => {
+    const content = includesLocation ? original : this.withoutLocation(original).then((stripped) => {
       if (stripped !== original) upload.location = 'removed';
       on.changed();
       return stripped;
-    }, () => { throw Object.assign(new Error('Couldn’t read this file. Attach it again.'), { isFinal: true }); });
+    }, ({ code, message }) => {
+      throw Object.assign(new Error(code === 'download' ? message : 'Couldn’t read this file. Attach it again.'), { isFinal: true });
+    });
     const base = () => connection.places.at.url;
     const encrypt = isEncrypted(conv) ? async (file) => (await this.client.encrypted.load()).files.encrypt(file) : undefined;
     const upload = new Upload(original, {

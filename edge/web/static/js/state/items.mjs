@@ -174,13 +174,13 @@ export function unsentEvent(item, me) {
 }
 
 // arrange puts days between items, and a line above the first that is new to me: beyond the
-// cursor newAfter. It says which messages continue the one above (group), and which
+// cursor newAfter, or the message newFrom. It says which messages continue the one above (group), and which
 // are continued by the one below (followed).
-export function arrange(items, me, newAfter) {
+export function arrange(items, me, newAfter, newFrom = null) {
   const out = [];
   let above = null;
   let day = [0, 0]; // from when to when it lasts
-  let told = newAfter === null;
+  let told = false;
   for (const item of items) {
     const { event, ts } = item;
     if (ts < day[0] || ts >= day[1]) {
@@ -188,7 +188,8 @@ export function arrange(items, me, newAfter) {
       out.push({ type: 'day', key: `day ${day[0]}`, ts });
       above = null;
     }
-    if (!told && item.type === 'message' && event.from !== me && !event.unsent && !Cursor.has(newAfter, event)) {
+    const isNew = newAfter !== null && event.from !== me && !event.unsent && !Cursor.has(newAfter, event);
+    if (!told && item.type === 'message' && (isNew || item.id === newFrom)) {
       out.push({ type: 'new', key: 'new' });
       told = true;
       above = null;

@@ -4,7 +4,7 @@
 export class Notify {
   constructor(client) {
     this.client = client;
-    this.settings = null; // {level?, convs, favourites?, marked_unread?, quiet?, email?, email_confirmed?, changed?} of the server, once it has answered
+    this.settings = null; // {level?, convs, favourites?, marked_unread?, unread_from?, saved?, quiet?, email?, email_confirmed?, changed?} of the server, once it has answered
     this.key = ''; // for subscriptions to push messages; empty if the server sends none
     this.changed = 0; // that of the latest settings on this connection
     client.onFrame('welcome', ({ push_key: key = '' }) => {
@@ -52,8 +52,8 @@ export class Notify {
 
   #keep(settings) {
     this.settings = settings;
-    const { level, convs, favourites, marked_unread } = settings;
-    this.client.store.set(this.#kept, { level, convs, favourites, marked_unread });
+    const { level, convs, favourites, marked_unread, unread_from } = settings;
+    this.client.store.set(this.#kept, { level, convs, favourites, marked_unread, unread_from });
   }
 
   isFavourite(c) {
@@ -65,12 +65,27 @@ export class Notify {
     return c.member && Boolean(this.settings?.marked_unread?.includes(c.id));
   }
 
-  // markUnread has lists show c as unread until the user opens it, or ends that.
-  async markUnread(c, on) {
-    if (on === this.isMarkedUnread(c)) return;
+  /** Returns the message from which the user has marked a conversation as unread, or null. */
+  unreadFrom(c) {
+    return (this.isMarkedUnread(c) && this.settings.unread_from?.find(({ conv }) => conv === c.id)?.ref) || null;
+  }
+
+  /** @returns {{conv: string, ref: string}[]} the saved messages, the latest saved last */
+  get saved() {
+    return this.settings?.saved ?? [];
+  }
+
+  isSaved(conv, ref) {
+    return this.saved.some((other) => other.ref === ref && other.conv === conv);
+  }
+
+  // markUnread has lists show c as unread until the user opens it, or ends that. ref is the first unread message.
+  async markUnread(c, on, ref = undefined) {
+    if (on === this.isMarkedUnread(c) && !ref) return;
+    if (ref) c.newFrom = ref;
     const others = (this.settings?.marked_unread ?? []).filter((id) => id !== c.id);
     if (!on) this.#keep({ ...this.settings, marked_unread: others }); // at once
-    await this.change({ conv: c.id, marked_unread: on }).catch((error) => { if (on) this.client.on.notice(error.message); });
+    await this.change({ conv: c.id, marked_unread: on, ref }).catch((error) => { if (on) this.client.on.notice(error.message); });
   }
 
   // level is "all", "mentions" or "none". rooms is the level of rooms in this browser.

@@ -1,4 +1,4 @@
-// Pins knows the pinned messages of a conversation, which its owners change, or both users of a direct one.
+// Pins knows the pinned messages of a conversation, which anyone who can post there changes.
 
 import { idOf } from './log.mjs';
 
@@ -21,7 +21,7 @@ export class Pins {
 
   // may reports whether the user may change the pinned messages of c.
   may(c) {
-    return this.isSupported && c.isActive && (c.direct || c.role === 'owner' || c.owner(this.client.me));
+    return this.isSupported && c.isActive && (!c.isAnnouncement || c.isOwned);
   }
 
   has(c, id) {

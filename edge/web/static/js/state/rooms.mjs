@@ -1,6 +1,7 @@
 // The directory of public rooms, and what owners can do with a room as a whole.
 
-import { actorOf } from './items.mjs';
+import { count } from '../shared/format.mjs';
+import { actorOf, listed } from './items.mjs';
 
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
@@ -16,6 +17,25 @@ import { actorOf } from './items.mjs';
  * @property {boolean} [announcement]
  * @property {boolean} [joined]
  */
+
+/**
+ * Returns the facts of a room in one line.
+ * @param {Room} room
+ * @param {boolean} isJoined
+ */
+export function describeRoom({ member_count: members, announcement, zone }, isJoined) {
+  const facts = [isJoined && 'Joined', count(members, 'member'), announcement && 'Announcements'];
+  return [...facts, zone && `Stored in ${zone}`].filter(Boolean).join(' · ');
+}
+
+/**
+ * Says that the directory is incomplete, or returns an empty string.
+ * @param {string[]} unreachable regions
+ */
+export function describeMissingRooms(unreachable) {
+  if (unreachable.length === 0) return '';
+  return `Some rooms may be missing because ${listed(unreachable)} can’t be reached.`;
+}
 
 export class Rooms {
   #client;

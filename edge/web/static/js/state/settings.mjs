@@ -7,6 +7,7 @@ const VALUES = {
   theme: ['system', 'light', 'dark'],
   layout: ['compact', 'bubbles'], // of messages and the sidebar
   view: ['calm', 'network'], // network shows regions, delivery times and links that are cut
+  regions: ['several', 'one'], // what the server last said; with one, nothing mentions regions or delivery times
   notify: ['ask', 'off', 'on'], // desktop notifications
   sound: ['off', 'on'],
   alerts: ['all', 'mentions'], // messages in rooms that notify
@@ -25,6 +26,8 @@ export function get(name) {
   return VALUES[name].includes(value) ? value : VALUES[name][0];
 }
 
+export const hasRegions = () => get('regions') === 'several';
+
 // set stores a choice and applies it. Other values than those in VALUES are ignored.
 export function set(name, value) {
   if (!VALUES[name].includes(value)) return;
@@ -39,7 +42,7 @@ export function set(name, value) {
 
 // apply gives the page its look.
 export function apply() {
-  for (const name of ['theme', 'layout', 'view']) root.dataset[name] = get(name);
+  for (const name of ['theme', 'layout', 'view', 'regions']) root.dataset[name] = get(name);
 }
 
 window.addEventListener('storage', apply); // another tab has changed a setting

@@ -20,6 +20,7 @@ export class Unread {
     this.isExact = true; // false once the user has read some of what the numbers cover, and not all
     this.hidden = { replies: 0, mentions: 0 }; // unread by the room's mark, but in threads
     this.news = new Map(); // id -> {origin, seq, isCall}: messages that the numbers do not cover
+    this.hails = new Map(); // id -> {origin, seq}: messages whose @here reached the user, which the server doesn't know
   }
 
   // count sets the numbers from a frame of the server. A server of an earlier version does not send them. Then it is only known
@@ -39,6 +40,7 @@ export class Unread {
   replace(events, upto, read, me) {
     Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true, upto: new Map(read), counted: read });
     this.news.clear();
+    this.hails.clear();
     this.hidden = { replies: 0, mentions: 0 };
     for (const event of events) this.add(event, me, read);
     this.upto = new Map(upto);
@@ -47,6 +49,8 @@ export class Unread {
   // add counts a new event.
   add(event, me, read) {
     const { origin, seq, kind, ref } = event;
+    if (kind === 'delete') this.hails.delete(ref);
+    this.hail(event, read);
     if (kind === 'delete' && ref && !this.news.delete(ref)) {
       const at = ref.lastIndexOf('/');
       const deleted = { origin: ref.slice(0, at), seq: Number(ref.slice(at + 1)) };
@@ -61,9 +65,16 @@ export class Unread {
     if (this.news.size > MOST) this.#fold(read);
   }
 
+  /** Counts a message as a mention if its @here has reached the user. */
+  hail(event, read) {
+    const { origin, seq, isHailed, in_thread: isInThread } = event;
+    if (isHailed && !isInThread && !Cursor.has(read, event)) this.hails.set(idOf(event), { origin, seq });
+  }
+
   // readTo records that the user has read up to a cursor.
   readTo(read) {
     this.#forget(read);
+    this.#forget(read, this.hails);
     if (Cursor.covers(read, this.upto) && this.news.size === 0) this.hidden = { replies: 0, mentions: 0 };
     if (Cursor.covers(read, this.upto)) Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true });
     else if ((this.messages > 0 || this.more) && Cursor.count(read, this.upto) < Cursor.count(this.counted, this.upto)) this.isExact = false;
@@ -71,16 +82,17 @@ export class Unread {
 
   get total() {
     const news = [...this.news.values()];
-    return { messages: this.messages + news.length, mentions: this.mentions + news.filter(({ isCall }) => isCall).length, more: this.more };
+    return { messages: this.messages + news.length, mentions: this.mentions + news.filter(({ isCall }) => isCall).length + this.hails.size, more: this.more };
   }
 
-  #forget(cursor) {
-    for (const [id, event] of this.news) if (Cursor.has(cursor, event)) this.news.delete(id);
+  #forget(cursor, known = this.news) {
+    for (const [id, event] of known) if (Cursor.has(cursor, event)) known.delete(id);
   }
 
   // fold adds the messages with known IDs to the numbers.
   #fold(read) {
-    const { messages, mentions } = this.total;
+    const { messages } = this.total;
+    const mentions = this.total.mentions - this.hails.size;
     for (const { origin, seq } of this.news.values()) this.upto = Cursor.max(this.upto, new Map([[origin, seq]]));
     Object.assign(this, { messages, mentions, counted: read });
     this.news.clear();

@@ -1,7 +1,7 @@
 // The thread of a message, beside its conversation: the message, the replies to it, and a composer for more.
 
 import { Announcer } from '../views/announcer.mjs';
-import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
+import { h, icon, iconButton, isVisible, mark, Rows, setText } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
 import { arrange, itemsOf, unsentEvent } from '../state/items.mjs';
 import { Keys } from '../views/keys.mjs';
@@ -232,7 +232,7 @@ export class ThreadView {
   }
 
   get #isLooking() {
-    return document.visibilityState === 'visible' && document.hasFocus();
+    return document.visibilityState === 'visible' && document.hasFocus() && isVisible(this.el); // search results may cover it
   }
 
   toEnd() {

@@ -12,6 +12,7 @@ import { calls, withNames } from '../shared/mentions.mjs';
 import { closeRead, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { rootOf } from '../state/summaries.mjs';
+import { teamName } from './view_brand.mjs';
 
 const WAIT = 1000; // ms in which another tab or device may show the message
 const SIZE = 64; // px of the icon with a number
@@ -50,7 +51,7 @@ export class Alerts {
       const due = this.latest.get(c).filter((e) => (
         (this.#isDue(c, e) && (!missed || missed.has(idOf(e)))) || this.#isDueInThread(c, e)));
       this.latest.delete(c);
-      const shown = due.findLast((e) => calls(e, me)) ?? due.at(-1);
+      const shown = due.findLast((e) => calls(e, me) || e.isHailed) ?? due.at(-1);
       if (shown) once(`parley.alert.${c.id}`, () => this.#alert(c, shown));
     }, WAIT);
   }
@@ -109,7 +110,7 @@ export class Alerts {
     this.#closePushed(unread);
     const { count: n, text, isBold } = totalBadge(this.client, unread);
     const prefix = text ? `(${text}) ` : isBold ? '• ' : '';
-    const title = `${prefix}${name && `${clip(name, 60)} – `}Parley`;
+    const title = `${prefix}${name && `${clip(name, 60)} – `}${teamName()}`;
     if (document.title !== title) document.title = title;
     const shown = `${prefix}${n}`;
     if (this.shown === shown) return;

@@ -7,9 +7,7 @@ import { h, icon, iconButton } from '../shared/dom.mjs';
 import { reactionOf } from '../state/items.mjs';
 import { dialog, form, menu } from './view_dialog.mjs';
 import { chooseEmoji } from './view_emoji.mjs';
-import { forward } from './view_forward.mjs';
 import { details } from './view_message.mjs';
-import { confirmBan, report } from './view_moderation.mjs';
 
 const REACTIONS = ['👍', '❤️', '😂', '🎉', '👀'];
 
@@ -75,25 +73,41 @@ export class Actions {
     const can = c.member && !item.deleted;
     const canPost = can && c.canPost;
     const mine = item.event.from === client.me;
-    const entries = [
-      canPost && ['Reply', () => view.composer.reply(item)],
+    const { from, in_thread: isInThread } = item.event;
+    const hasSettings = can && Boolean(client.notify.settings);
+    const ask = (name, ...args) => () => client.on.dialog(name, c, ...args);
+    const groups = [[
+      canPost && ['reply', 'Reply', () => view.composer.reply(item)],
       view.openThread && (canPost || item.replies > 0 || (can && item.root))
-        && [item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
-      view.openThread && c.member && (item.replies > 0 || !mine) && this.#follow(item),
-      can && (item.text || item.files) && client.pins.isSupported && ['Forward…', () => forward(client, c, item)], // a server without pins does not forward either
-      item.text && ['Copy text', () => this.#copy(item.text)],
-      ['Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, item.event.in_thread && item.root)}`)],
+        && ['thread', item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
+      can && (item.text || item.files) && client.pins.isSupported && ['forward', 'Forward…', ask('forward', item)], // a server without pins does not forward either
+    ], [
+      hasSettings && !isInThread && ['unread', 'Mark unread', () => client.notify.markUnread(c, true, id)],
+      hasSettings && this.#save(item),
       can && client.pins.may(c) && this.#pin(item),
-      !mine && ['View profile', () => client.on.profile(item.event.from)],
-      !c.direct && !mine && [`Message ${client.profiles.name(item.event.from)}`, () => view.write(item.event.from)],
-      canPost && mine && item.text && !item.forwarded && ['Edit message', () => view.composer.edit(item)],
-      can && !mine && ['Report message…', () => report(client, c, item)],
-      c.member && !c.direct && !mine && c.owner(client.me)
-        && ['Ban from room…', () => confirmBan(client, c, item.event.from), undefined, 'danger'],
-      can && (mine || c.owner(client.me)) && ['Delete message…', () => this.#delete(item), undefined, 'danger'],
-    ].filter(Boolean);
-    const quick = can && c.isActive ? [...REACTIONS.map((text) => [text, () => this.react(id, text), `React with ${text}`]), [icon('plus'), () => this.#choose(item), 'Add reaction']] : [];
-    menu(beside, { quick, entries, details: details(item), after: () => view.update() });
+      view.openThread && c.member && (item.replies > 0 || !mine) && this.#follow(item),
+    ], [
+      item.text && ['copy', 'Copy text', () => this.#copy(item.text)],
+      ['link', 'Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, isInThread && item.root)}`)],
+      !mine && ['person', 'View profile', () => client.on.profile(from)],
+      !c.direct && !mine && ['send', `Message ${client.profiles.name(from)}`, () => view.write(from)],
+    ], [
+      canPost && mine && item.text && !item.forwarded && ['pencil', 'Edit message', () => view.composer.edit(item)],
+      can && !mine && ['flag', 'Report message…', ask('report', item)],
+      c.member && !c.direct && !mine && c.owner(client.me) && ['ban', 'Ban from room…', ask('confirmBan', from), 'danger'],
+      can && (mine || c.owner(client.me)) && ['trash', 'Delete message…', () => this.#delete(item), 'danger'],
+    ]];
+    const reactions = REACTIONS.map((text) => [text, `React with ${text}`, () => this.react(id, text)]);
+    const quick = can && c.isActive ? [...reactions, [icon('plus'), 'Add reaction', () => this.#choose(item)]] : [];
+    menu(beside, { quick, groups, details: details(item), after: () => view.update() });
+  }
+
+  /** Returns the entry that saves a message for later, or ends that. */
+  #save({ id: ref }) {
+    const { client, view: { conversation: { id: conv } } } = this;
+    const saved = !client.notify.isSaved(conv, ref);
+    const run = () => client.notify.change({ conv, ref, saved }).catch((error) => client.on.notice(error.message));
+    return ['bookmark', saved ? 'Save for later' : 'Remove from saved', run];
   }
 
   /** Returns the entry that follows the thread of a message, or stops following it. */
@@ -101,14 +115,14 @@ export class Actions {
     const { client: { threads }, view: { conversation: c } } = this;
     const isFollowing = Boolean(c.threads.get(root)?.following);
     const label = isFollowing ? 'Unfollow thread' : 'Follow thread';
-    return threads.isSupported && [label, () => threads.follow(c, root, !isFollowing)];
+    return threads.isSupported && [isFollowing ? 'bellOff' : 'bell', label, () => threads.follow(c, root, !isFollowing)];
   }
 
   // pin is the entry that pins a message, or ends that.
   #pin({ id }) {
     const { client, view: { conversation } } = this;
     const isPinned = client.pins.has(conversation, id);
-    return [isPinned ? 'Unpin message' : 'Pin message', () => client.pins.change(conversation, id, !isPinned).catch((error) => client.on.notice(error.message))];
+    return ['pin', isPinned ? 'Unpin message' : 'Pin message', () => client.pins.change(conversation, id, !isPinned).catch((error) => client.on.notice(error.message))];
   }
 
   // react adds the user's reaction, or takes it back. One that is not sent yet has no event

@@ -6,7 +6,7 @@ const MOST = 8;
 
 export class Completion {
   // sources are { pattern, find }: pattern matches what stands before the caret and has the begun word as its group;
-  // find(word, before) resolves with [{ text, label, detail }], of which text takes the place of all that the pattern
+  // find(word, before) resolves with [{ text, label, detail, onPick? }], of which text takes the place of all that the pattern
   // has matched.
   constructor(field, sources) {
     Object.assign(this, { field, sources });
@@ -55,7 +55,8 @@ export class Completion {
   #take(at) {
     const { field } = this;
     const end = field.selectionStart;
-    const { text } = this.found[at];
+    const { text, onPick } = this.found[at];
+    onPick?.();
     this.close();
     field.setRangeText(text, end - this.length, end, 'end');
     field.dispatchEvent(new Event('input'));

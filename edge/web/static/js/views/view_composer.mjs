@@ -6,18 +6,25 @@ import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { fold } from '../shared/fold.mjs';
 import { clip, count } from '../shared/format.mjs';
 import { endsInCode, plain } from '../shared/markdown.mjs';
-import { EVERYONE } from '../shared/mentions.mjs';
+import { ROOM } from '../shared/mentions.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { Completion } from './view_complete.mjs';
 import { chooseEmoji, emojiCodes } from './view_emoji.mjs';
 import { isControl } from './view_keys.mjs';
 import { AddedFiles, measure } from './view_files.mjs';
+import { Formatting } from './view_formatting.mjs';
 import { OutsidersView } from './view_outsiders.mjs';
 import { ReadOnlyView } from './view_read_only.mjs';
+import { RoomNames } from './view_room_names.mjs';
 
 const TALLEST = 180; // px
+const WIDE = 600; // px from which the toolbar fits beside the text
 const EMOJI_WAIT = 2000; // ms for which a message waits for the list of emoji
-const MARKS = { b: '**', i: '*', e: '`' }; // by the key that is pressed with Ctrl or ⌘
+const LARGE_ROOM = 20; // members, from which @room asks first
+const GROUPS = [ // the names of each, and what it does
+  [['room', 'channel'], 'Notify everyone in this room'],
+  [['here'], 'Notify members who are active now'],
+];
 
 // brief is a name that fits one line of the field on a phone.
 const brief = (name) => clip(name, 22);
@@ -40,8 +47,11 @@ export class ComposerView {
       id, rows: 1, 'aria-label': label, dir: 'auto',
       oninput: () => this.#typed(), onkeydown: (event) => this.#key(event), onpaste: (event) => this.#pasted(event),
     });
+    this.formatting = new Formatting(this.field);
+    this.rooms = new RoomNames(client);
     this.completion = new Completion(this.field, [
       { pattern: /(?<![A-Za-z0-9._:@-])@([\p{L}\p{M}\p{N}._:-]*)$/u, find: (word) => this.#people(word) },
+      { pattern: /(?<![^\s(])#([^\s#]*)$/, find: (word) => this.rooms.find(word, client.get(this.conv)) },
       emojiCodes,
     ]);
     this.problem = h('p', { class: 'problem', role: 'alert' });
@@ -65,9 +75,11 @@ export class ComposerView {
     this.attach = iconButton('clip', 'Attach files', () => this.input.click(), { class: 'attach' });
     this.outsiders = new OutsidersView(client);
     this.readOnly = new ReadOnlyView(client, on.leave);
+    const line = h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.formatting.el, this.smile, this.button);
     this.el = h('div', { class: 'composer' },
       this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits, this.outsiders.el,
-      h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.smile, this.button));
+      line);
+    new ResizeObserver(() => requestAnimationFrame(() => line.classList.toggle('narrow', line.offsetWidth < WIDE))).observe(line);
   }
 
   // show switches to a conversation, or to the thread of one of its messages, and its draft.
@@ -89,7 +101,7 @@ export class ComposerView {
     const [hadFocus, wasReadOnly] = [this.el.contains(document.activeElement), !this.readOnly.el.hidden];
     this.readOnly.show(c);
     const isDisabled = !c.canPost || !this.readOnly.el.hidden;
-    for (const part of [this.field, this.smile, this.button, this.attach]) part.disabled = isDisabled;
+    for (const part of [this.field, this.smile, this.button, this.attach, ...this.formatting.el.children]) part.disabled = isDisabled;
     if (hadFocus && wasReadOnly === this.readOnly.el.hidden) this.focus();
     const to = `${c.isEncrypted && !c.direct ? 'the room ' : ''}${brief(this.client.title(c))}`; // not a person's name
     this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${to}` : 'You’re no longer a member';
@@ -104,8 +116,10 @@ export class ComposerView {
     const begins = (person) => names(person).some((name) => name.startsWith(begun));
     const all = (await this.client.membersLike(c, word))
       .filter(({ user }) => user !== me && !profiles.of(user).deactivated);
-    const everyone = !c.direct && EVERYONE.find((name) => name.startsWith(begun));
-    const room = everyone ? [{ text: `@${everyone} `, label: everyone, detail: 'Notify everyone in this room' }] : [];
+    const room = (c.direct ? [] : GROUPS).flatMap(([spellings, detail]) => {
+      const label = spellings.find((name) => name.startsWith(begun));
+      return label ? [{ text: `@${label} `, label, detail }] : [];
+    });
     return [...[...all.filter(begins), ...all.filter((person) => !begins(person) && person.user.toLowerCase().includes(begun))].map(({ user }) => ({
       text: `@${user} `, label: profiles.name(user), detail: profiles.of(user).name && user,
     })), ...room];
@@ -153,13 +167,6 @@ export class ComposerView {
     });
   }
 
-  // surround puts the selected text between two marks, in a way that the browser can undo.
-  #surround(before, after = before) {
-    const { selectionStart: from, selectionEnd: to, value } = this.field;
-    document.execCommand('insertText', false, before + value.slice(from, to) + after);
-    this.field.setSelectionRange(from + before.length, to + before.length);
-  }
-
   // pasted takes files, and makes the selected words a link if an address is pasted. Office programs add a picture of what was copied:
   // there the text is meant.
   #pasted(event) {
@@ -167,7 +174,7 @@ export class ComposerView {
     const { selectionStart: from, selectionEnd: to, value } = this.field;
     if (from < to && /^https?:\/\/[^\s()]+$/.test(address) && /^[^\[\]\n]+$/.test(value.slice(from, to)) && !value.slice(from, to).includes('://')) {
       event.preventDefault();
-      this.#surround('[', `](${address})`);
+      this.formatting.surround('[', `](${address})`);
       this.field.setSelectionRange(this.field.value.length - value.length + to, this.field.value.length - value.length + to);
       return;
     }
@@ -242,7 +249,7 @@ export class ComposerView {
   }
 
   edit({ id, root, event, text }) {
-    this.#set({ text, about: { kind: 'edit', ref: id, root, from: event.from, text } });
+    this.#set({ text: this.rooms.unlinked(text), about: { kind: 'edit', ref: id, root, from: event.from, text } });
     this.focus();
   }
 
@@ -253,13 +260,14 @@ export class ComposerView {
     this.focus();
   }
 
-  #send(emoji = this.#emoji) {
+  #send(emoji = this.#emoji, isConfirmed = false) {
     let text = this.field.value.trim();
     if (hasCodes(text) && !emoji) {
       this.#sendAfterEmoji();
       return;
     }
     if (hasCodes(text)) text = withEmoji(text, emoji);
+    text = this.rooms.linked(text);
     const editing = this.about?.kind === 'edit';
     const uploads = editing ? [] : this.client.files.of(this.#draft());
     if ((!text && uploads.length === 0) || this.field.disabled) return;
@@ -274,11 +282,17 @@ export class ComposerView {
       if (this.problem.textContent) return;
       const { ref = this.thread ?? undefined, root = this.thread ?? undefined } = this.about ?? {};
       const inThread = (!editing && this.on.staysInThread?.()) || undefined;
+      const c = this.client.get(this.conv);
+      if (!isConfirmed && !editing && !inThread && c.count >= LARGE_ROOM && this.client.mentionsIn(c, text)?.includes(ROOM)) {
+        const draft = this.#draft();
+        this.client.on.dialog('confirmRoomMention', c, () => draft === this.#draft() && this.#send(emoji, true));
+        return;
+      }
       this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread, files: uploads.length > 0 ? this.client.files.take(this.#draft()) : undefined });
       this.problem.textContent = '';
       this.completion.close();
       if (!editing) this.#drafts.set(this.#draft(), null);
-      this.outsiders.check(this.client.get(this.conv), text);
+      this.outsiders.check(c, text);
       this.#restore();
       this.on.sent();
     } catch (error) {
@@ -305,12 +319,7 @@ export class ComposerView {
       event.preventDefault();
       return;
     }
-    const mark = isControl(event) && !event.altKey && !event.shiftKey && MARKS[event.key.toLowerCase()];
-    if (mark) this.#surround(mark);
-    if (mark || event.altKey) { // with Alt, the arrows lead to other conversations
-      if (mark) event.preventDefault();
-      return;
-    }
+    if (event.altKey || this.formatting.key(event)) return; // with Alt, the arrows lead to other conversations
     const touch = matchMedia('(pointer: coarse)').matches; // there Enter begins a new line
     const isInCode = !isControl(event) && endsInCode(this.field.value.slice(0, this.field.selectionStart)); // and here
     if (event.key === 'Enter' && !event.shiftKey && !touch && !isInCode) this.#send();

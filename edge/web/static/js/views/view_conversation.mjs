@@ -14,7 +14,9 @@ import { ComposerView } from './view_composer.mjs';
 import { draw, face } from './view_message.mjs';
 import { MissedView } from './view_missed.mjs';
 import { chooseLevel } from './view_notify.mjs';
+import { faceOf } from './view_search.mjs';
 import { UnreadThreadsView } from './view_summary.mjs';
+import { linkedMessage } from './view_text.mjs';
 import { ThreadLink } from './view_thread_link.mjs';
 
 const NEAR = 2000; // px from the oldest message held where older ones are fetched
@@ -29,7 +31,7 @@ const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
 export class ConversationView {
-  constructor(client, store, { callButtons, loadThread, onBack, onDetails, onGo, onThread, onSearch, onWrite }) {
+  constructor(client, store, { callButtons, loadThread, onBack, onDetails, onGo, onThread, onSearch, onVisit, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
     this.items = [];
     this.stick = true; // the end is in view, and stays there
@@ -77,9 +79,11 @@ export class ConversationView {
       react: (id, text) => this.actions.react(id, text),
       jump: (id) => this.jumpTo(id),
       go: onGo,
+      visit: onVisit,
+      roomName: (conv) => client.get(conv)?.name,
       url: (conv, file) => client.files.source(conv, file),
       thread: this.openThread,
-      isOwn: (origin) => [client.connection.places.own, ...client.connection.places.others].some(({ url }) => new URL(url).origin === origin),
+      isOwn: this.#isOwn,
       retry: (key) => client.retry(key),
       discard: (key) => client.discard(key),
     };
@@ -102,6 +106,18 @@ export class ConversationView {
     new ResizeObserver(() => this.#stay()).observe(this.scroller);
   }
 
+  #isOwn = (origin) => {
+    const { own, others } = this.client.connection.places;
+    return [own, ...others].some(({ url }) => new URL(url).origin === origin);
+  };
+
+  /** Returns the preview of the message that an item links to. The server must not learn an encrypted link. */
+  #previewOf = ({ text }) => {
+    const { conv, message } = (text && !this.conversation.isEncrypted && linkedMessage(text, this.#isOwn)) || {};
+    const event = message && this.client.quotes.get(conv, message);
+    return event ? faceOf(this.client, conv, { event }, true) : undefined;
+  };
+
   // leave keeps the place in the conversation that is open. It returns false if that is its end.
   leave() {
     const c = this.conversation;
@@ -114,12 +130,14 @@ export class ConversationView {
 
   // show is called when another conversation is opened: at a message, or where the user has left it, or at the first new
   // message, or at the end. With a thread, the message is one of its replies.
+  /** @type {(message?: string | null, thread?: string | null) => void} */
   show(message = null, thread = null) {
     const c = this.conversation;
     const reply = message && !thread && this.#replyInThread(message);
     if (reply) this.openReply(reply); // first: what a thread covers isn't seen
     else this.thread.show(c, thread, thread && message);
-    this.wanted = message && !this.thread.isOpen ? { message } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
+    const first = this.thread.isOpen ? null : message ?? c?.newFrom;
+    this.wanted = first ? { message: first } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
     this.stick = true;
     this.announcer.clear();
     this.virtualList.clear();
@@ -184,9 +202,9 @@ export class ConversationView {
     const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
     const items = itemsOf([...events, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user, c.id), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
-    this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles };
+    this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles, notify: this.client.notify, previewOf: this.#previewOf };
     this.hasEnd = !c.log.ahead;
-    const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter) : [];
+    const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter, c.newFrom) : [];
     this.#hold(() => this.#edge(c), shown);
     setText(this.typing, writing([...c.typing.keys()].map((user) => this.client.profiles.name(user, c.id))));
     this.#stay();

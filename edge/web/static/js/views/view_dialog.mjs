@@ -1,6 +1,6 @@
 // What all dialogs and their forms have in common, and the menu of a message.
 
-import { h, iconButton } from '../shared/dom.mjs';
+import { h, icon, iconButton } from '../shared/dom.mjs';
 
 // dialog shows a box above the page until it is closed, and gives the focus back then, unless what was chosen in it has
 // put the focus elsewhere.
@@ -30,20 +30,33 @@ export function modal(el) {
   return el;
 }
 
-// menu shows what can be done, beside an element; on a phone, at the bottom. entries are
-// [label, f, name, class]; quick are those that stand in a row. after is called once it is closed. name is what the menu is about.
-export function menu(beside, { name: title = 'Message actions', quick = [], entries, details, after = () => {} }) {
-  const choice = (className) => ([label, f, name = label, own = '']) => h('button', {
-    type: 'button', role: 'menuitem', class: `${className} ${own}`, 'aria-label': name,
+/** @typedef {[icon: string, label: string, run: () => unknown, style?: string]} Entry its style is "danger" or "chosen" */
+
+/**
+ * Shows what can be done, beside an element or, on a phone, at the bottom.
+ * @param {Element} beside
+ * @param {object} content
+ * @param {string} [content.name] what the menu is about
+ * @param {[face: string | Node, label: string, run: () => unknown][]} [content.quick] the choices that stand in a row
+ * @param {(Entry | false | null | undefined)[][]} content.groups
+ * @param {Node} [content.details]
+ * @param {() => void} [content.after] is called once it is closed
+ */
+export function menu(beside, { name = 'Message actions', quick = [], groups, details, after = () => {} }) {
+  const item = (className, label, run, ...face) => h('button', {
+    type: 'button', role: 'menuitem', class: className, 'aria-label': label,
     onclick: () => {
       el.close();
-      f();
+      run();
     },
-  }, label);
-  const el = h('dialog', { class: 'menu', 'aria-label': title, onkeydown: (event) => arrows(event, '[role=menuitem]', el) },
-    h('div', { role: 'menu', 'aria-label': title },
-      quick.length > 0 && h('div', { class: 'quick', role: 'group', 'aria-label': 'Quick reactions' }, quick.map(choice('emoji'))),
-      entries.map(choice('entry'))),
+  }, face);
+  const entry = ([symbol, label, run, style = '']) =>
+    item(`entry ${style}`, style === 'chosen' ? `${label}, selected` : label, run, icon(symbol), label);
+  const el = h('dialog', { class: 'menu', 'aria-label': name, onkeydown: (event) => arrows(event, '[role=menuitem]', el) },
+    h('div', { role: 'menu', 'aria-label': name },
+      quick.length > 0 && h('div', { class: 'quick', role: 'group', 'aria-label': 'Quick reactions' },
+        quick.map(([face, label, run]) => item('emoji', label, run, face))),
+      groups.map((group) => group.some(Boolean) && h('div', { role: 'group' }, group.filter(Boolean).map(entry)))),
     details);
   modal(el);
   el.addEventListener('close', after);
@@ -59,9 +72,9 @@ export function place(el, beside) {
   el.style.setProperty('--left', `${Math.max(8, Math.min(at.left, innerWidth - width - 8))}px`);
 }
 
-// arrows move the focus among the parts of an element that fit a selector.
-export function arrows(event, selector, within) {
-  const parts = [...within.querySelectorAll(selector)];
+// arrows move the focus among the parts of some elements that fit a selector.
+export function arrows(event, selector, ...within) {
+  const parts = [...new Set(within.flatMap((el) => [...el.querySelectorAll(selector)]))];
   const at = parts.indexOf(document.activeElement);
   const to = { ArrowDown: at + 1, ArrowRight: at + 1, ArrowUp: at - 1, ArrowLeft: at - 1, Home: 0, End: parts.length - 1 }[event.key];
   if (to === undefined || !parts[to] || event.target.matches('input, textarea')) return;

@@ -114,6 +114,7 @@ function player(conv, file, url) {
 
 function row(conv, file, url) {
   const { name, size } = file;
+  const kind = /.\.([a-z0-9]{1,5})$/i.exec(name)?.[1].toUpperCase();
   const problem = h('span', { class: 'problem', role: 'alert' });
   return h('button', {
     type: 'button', class: 'file', tabindex: -1,
@@ -121,7 +122,8 @@ function row(conv, file, url) {
       setText(problem, '');
       open(url(conv, file), name).catch((error) => setText(problem, error.message));
     },
-  }, icon('file'), h('span', { class: 'file-name' }, h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, bytes(size)), problem));
+  }, h('span', { class: 'file-icon' }, icon('file')),
+  h('span', { class: 'file-name' }, h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, kind && `${kind} · `, bytes(size)), problem));
 }
 
 // open shows a file in a tab of its own, or saves it, as the server says.

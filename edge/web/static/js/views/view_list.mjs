@@ -2,11 +2,12 @@
 
 import { fold } from '../shared/fold.mjs';
 import { allow, isOpen } from './alerts.mjs';
-import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
-import { count, duration, hue } from '../shared/format.mjs';
+import { avatar, h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { count, duration, regionClass } from '../shared/format.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import * as settings from '../state/settings.mjs';
 import { sectionsOf } from '../state/sections.mjs';
+import { brand } from './view_brand.mjs';
 import { arrows, menu } from './view_dialog.mjs';
 import { MatchesView } from './view_matches.mjs';
 import { chooseLevel } from './view_notify.mjs';
@@ -19,13 +20,20 @@ const RESULTS = '.conv, .match, .result'; // what the arrow keys and Enter reach
 const HELD = 500; // ms that a finger rests on a conversation for its menu
 
 export class ListView {
-  constructor(client, { links, onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onWrite, onDetails, onMe }) {
+  constructor(client, { links, main, onOpen, onGo, onNew, onAdmin, onInvite, onBrowse, onSaved, onWrite, onDetails, onMe }) {
     this.client = client;
     this.onDetails = onDetails;
+    this.main = main; // the pane that takes the results of a search
     this.sections = new SectionsView(client, { open: onOpen, menu: (id) => this.#menu(id) });
     this.list = this.sections.el;
     this.within = null; // id of the conversation to which the search is limited
-    this.found = new SearchView(client, { onOpen: onGo, onOperator: (text) => this.#narrow(text), onAll: () => this.find() });
+    const onClose = () => {
+      this.#clear();
+      this.search.focus();
+    };
+    this.found = new SearchView(client, { onOpen: onGo, onOperator: (text) => this.#narrow(text), onAll: () => this.find(), onClose });
+    this.found.el.addEventListener('keydown', (event) => this.found.isCovering && this.#move(event));
+    this.saved = h('button', { class: 'side-link', type: 'button', onclick: onSaved }, icon('bookmark'), 'Saved messages');
     const chosen = (f) => (id) => {
       this.#clear();
       f(id);
@@ -49,25 +57,26 @@ export class ListView {
     this.regions = h('ul', { class: 'regions net', 'aria-label': 'Regions' });
     this.links = new Rows(this.regions, {
       face: ({ name, unreachable = false, via = '' }) => ({ key: name, unreachable, via }),
-      make: ({ key, unreachable, via }) => h('li', { class: `region ${hue(key)}${unreachable ? ' cut' : ''}` }, key,
+      make: ({ key, unreachable, via }) => h('li', { class: `${regionClass(key)}${unreachable ? ' cut' : ''}` }, key,
         unreachable ? h('span', {}, ' is unreachable') : via !== '' && h('strong', { class: 'detour' }, ` via ${via}`)),
     });
     const decide = (f) => () => f().catch((error) => client.on.notice(error.message)).finally(() => this.update());
     this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': 'Notifications' }, h('span', {}, 'Turn on notifications?'),
       h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, 'Turn on'), h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) }, 'No thanks'));
     this.scroller = h('div', { class: 'convs', onkeydown: (event) => this.#move(event) },
-      this.list, this.empty, this.more, this.matches.el, this.found.el);
+      this.list, this.empty, this.more, this.matches.el);
     this.overflow = new OverflowView(this.scroller);
     this.admin = iconButton('shield', 'Admin console', onAdmin, { hidden: true }); // shown to administrators
     this.me = h('button', { class: 'me', type: 'button', 'aria-haspopup': 'dialog', title: 'Profile and settings', onclick: onMe },
       this.face, h('span', { class: 'me-main' }, this.name, h('span', { class: 'me-state' }, this.state, this.where)));
     this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
-      h('header', {}, h('p', { class: 'brand', 'aria-hidden': 'true' }, 'Parley'),
+      h('header', {}, brand('p'),
         this.admin,
         onInvite && iconButton('invite', 'Invite people', onInvite),
         iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew)),
       h('div', { class: 'search' }, this.search, this.found.within),
       links,
+      h('div', { class: 'side-links' }, this.saved, this.found.again),
       this.overflow.el,
       this.outage,
       this.offer,
@@ -90,7 +99,7 @@ export class ListView {
       return;
     }
     if (event.target.matches('.conv-more') && event.key.startsWith('Arrow')) event.target.previousSibling.focus();
-    arrows(event, `${RESULTS}, .fold`, event.currentTarget);
+    arrows(event, `${RESULTS}, .fold`, this.scroller, this.found.el);
   }
 
   // menu shows what can be done with a conversation.
@@ -104,12 +113,14 @@ export class ListView {
     const level = notify.settings ? 'Notifications…' : notify.isMuted(c) ? 'Unmute' : 'Mute';
     menu(row(), {
       name: client.title(c),
-      entries: [
-        notify.settings && [isFavourite ? 'Remove from favorites' : 'Add to favorites', favour],
-        client.isUnread(c) ? ['Mark as read', () => client.markRead(c)] : notify.settings && ['Mark as unread', () => notify.markUnread(c, true)],
-        [level, () => chooseLevel(client, c, row())],
-        c.member && ['View details', () => this.onDetails(c.id)],
-      ].filter(Boolean),
+      groups: [[
+        notify.settings && ['star', isFavourite ? 'Remove from favorites' : 'Add to favorites', favour],
+        client.isUnread(c) ? ['checkAll', 'Mark as read', () => client.markRead(c)]
+          : notify.settings && ['unread', 'Mark as unread', () => notify.markUnread(c, true)],
+      ], [
+        ['bell', level, () => chooseLevel(client, c, row())],
+        c.member && ['info', 'View details', () => this.onDetails(c.id)],
+      ]],
     });
   }
 
@@ -124,6 +135,8 @@ export class ListView {
     if (value.trim() && !this.within) this.client.directory.listAll();
     this.client.search.look(value, this.within);
     this.matches.search(this.within ? '' : value);
+    Object.assign(this.found, { isAside: false, id: Math.random() });
+    this.client.on.changed(); // the results cover or uncover the conversation
     this.isLong = false;
     this.isEnterPending = false;
     this.update();
@@ -137,8 +150,16 @@ export class ListView {
       this.within = within;
       this.#searched();
     }
+    this.found.isAside = false;
+    this.client.on.changed();
     this.search.focus();
     this.search.select();
+  }
+
+  /** Lets the results of a search cover the conversation, or puts them aside. */
+  showResults(isShown) {
+    this.found.isAside = !isShown;
+    if (this.isSearch || this.within) this.update();
   }
 
   // narrow adds the beginning of an operator to the query.
@@ -156,16 +177,20 @@ export class ListView {
 
   #key(event) {
     if (event.key === 'Enter') this.isEnterPending = true;
-    else if (event.key === 'ArrowDown') this.el.querySelector(RESULTS)?.focus();
+    else if (event.key === 'ArrowDown') this.#first?.focus();
     else if (event.key === 'Escape' && (this.search.value || this.within)) this.#clear();
     else return;
     event.preventDefault();
     if (this.isEnterPending) this.update();
   }
 
+  get #first() {
+    return this.scroller.querySelector(RESULTS) ?? (this.found.el.hidden ? null : this.found.el.querySelector(RESULTS));
+  }
+
   /** Opens the first result of the present query, unless the server has yet to send it. */
   #openFirst() {
-    const first = this.el.querySelector(RESULTS);
+    const first = this.#first;
     const isConversation = first?.matches('.conv');
     const awaitsMessages = this.matches.isEmpty && this.client.search.state === 'waiting';
     this.isEnterPending = !isConversation && (!this.matches.isFirstFinal || awaitsMessages);
@@ -208,7 +233,8 @@ export class ListView {
     const shown = hidden > 0 ? all.slice(0, FEW) : all;
     this.sections.update(isSearch || this.within ? foundSections(shown) : sectionsOf(client));
     this.matches.update(shown);
-    this.found.update(this.within);
+    this.found.update(this.within, { wide: this.main, narrow: this.scroller });
+    this.saved.hidden = client.notify.saved.length === 0;
     this.offer.hidden = !isOpen();
     this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within)
       || client.search.results.length > 0 || this.matches.isLoading || !this.matches.isEmpty;

@@ -2,7 +2,7 @@
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { Lookup } from '../state/lookup.mjs';
-import { confirmJoin, describeMissingRooms, describeRoom } from './view_rooms.mjs';
+import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -120,7 +120,7 @@ export class MatchesView {
   #choose({ key, room }) {
     if (!room) this.#on.write(key);
     else if (this.#client.rooms.isJoined(room)) this.#on.open(key);
-    else confirmJoin(this.#client, room, this.#on.open);
+    else this.#client.on.dialog('confirmJoin', room, this.#on.open);
   }
 }
 

@@ -3,12 +3,14 @@
 import { isCall } from '../state/calls.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
-import { clip, count, day, duration, exactTime, hue, regionOf, time } from '../shared/format.mjs';
+import { clip, count, day, duration, exactTime, hue, regionClass, regionOf, time } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { calls, mentioned, withNames } from '../shared/mentions.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { files } from './view_files.mjs';
 import { laidOut } from './view_layout.mjs';
+import { row } from './view_search.mjs';
 import { drawSummary, summaryFace } from './view_summary.mjs';
 import { remarks, written } from './view_text.mjs';
 
@@ -16,7 +18,7 @@ const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicato
 const REACTION = 24; // characters shown of a reaction
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
-export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles }) {
+export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles, previewOf, notify }) {
   const { type, key, event } = item;
   const conv = event?.conv ?? event?.unsent?.conv;
   const nameOf = (user) => profiles.name(user, conv);
@@ -31,13 +33,13 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   const mine = event.from === me;
   return {
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), name: nameOf(event.from), room, group: item.group, followed: item.followed,
-    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && calls(item, me), plain: item.deleted || !item.text, conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded, conv) : '',
+    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && (calls(item, me) || event.isHailed), plain: item.deleted || !item.text, conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded, conv) : '',
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from, conv), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
     warning: !item.deleted && item.warning, written: !item.deleted && event.written,
     doubtfulEdit: !item.deleted && item.doubtfulEdit,
-    author: authorOf(item),
+    author: authorOf(item), preview: item.deleted ? undefined : previewOf?.(item), isSaved: notify?.isSaved(conv, item.id),
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
@@ -96,16 +98,17 @@ export function draw(f, on) {
           f.shared && h('div', { class: 'shared' }, f.shared),
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
-          f.files && files(f.conv, f.files, on.url, !unsent),
           f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author)),
+          f.files && files(f.conv, f.files, on.url, !unsent),
+          f.preview && h('ul', { class: 'preview', 'aria-label': 'Linked message' }, row(f.preview, on.go)),
           f.doubtfulEdit && quotedEdit(f.doubtfulEdit)),
         !unsent && iconButton('more', `More actions for message from ${f.name}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
         type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
+      h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed || f.isSaved ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }
 
@@ -133,11 +136,12 @@ function facts(f) {
     f.delayed && h('span', { class: 'delayed', title: 'Arrived late, and appears where it was sent' }, 'Delayed'),
     f.hasUnreadableEdit && h('span', {}, 'A later edit can’t be decrypted. Ask the sender to send it again.'),
     f.imported && h('span', { title: 'Imported from Slack' }, 'Imported'),
+    f.isSaved && h('span', { class: 'saved' }, 'Saved'),
     f.edited && h('span', {}, 'Edited'), f.seen && h('span', {}, 'Seen')];
 }
 
 function region(name) {
-  return h('span', { class: `region ${hue(name)}`, title: `Sent via ${name}` }, name);
+  return h('span', { class: regionClass(name), title: `Sent via ${name}` }, name);
 }
 
 function sending({ at, unsent }, on) {
@@ -158,6 +162,7 @@ function refused({ id, error }, on, summary = 'Not sent.') {
 // details are the facts of one message, for its menu.
 export function details({ event, ts }) {
   const region = regionOf(event.origin);
-  const rows = [['Sent', exactTime(ts)], ['Region', region], event.took !== undefined && ['Delivery time', duration(event.took)], ['Message ID', `${event.origin}/${event.seq}`]].filter(Boolean);
+  const network = [['Region', region], event.took !== undefined && ['Delivery time', duration(event.took)], ['Message ID', `${event.origin}/${event.seq}`]];
+  const rows = [['Sent', exactTime(ts)], ...hasRegions() ? network : []].filter(Boolean);
   return h('dl', { class: 'facts' }, rows.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
 }

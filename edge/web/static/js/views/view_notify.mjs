@@ -14,5 +14,7 @@ export function chooseLevel(client, c, beside) {
   const current = notify.settings.convs[c.id] ?? 'default';
   const choose = (level) => notify.change({ conv: c.id, level }).catch((error) => client.on.notice(error.message));
   const levels = { default: `Use my default (${LEVELS[notify.general(c)].toLowerCase()})`, ...LEVELS };
-  menu(beside, { name: 'Notifications', entries: Object.entries(levels).map(([level, label]) => [`${level === current ? '✓ ' : ''}${label}`, () => choose(level), `${label}${level === current ? ', selected' : ''}`]) });
+  const entries = Object.entries(levels).map(([level, label]) =>
+    (level === current ? ['check', label, () => choose(level), 'chosen'] : ['', label, () => choose(level)]));
+  menu(beside, { name: 'Notifications', groups: [entries] });
 }

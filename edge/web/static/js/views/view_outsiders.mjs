@@ -1,7 +1,7 @@
 // Tells the writer that someone whom they have mentioned isn't in the room, and offers to add them.
 
 import { h } from '../shared/dom.mjs';
-import { addressed, mentions, ROOM } from '../shared/mentions.mjs';
+import { addressed, isGroup, mentions } from '../shared/mentions.mjs';
 import { listed } from '../state/items.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -36,13 +36,13 @@ export class OutsidersView {
     if (!text.includes('@')) return;
     const members = new Map(c.people.map(({ user }) => [user, client.profiles.of(user).name]));
     const rest = mentions(text, members).map((part) => (part.user ? ' ' : part.text)).join('');
-    const words = (addressed(rest, [], false) ?? []).filter((word) => word !== ROOM).slice(0, MOST);
+    const words = (addressed(rest, [], false) ?? []).filter((word) => !isGroup(word)).slice(0, MOST);
     const found = await Promise.all(words.map((word) => client.profiles.find(word).catch(() => [])));
     const names = new Map(found.flat().map(({ user, name }) => [user, name]));
     const meant = addressed(rest, found.flat(), true, (user) => names.get(user)) ?? [];
     /** @type {string[]} */
     const users = [];
-    for (const user of meant) if (user !== ROOM && !await this.#isMember(c, user)) users.push(user);
+    for (const user of meant) if (!isGroup(user) && !await this.#isMember(c, user)) users.push(user);
     if (users.length === 0 || turn !== this.#turn) return;
     const add = () => client.add(c.id, users).then(() => this.clear(), (error) => client.on.notice(error.message));
     this.el.replaceChildren(

@@ -1,10 +1,11 @@
-// The messages that a search has found, below the conversations.
+// The messages that a search has found. They cover the main pane or, on a phone, follow the conversations.
 
-import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { avatar, h, icon, iconButton, isNarrow, Rows, setText } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
 import { excerpt } from '../state/search.mjs';
+import { rootOf } from '../state/summaries.mjs';
 import { remarks } from './view_text.mjs';
 
 const OPERATORS = [
@@ -14,8 +15,11 @@ const OPERATORS = [
 
 export class SearchView {
   // onOpen(conv, message) shows a message. onOperator(text) adds it to the query. onAll ends the limit to one conversation.
-  constructor(client, { onOpen, onOperator, onAll }) {
+  // onClose ends the search.
+  constructor(client, { onOpen, onOperator, onAll, onClose }) {
     this.client = client;
+    this.isAside = false; // the user has opened something since, and can come back
+    this.id = Math.random(); // names the query in the browser's history, which mustn't keep its words
     this.within = h('p', { class: 'within' }, 'In ', h('bdi', {}), iconButton('close', 'Search all conversations', onAll));
     this.order = h('select', { 'aria-label': 'Sort by', onchange: () => client.search.sort(this.order.value) },
       h('option', { value: 'newest' }, 'Most recent'), h('option', { value: 'best' }, 'Most relevant'));
@@ -25,12 +29,30 @@ export class SearchView {
     this.more = h('button', { class: 'link', type: 'button', onclick: () => client.search.loadMore() }, 'Show more results');
     const operators = h('details', {}, h('summary', {}, 'Search filters'), h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
       h('button', { type: 'button', onclick: () => onOperator(name) }, h('code', {}, name, h('i', {}, value)), ' ', meaning)))));
-    this.el = h('section', { class: 'found', 'aria-label': 'Messages' }, h('header', {}, h('h2', {}, 'Messages'), this.order), operators, this.list, this.state, this.more, this.scope);
+    this.el = h('section', { class: 'found', 'aria-label': 'Search results', onkeydown: ({ key }) => key === 'Escape' && onClose() },
+      h('header', {}, h('h2', {}, 'Search results'), this.order, iconButton('close', 'Close search', onClose)),
+      h('div', { class: 'found-body' }, operators, this.list, this.state, this.more, this.scope));
+    this.again = h('button', { class: 'side-link', type: 'button', hidden: true, onclick: () => this.reveal() }, icon('search'), 'Back to search results');
+    this.list.addEventListener('focusin', ({ target }) => { this.opened = target; });
     this.rows = new Rows(this.list, { face: (result) => this.#face(result), make: (face) => row(face, onOpen) });
   }
 
-  // update draws what was found. conv is the conversation to which the search is limited, or null.
-  update(conv) {
+  /** Whether the results hide the conversation. */
+  get isCovering() {
+    return !this.el.hidden && !isNarrow.matches;
+  }
+
+  /** Shows the results again, with the focus. */
+  reveal() {
+    this.isAside = false;
+    this.client.on.changed();
+    this.el.hidden = this.again.hidden && this.el.hidden;
+    (this.opened?.isConnected ? this.opened : this.list.querySelector('.result'))?.focus();
+  }
+
+  // update draws what was found. conv is the conversation to which the search is limited, or null. places are the
+  // elements that take the results: {wide, narrow}.
+  update(conv, places) {
     const { search, connection } = this.client;
     const { query, results, state, error, more, isIncomplete, isSupported } = search;
     this.within.hidden = !conv;
@@ -39,7 +61,11 @@ export class SearchView {
     this.order.hidden = isEncrypted(conv);
     const isPartial = !conv && query && this.client.list().some((c) => c.isEncrypted);
     setText(this.scope, isPartial ? 'To search an encrypted conversation, open it and select its search button.' : '');
-    this.el.hidden = !(isSupported || isEncrypted(conv)) || (!query && !conv);
+    const isSearching = (isSupported || isEncrypted(conv)) && Boolean(query || conv);
+    const place = isNarrow.matches ? places.narrow : places.wide;
+    if (this.el.parentNode !== place) place.append(this.el);
+    this.el.hidden = !isSearching || (this.isAside && !isNarrow.matches);
+    this.again.hidden = !isSearching || !this.el.hidden;
     if (this.el.hidden) return;
     this.order.value = search.order;
     this.rows.update(results);
@@ -49,21 +75,32 @@ export class SearchView {
     this.more.hidden = !more || state === 'failed';
   }
 
-  #face({ event, spans }, i) {
-    const { client } = this;
-    const c = client.get(event.conv);
-    const [name, { picture }] = [client.profiles.name(event.from, event.conv), client.profiles.of(event.from)];
-    return {
-      key: idOf(event) + event.conv, id: idOf(event), conv: event.conv, from: event.from, name, picture, at: when(event.ts),
-      where: client.search.conv || !c ? '' : client.title(c), parts: excerpt({ event, spans }), stop: i === 0,
-      warning: event.warning, written: event.written,
-    };
+  #face(result, i) {
+    const face = faceOf(this.client, result.event.conv, result, !this.client.search.conv);
+    return { ...face, stop: i === 0 };
   }
 }
 
+/**
+ * Returns what a row shows of a message.
+ * @param {import('../state/client.mjs').Client} client
+ * @param {string} conv
+ * @param {{event: any, spans?: number[][]}} result
+ * @param {boolean} [namesPlace] whether it says in which conversation the message is
+ */
+export function faceOf(client, conv, { event, spans }, namesPlace = false) {
+  const { from, ts, warning, written } = event;
+  const c = namesPlace && client.get(conv);
+  return {
+    key: idOf(event) + conv, id: idOf(event), root: event.in_thread ? rootOf(event) : undefined, conv, from,
+    name: client.profiles.name(from, conv), picture: client.profiles.of(from).picture,
+    at: when(ts), where: c ? client.title(c) : '', parts: excerpt({ event, spans }), warning, written,
+  };
+}
+
 // row is a message in a list, which leads to its place.
-export function row({ id, conv, from, name, picture, at, where, parts, stop, warning, written }, onOpen) {
-  return h('li', {}, h('button', { class: 'result', type: 'button', tabindex: stop ? 0 : -1, onclick: () => onOpen(conv, id) },
+export function row({ id, root, conv, from, name, picture, at, where, parts, stop, warning, written }, onOpen) {
+  return h('li', {}, h('button', { class: 'result', type: 'button', tabindex: stop ? 0 : -1, onclick: () => onOpen(conv, id, root) },
     avatar(from, 'person', '', { name, picture }),
     h('span', { class: 'conv-main' }, h('span', { class: 'conv-title', dir: 'auto' }, name), h('time', {}, at),
       remarks({ warning, written }),

@@ -4,6 +4,7 @@
 import { format as addressOf, parse as parseAddress } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
 import { begin, userOf } from '../state/token.mjs';
+import { brand } from './view_brand.mjs';
 import { dialog } from './view_dialog.mjs';
 
 // The server says in the page where people sign in. A path is its own single sign-on, which sets a cookie.
@@ -16,7 +17,7 @@ export const hasAccounts = document.querySelector('meta[name="accounts"]').conte
 export function signIn(message, store, onToken) {
   const problem = h('p', { class: 'problem', role: 'alert' }, message);
   const parts = PAGE ? led(problem, store) : pasted(problem, onToken);
-  return h('main', { class: 'signin' }, h('form', parts.form, h('h1', { class: 'brand' }, 'Parley'), parts.fields));
+  return h('main', { class: 'signin' }, h('form', parts.form, brand('h1'), parts.fields));
 }
 
 function led(problem, store) {
@@ -58,7 +59,7 @@ export function tokenForm(onToken) {
 
 // loadFailure takes the place of screens that can't be downloaded, as after an upgrade or without a network.
 export function loadFailure() {
-  return h('main', { class: 'signin' }, h('div', {}, h('h1', { class: 'brand' }, 'Parley'),
+  return h('main', { class: 'signin' }, h('div', {}, brand('h1'),
     h('p', { role: 'alert' }, 'Reload the page to sign in.'),
     h('button', { class: 'primary', type: 'button', onclick: () => location.reload() }, 'Reload')));
 }

@@ -3,13 +3,13 @@
 import { parse as addressOf } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
 import { parse } from '../shared/markdown.mjs';
-import { mentions, ROOM } from '../shared/mentions.mjs';
+import { isGroup, mentions } from '../shared/mentions.mjs';
 import { codeBlock } from './view_code.mjs';
 
 const BLOCKS = new Set(['p', 'li', 'blockquote']);
 
-// written returns the elements of a text. users are [user, name] of those whose mentions are marked. on: { me, go(conv, message), isOwn(origin) }
-// author is who wrote the text.
+// written returns the elements of a text. users are [user, name] of those whose mentions are marked. author is who wrote the
+// text. on: { me, go(conv, message, thread), visit(room, name), roomName(conv), isOwn(origin) }
 export function written(text, users, on, author) {
   const names = new Map(users);
   return parse(text, author).map((node) => drawn(node, names, on));
@@ -26,23 +26,47 @@ function drawn(node, names, on) {
 }
 
 function mention(user, name, on) {
-  const person = user !== ROOM && user;
+  const person = !isGroup(user) && user;
   const classes = `mention${user === on.me || !person ? ' of-me' : ''}`;
   return h('span', { class: classes, title: name !== user && person, 'data-person': person }, '@', name);
 }
 
-// link leads out of the page, which the other page does not learn, or to a message of this one.
-function link(href, inside, on) {
+/**
+ * Returns the conversation and message that a link names, if it leads to this service.
+ * @param {string} href
+ * @param {(origin: string) => boolean} isOwn
+ */
+function placeOf(href, isOwn) {
   const { origin, pathname, hash } = new URL(href);
-  const { conv, message } = pathname === '/' && on.isOwn(origin) ? addressOf(hash) : {};
+  return addressOf(pathname === '/' && isOwn(origin) ? hash : '');
+}
+
+/**
+ * Returns the place of the first message that a text links to.
+ * @param {string} text
+ * @param {(origin: string) => boolean} isOwn
+ */
+export function linkedMessage(text, isOwn) {
+  const places = ({ href, nodes = [] }) => (href ? [placeOf(href, isOwn)] : nodes.flatMap(places));
+  return text.includes('&message=') ? parse(text).flatMap(places).find(({ message }) => message) : undefined;
+}
+
+// link leads out of the page, which the other page does not learn, or to a room or a message of this one.
+function link(href, inside, on) {
+  const { conv, message, thread } = placeOf(href, on.isOwn);
   if (!conv) return h('a', { href, target: '_blank', rel: 'noopener noreferrer nofollow', tabindex: -1 }, ...inside);
-  return h('a', {
-    href, tabindex: -1,
-    onclick: (event) => {
-      event.preventDefault();
-      on.go(conv, message);
-    },
-  }, ...inside);
+  const el = h('a', { href, tabindex: -1 }, ...inside);
+  const room = !message && el.textContent.startsWith('#') && el.textContent.slice(1);
+  if (room) { // the reader's own rooms have their present name
+    el.className = 'room-link';
+    el.textContent = `#${on.roomName(conv) || room}`;
+  }
+  el.addEventListener('click', (event) => {
+    event.preventDefault();
+    if (room) on.visit(conv, room);
+    else on.go(conv, message, thread);
+  });
+  return el;
 }
 
 /**

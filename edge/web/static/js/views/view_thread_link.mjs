@@ -12,8 +12,7 @@ export class ThreadLink {
   #close;
   /** @type {View | null} */
   #view = null;
-  /** @type {Promise<void> | null} */
-  #loading = null;
+  #isRequested = false;
   /** @type {Wanted | null} what to show once the view is there */
   #wanted = null;
 
@@ -48,11 +47,13 @@ export class ThreadLink {
   }
 
   load() {
-    this.#loading ??= this.#load().then((view) => {
+    if (this.#isRequested) return;
+    this.#isRequested = true;
+    this.#load().then((view) => {
       this.#view = view;
       if (this.#wanted) this.show(...this.#wanted);
     }, (error) => {
-      this.#loading = null;
+      this.#isRequested = false;
       if (!this.#wanted) return;
       this.#client.on.notice(error.message);
       this.#close();

@@ -1,6 +1,6 @@
 // The first screen, and the one between conversations: it greets the user, and offers what to read and what to do next.
 
-import { avatar, h, icon, Rows, setText } from '../shared/dom.mjs';
+import { avatar, h, icon, isNarrow, Rows, setText } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
 import { badgeOf } from '../state/badges.mjs';
 import { roomIcon } from './view_sections.mjs';
@@ -21,7 +21,6 @@ import { roomIcon } from './view_sections.mjs';
 const SUGGESTED = 4; // conversations. A phone welcomes the user until they have more
 const RECOUNT_AFTER = 2000; // ms
 const RECOUNT_PER_MEMBER = 50; // ms
-const narrow = matchMedia('(max-width: 760px)'); // one pane at a time, as in app.css
 
 export class WelcomeView {
   #client;
@@ -62,10 +61,10 @@ export class WelcomeView {
         h('div', {}, h('h3', {}, 'Next steps'), h('ul', {},
           step('search', 'Find a room', 'See what your team is talking about.', on.browse),
           step('plus', 'Create a room', 'Give a project or topic its own place.', on.createRoom),
-          step('thread', 'Send a direct message', 'Talk one-on-one, in any region.', on.write),
+          step('thread', 'Send a direct message', 'Talk one-on-one, or in a small group.', on.write),
           on.invite && step('invite', 'Invite your team', 'Share a link to bring people in.', on.invite),
           this.#profile))));
-    narrow.addEventListener('change', () => client.on.changed());
+    isNarrow.addEventListener('change', () => client.on.changed());
   }
 
   /**
@@ -88,11 +87,11 @@ export class WelcomeView {
     const { me, profiles } = client;
     const isDue = !client.open && (client.connection.welcome || client.conversations.size > 0); // or they are loading
     const all = isDue ? client.list().filter((c) => !c.isArchived) : [];
-    if (!isDue || (narrow.matches && (isSearching || all.length > SUGGESTED))) {
+    if (!isDue || (isNarrow.matches && (isSearching || all.length > SUGGESTED))) {
       this.el.remove();
       return;
     }
-    const place = narrow.matches ? this.#places.narrow : this.#places.wide;
+    const place = isNarrow.matches ? this.#places.narrow : this.#places.wide;
     if (this.el.parentNode !== place) place.append(this.el);
     const { name, picture } = profiles.of(me);
     const unread = all.map((c) => ({ c, ...badgeOf(client, c) })).filter(({ isBold }) => isBold)

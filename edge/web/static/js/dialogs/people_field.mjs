@@ -1,7 +1,7 @@
 // A field in which users are found by their names.
 
-import { Completion } from './view_complete.mjs';
-import { field } from './view_dialog.mjs';
+import { Completion } from '../views/view_complete.mjs';
+import { field } from '../views/view_dialog.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 

@@ -1,7 +1,7 @@
 // The fields with which a room is created and edited.
 
-import { tooLong } from './view_composer.mjs';
-import { toggle } from './view_dialog.mjs';
+import { tooLong } from '../views/view_composer.mjs';
+import { toggle } from '../views/view_dialog.mjs';
 
 /** In bytes. */
 const LIMITS = { name: 256, topic: 1024 };

@@ -1,15 +1,16 @@
 // The dialog that starts a conversation.
 
 import { uuid } from '../shared/random.mjs';
-import { dialog, field, form, select, toggle } from './view_dialog.mjs';
-import { people } from './view_people_field.mjs';
-import { accessToggles, entered } from './view_room_settings.mjs';
+import { dialog, field, form, select, toggle } from '../views/view_dialog.mjs';
+import { groupOf } from './group.mjs';
+import { people } from './people_field.mjs';
+import { accessToggles, entered } from './room_access.mjs';
 
-// newConversation starts a direct conversation or a room. isPublic starts with the choice of a public room.
+// newConversation starts a direct conversation, a group or a room. isPublic starts with the choice of a public room.
 export function newConversation(client, onOpen, isPublic = false) {
   const whom = people(client, 'To', 'Separate names with commas. For notes to self, enter your own name.', { autofocus: !isPublic });
   const nameProps = { dir: 'auto', autocapitalize: 'sentences', autofocus: isPublic };
-  const name = field('Room name', 'Leave blank to start a direct message.', nameProps);
+  const name = field('Room name', 'Leave blank for a direct or group message.', nameProps);
   const { toggles, changes } = accessToggles({ isPublic });
   let isEncrypted = false;
   const encryption = toggle('End-to-end encryption (beta)', 'Only members can read messages, not the server or its '
@@ -24,17 +25,20 @@ export function newConversation(client, onOpen, isPublic = false) {
   const changed = () => { key = uuid(); };
   changed();
   const box = dialog('New conversation', form('Create', async () => {
-    const members = await client.profiles.namesIn(whom.input.value);
-    const room = entered(name, 'name');
+    const typed = await client.profiles.namesIn(whom.input.value);
+    const members = typed.length > 1 ? typed.filter((user) => user !== client.me) : typed;
+    const given = entered(name, 'name');
+    const group = !given && members.length > 1 ? await groupOf(client, members) : null;
+    const room = given || group?.name;
     const access = { public: isPublic || undefined, ...changes };
     if (isEncrypted) access.public = undefined;
     const zone = residency.input.value || undefined;
     if (!room && zone) throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
-    if (!room && (access.public || access.announcement)) throw new Error('Enter a room name.');
-    if (!room && members.length !== 1) throw new Error(members.length === 0 ? 'Add at least one person, or enter a room name.' : 'Enter a room name to chat with more than one person.');
+    if (!given && (access.public || access.announcement)) throw new Error('Enter a room name.');
+    if (!room && members.length === 0) throw new Error('Add at least one person, or enter a room name.');
     const fields = room ? { kind: 'room', name: room, key, zone, ...access } : { kind: 'dm' };
     if (isEncrypted && !await (await client.encrypted.load()).screens.prepare()) return;
-    const id = await client.create({ ...fields, members, encrypted: isEncrypted || undefined });
+    const id = await group?.find(isEncrypted, zone) ?? await client.create({ ...fields, members, encrypted: isEncrypted || undefined });
     box.close();
     onOpen(id);
   }, whom.el, name.el, ...toggles, client.encrypted.isAvailable && encryption, zones.length > 0 && residency.el));

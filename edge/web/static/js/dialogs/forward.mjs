@@ -5,8 +5,8 @@ import { fold } from '../shared/fold.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
-import { dialog, field } from './view_dialog.mjs';
-import { remarks } from './view_text.mjs';
+import { dialog, field } from '../views/view_dialog.mjs';
+import { remarks } from '../views/view_text.mjs';
 
 const MOST = 50; // conversations and people listed
 const USERNAME = /^[\w.:@-]{1,64}$/;

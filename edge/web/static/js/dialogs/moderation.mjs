@@ -3,8 +3,8 @@
 import { h } from '../shared/dom.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
-import { dialog, form } from './view_dialog.mjs';
-import { remarks } from './view_text.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { remarks } from '../views/view_text.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */

@@ -2,8 +2,8 @@
 
 import { h } from '../shared/dom.mjs';
 import { describeLink } from '../state/accounts.mjs';
-import { dialog, form } from './view_dialog.mjs';
-import { hasAccounts } from './view_signin.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { hasAccounts } from '../views/view_signin.mjs';
 
 /**
  * Returns a sentence that names the inviter and the room. It has the username too, since anyone can pick any name.

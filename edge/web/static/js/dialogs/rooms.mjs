@@ -1,34 +1,14 @@
 // The directory of public rooms, and the question before joining one from a search.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
-import { count } from '../shared/format.mjs';
-import { listed } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
-import { arrows, dialog, field, form } from './view_dialog.mjs';
+import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
+import { arrows, dialog, field, form } from '../views/view_dialog.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Room } from '../state/rooms.mjs' */
 
 const PAGE = 50; // rooms
-
-/**
- * Returns the facts of a room in one line.
- * @param {Room} room
- * @param {boolean} isJoined
- */
-export function describeRoom({ member_count: members, announcement, zone }, isJoined) {
-  const facts = [isJoined && 'Joined', count(members, 'member'), announcement && 'Announcements'];
-  return [...facts, zone && `Stored in ${zone}`].filter(Boolean).join(' · ');
-}
-
-/**
- * Says that the directory is incomplete, or returns an empty string.
- * @param {string[]} unreachable regions
- */
-export function describeMissingRooms(unreachable) {
-  if (unreachable.length === 0) return '';
-  return `Some rooms may be missing because ${listed(unreachable)} can’t be reached.`;
-}
 
 /**
  * Asks whether to join a room, because its members are told.

@@ -2,7 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { explainAccount } from '../shared/errors.mjs';
-import { isCookie } from './session.mjs';
+import { isCookie } from '../state/session.mjs';
 
 const KEEP_FOR = 60_000; // ms in which the browser starts to save a Blob
 

@@ -1,0 +1,19 @@
+// The question before a message that notifies everyone in a large room.
+
+import { h } from '../shared/dom.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+
+/**
+ * @param {import('../state/client.mjs').Client} client
+ * @param {import('../state/conversation.mjs').Conversation} c
+ * @param {() => void} send
+ */
+export function confirmRoomMention(client, c, send) {
+  const box = dialog(`Notify all ${c.count.toLocaleString()} members?`,
+    h('p', {}, 'Everyone in ', h('bdi', {}, client.title(c)), ' will be notified, including people who are offline. ',
+      'To reach only those who are active now, use @here.'),
+    form('Send to everyone', () => {
+      box.close();
+      send();
+    }));
+}

@@ -1,0 +1,65 @@
+// The field for a profile's photo or the team's logo.
+
+import { avatar, h, loadStyles } from '../shared/dom.mjs';
+
+const SIZE = 128; // px
+const QUALITIES = [0.9, 0.7, 0.5];
+const MOST = 32_768; // bytes as a data URL
+
+await loadStyles(new URL('settings.css', import.meta.url)).catch(() => {}); // better plain than never
+
+/**
+ * Returns the field's elements. `chosen` is the new picture as a data URL, '' for none, or undefined if it stays.
+ * @param {'photo' | 'logo'} kind
+ * @param {{id: string, name: string, picture?: string}} current
+ */
+export function pictureField(kind, { id, name, picture }) {
+  const face = h('span', {});
+  const none = h('button', { class: 'link', type: 'button', onclick: () => show('') }, `Remove ${kind}`);
+  const problem = h('p', { class: 'problem', role: 'alert' });
+  const onchange = async () => {
+    problem.textContent = '';
+    try {
+      if (file.files[0]) show(await small(file.files[0], kind === 'logo'));
+    } catch {
+      problem.textContent = 'Couldn’t read this image. Try a JPEG or PNG file.';
+    }
+    file.value = '';
+  };
+  const file = h('input', { type: 'file', accept: 'image/*', class: 'sr', onchange });
+  const result = {
+    /** @type {string | undefined} */
+    chosen: undefined,
+    parts: [h('div', { class: 'picture' }, face, h('label', { class: 'link' }, `Upload ${kind}`, file), none), problem],
+  };
+  const show = (/** @type {string | undefined} */ chosen) => {
+    result.chosen = chosen;
+    face.replaceChildren(avatar(id, kind === 'logo' ? 'room' : 'person', '', { name, picture: chosen ?? picture }));
+    none.hidden = !(chosen ?? picture);
+  };
+  show(undefined);
+  return result;
+}
+
+/**
+ * Returns a picture as a square data URL that the server takes. A photo is cropped. A logo stays whole, and keeps its
+ * transparency if that fits.
+ * @param {File} file
+ * @param {boolean} isLogo
+ */
+async function small(file, isLogo) {
+  const image = Object.assign(new Image(), { src: URL.createObjectURL(file) });
+  await image.decode().finally(() => URL.revokeObjectURL(image.src));
+  const scale = SIZE / (isLogo ? Math.max : Math.min)(image.width, image.height);
+  const [width, height] = [image.width * scale, image.height * scale];
+  const canvas = h('canvas', { width: SIZE, height: SIZE });
+  const to = canvas.getContext('2d');
+  to.imageSmoothingQuality = 'high';
+  to.drawImage(image, (SIZE - width) / 2, (SIZE - height) / 2, width, height);
+  const lossless = isLogo ? [canvas.toDataURL('image/png')] : [];
+  to.globalCompositeOperation = 'destination-over';
+  to.fillStyle = '#fff'; // JPEG has no transparency
+  to.fillRect(0, 0, SIZE, SIZE);
+  return [...lossless, ...QUALITIES.map((quality) => canvas.toDataURL('image/jpeg', quality))]
+    .find((url) => url.length <= MOST);
+}

@@ -1,0 +1,38 @@
+// The team's name and logo, which an administrator sets. The page asks once, and shows the last known ones meanwhile.
+
+import { h } from '../shared/dom.mjs';
+
+/** @import { Store } from '../state/store.mjs' */
+
+/** @type {{name?: string, logo?: string}} */
+let team = {};
+
+export const teamName = () => team.name || 'Parley';
+
+const face = () => [
+  team.logo && h('img', { src: team.logo, alt: '', onerror: (/** @type {any} */ { target }) => target.remove() }),
+  h('bdi', {}, teamName()),
+].filter(Boolean);
+
+/**
+ * Returns an element with the logo and the name.
+ * @param {string} tag
+ * @returns {HTMLElement}
+ */
+export const brand = (tag) => h(tag, { class: 'brand team' }, face());
+
+/**
+ * Requests the name and logo, and updates the page. If that fails, it keeps what it has.
+ * @param {Store} store
+ */
+export async function loadTeam(store) {
+  team = store.get('team') ?? team;
+  const latest = await fetch('/v1/team').then((response) => (response.ok ? response.json() : team)).catch(() => team);
+  if (latest.name === team.name && latest.logo === team.logo) return team;
+  const before = teamName();
+  team = { name: latest.name, logo: latest.logo };
+  store.set('team', team);
+  for (const el of document.querySelectorAll('.brand.team')) el.replaceChildren(...face());
+  if (document.title.endsWith(before)) document.title = document.title.slice(0, -before.length) + teamName();
+  return team;
+}

@@ -1,0 +1,98 @@
+// Room names in the composer. They are typed as #name, and sent as Markdown links, which every client can follow.
+
+import { format as addressOf } from '../shared/address.mjs';
+import { fold } from '../shared/fold.mjs';
+import { replaceInProse } from '../shared/markdown.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
+/** @typedef {{id: string, name: string}} Room */
+
+const LISTED = 200; // public rooms in a request
+const FRESH_FOR = 60_000; // ms
+const PATIENCE = 500; // ms for which the user's own rooms wait for the public ones
+
+export class RoomNames {
+  #client;
+  /** @type {Map<string, string>} the ID for each name that was picked, or that an edited message had */
+  #picked = new Map();
+  /** @type {Promise<{results: Room[], next?: string}> | undefined} */
+  #directory;
+  /** @type {Room[]} the first page of the directory */
+  #listed = [];
+  #listedAt = -Infinity;
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+  }
+
+  /** @returns {Room[]} */
+  get #own() {
+    return this.#client.list().filter((c) => c.member && !c.direct && c.name);
+  }
+
+  /**
+   * Returns the suggestions for the beginning of a word in a room's name.
+   * @param {string} word
+   * @param {Conversation} c what is typed in an encrypted one stays on this device
+   */
+  async find(word, c) {
+    const late = new Promise((resolve) => { setTimeout(resolve, PATIENCE, []); });
+    const others = c.isEncrypted ? [] : await Promise.race([this.#public(word).catch(() => []), late]);
+    /** @type {Room[]} */
+    const rooms = [...new Map([...this.#own, ...others].map((room) => [room.id, room])).values()];
+    const begun = fold(word);
+    const fits = (/** @type {string} */ name) => [name, ...name.split(/[\s_-]+/)].some((part) => part.startsWith(begun));
+    return rooms.filter(({ name }) => isLinkable(name) && fits(fold(name)))
+      .map(({ id, name }) => ({ text: `#${name} `, label: `#${name}`, onPick: () => this.#picked.set(name, id) }));
+  }
+
+  /** @param {string} word */
+  async #public(word) {
+    const { rooms, now } = this.#client;
+    if (!this.#directory || now() - this.#listedAt > FRESH_FOR) {
+      [this.#directory, this.#listedAt] = [rooms.list('', LISTED), now()];
+    }
+    const { results, next } = await this.#directory;
+    this.#listed = results;
+    return next && word.length > 1 ? (await rooms.list(word, LISTED)).results : results;
+  }
+
+  /**
+   * Returns a text with a link in place of each #name. Of the user's rooms with the same name, one must be picked.
+   * @param {string} text
+   */
+  linked(text) {
+    if (!text.includes('#')) return text;
+    /** @type {Map<string, string>} */
+    const ids = new Map();
+    for (const { id, name } of this.#own) ids.set(name, ids.has(name) ? '' : id);
+    for (const { id, name } of this.#listed) if (!ids.has(name)) ids.set(name, id);
+    for (const [name, id] of this.#picked) ids.set(name, id);
+    const names = [...ids.keys()].filter((name) => ids.get(name) && isLinkable(name) && text.includes(`#${name}`))
+      .sort((a, b) => b.length - a.length).map((name) => name.replace(/[$()*+.?^{|}]/g, '\\$&'));
+    if (names.length === 0) return text;
+    const pattern = new RegExp(`(?<![^\\s(])#(?:${names.join('|')})(?![-_]?[\\p{L}\\p{N}])`, 'gu');
+    return replaceInProse(text, pattern, (tag) => `[${tag}](${location.origin}/${addressOf(ids.get(tag.slice(1)))})`);
+  }
+
+  /**
+   * The inverse of `linked`, for a message that is edited.
+   * @param {string} text
+   */
+  unlinked(text) {
+    const picked = new Map(this.#picked);
+    const short = text.replace(/\[#([^\]]+)\]\([^\s)]+#conv=([\da-f-]{36})\)/g, (_, name, id) => {
+      this.#picked.set(name, id);
+      return `#${name}`;
+    });
+    if (this.linked(short) === text) return short;
+    this.#picked = picked; // some link is of another kind
+    return text;
+  }
+}
+
+/** @param {string} name */
+const isLinkable = (name) => !/[[\]\\`]/.test(name);
