@@ -9,7 +9,7 @@ import (
 
 // The ID of a conversation says whether it is end-to-end encrypted, so there is no setting that could get lost or
 // change. Clients do all cryptography. The log keeps plain text out, limits the members, and stores the clients' signed
-// records (record_sets.go). An encrypted direct conversation is a direct conversation like any other here.
+// records (signed_records.go). An encrypted direct conversation is a direct conversation like any other here.
 
 func (t *txn) isEncrypted(c *conversation) bool {
 	return t.version >= VersionEncryption && c.id.IsEncrypted()

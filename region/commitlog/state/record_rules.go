@@ -238,7 +238,7 @@ func leftOutOfRow[T ReplicatedRecord](remove func(T) T, add func(Reader, T) erro
 	}
 }
 
-// restoreRule says whether and how the database keeps the records of a kind: see records.go.
+// restoreRule says whether and how the database keeps the records of a kind: see database_records.go.
 type restoreRule struct {
 	step    restoreStep
 	expires func(ReplicatedRecord) int64            // optional: see Record.Expires

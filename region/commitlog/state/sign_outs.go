@@ -30,7 +30,7 @@ const (
 	maxApprovers = 8
 
 	fieldSignOutIn = "sign-out:" // and the origin of a log
-	// fieldFullSignOut has the stamp of the latest sign-out that kept no device: see record_reserve.go.
+	// fieldFullSignOut has the stamp of the latest sign-out that kept no device: see signed_records_reserve.go.
 	fieldFullSignOut = "full-sign-out"
 )
 

@@ -12,11 +12,11 @@ import (
 )
 
 // Each user and each encrypted conversation has a set of signed records, in which clients state their keys and members.
-// Sets merge by union, so they can't conflict: see replicate_record_sets.go.
+// Sets merge by union, so they can't conflict: see replicate_signed_records.go.
 //
 // A conversation's set only grows, until its room is deleted. Each uploader has a quota of their own there, so nobody
 // can crowd out a removal. A user's set can't be divided like that, because the server can't tell a stolen device from
-// the others. It has a reserve instead: see record_reserve.go.
+// the others. It has a reserve instead: see signed_records_reserve.go.
 
 const (
 	// versionKeptRecords is the first version of entries that can limit what outlasts an erasure.
