@@ -15,9 +15,6 @@ import (
 // region derives it from its own events, so it needs no replication, and follows a user to a new home or a standby with
 // their conversations. An entry only names a candidate: readers check it against the events.
 
-// versionActivity is the first version of entries that maintain the activity index.
-const versionActivity = 4
-
 // The lists that the index has for each user in a conversation.
 const (
 	listMentions  = 'm'

@@ -8,15 +8,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Version is the version of the entries that this program writes, and the highest that it can read.
-//
-//   - 2: entries carry measurements of delivery times.
-//   - 3: txn.version gates changes of behaviour. Voters of an earlier program apply entries of version 2 as they always
-//     did, so each new effect of an entry on the state applies from version 3 on.
-//   - 4: the commands with that version in the table of commands, and the effects that txn.version >= 4 gates.
-//   - 5: likewise.
-const Version = 5
-
 // Entry is an entry with its index in Raft's log. Decoded is nil for Raft's own entries.
 type Entry struct {
 	Index   uint64
@@ -117,12 +108,12 @@ func (t *txn) applyEntry(e *logpb.Entry) ([]Result, error) {
 		return nil, fmt.Errorf("entry version %d: this binary supports up to %d: upgrade it", e.GetVersion(), Version)
 	}
 	t.now, t.receivedAt, t.version = e.GetNow(), e.GetReceivedAt(), e.GetVersion()
-	if t.version >= 3 && t.version > t.s.meta.GetVersion() {
+	if t.version >= versionUpgrades && t.version > t.s.meta.GetVersion() {
 		if err := t.reconcileWithAll(); err != nil { // earlier versions ignored some changes from other regions
 			return nil, err
 		}
 	}
-	if t.version >= 3 && t.s.meta.GetVersion() < 3 {
+	if t.version >= versionUpgrades && t.s.meta.GetVersion() < versionUpgrades {
 		t.s.meta.Unindexed = []byte{tableEvent}
 	}
 	t.startSweep()
@@ -140,7 +131,7 @@ func (t *txn) applyEntry(e *logpb.Entry) ([]Result, error) {
 	}
 	results := make([]Result, len(e.GetCommands()))
 	for i, cmd := range e.GetCommands() {
-		if t.version >= 4 {
+		if t.version >= versionAcceptedBy {
 			t.acceptedBy = cmd.GetAcceptedBy()
 		}
 		var err error
@@ -178,13 +169,13 @@ func clockLeadIn(epoch uint16) int64 { return maxClockLead << (epoch / 128) }
 // clock was wrong, and a new epoch begins at the clock reading.
 func (t *txn) nextStamp(latest event.Stamp) event.Stamp {
 	now := event.Unpack(t.now, 0)
-	if t.version >= 3 {
+	if t.version >= versionStampEpochs {
 		now.Epoch = max(now.Epoch, latest.Epoch)
 	}
 	if now.Compare(latest) > 0 {
 		return now
 	}
-	if t.version >= 3 && latest.TS-now.TS > clockLeadIn(latest.Epoch) && latest.Epoch < event.MaxEpoch {
+	if t.version >= versionStampEpochs && latest.TS-now.TS > clockLeadIn(latest.Epoch) && latest.Epoch < event.MaxEpoch {
 		now.Epoch++
 		return now
 	}

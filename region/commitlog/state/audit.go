@@ -18,8 +18,6 @@ import (
 // entries but those of void grants, which are in the shard of the grant.
 
 const (
-	// versionAdministration is the first version of entries with the audit log and the times when users were seen.
-	versionAdministration = 4
 	// auditAge is how long the audit log keeps an entry, and maxAuditEntries how many it keeps.
 	auditAge        = 400 * 24 * time.Hour
 	maxAuditEntries = 500_000

@@ -39,7 +39,7 @@ func (t *txn) backfillBeforeSourceLeaves(c *conversation) error {
 // isReturningAuthor reports whether a membership brings a user to this region who may have written events below the
 // history start.
 func (t *txn) isReturningAuthor(c *conversation, old, membership *logpb.Membership) bool {
-	if t.version >= 3 && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
+	if t.version >= versionStandby && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
 		return true // this region may be the standby, and must not depend on another one
 	}
 	return old != nil && (t.hasMovedHere(membership) || needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0)
@@ -85,7 +85,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 		if err != nil || e.Conv != id || e.Stored || e.Seq > c.historyStart.Get(e.Origin) {
 			return refuse(BadRequest, "event %d: want an unmodified one from below the history start: %v", i, err), nil
 		}
-		if t.version < 3 {
+		if t.version < versionMessageFields {
 			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 		}
 		e.InThread = e.InThread && t.version >= VersionThreads

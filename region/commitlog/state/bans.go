@@ -14,9 +14,6 @@ import (
 // A region refuses the joins of those whom it knows to be banned. A region that finds one among the members, as it may
 // after a partition, evicts them and whomever they have let in (grants.go).
 
-// versionModeration is the first version of entries with bans and reports.
-const versionModeration = 4
-
 func banKey(conv event.Conv, user string) []byte {
 	return append(append([]byte{tableBan}, conv[:]...), user...)
 }

@@ -18,8 +18,6 @@ import (
 // the next person with that name. For that reason a binding holds only a hash of the person's ID.
 
 const (
-	// VersionBindings is the first version of entries that can hold bindings.
-	VersionBindings = 4
 	// maxIssuer bounds the URL of an issuer, in bytes.
 	maxIssuer = 2048
 	// bindingsPage is how many bindings to an issuer one query returns.

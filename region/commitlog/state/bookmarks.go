@@ -17,12 +17,8 @@ import (
 // Bookmarks are part of the settings for notifications, and merge field by field like those. They have their own stamps
 // because a region at entry version 4 keeps the stamp of an unknown field without its value, which is a removal.
 
-const (
-	// VersionBookmarks is the first version of entries with bookmarks.
-	VersionBookmarks = 5
-	// maxSaved is how many messages a user can save. Regions that save at the same time may exceed it.
-	maxSaved = 500
-)
+// maxSaved is how many messages a user can save. Regions that save at the same time may exceed it.
+const maxSaved = 500
 
 type bookmarkFields = fieldSet[logpb.Bookmarks]
 

@@ -5,10 +5,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// VersionCalls is the first version of entries in which the events of calls have a meaning. Earlier versions store them
-// like events of any unknown kind.
-const VersionCalls = 4
-
 // isCall reports whether an event records a call, by the rules of the entry's version.
 func (t *txn) isCall(e *event.Event) bool { return t.version >= VersionCalls && e.IsCall() }
 

@@ -118,7 +118,7 @@ func (r Reader) eachThreadEvent(c *conversation, q Query, f func(*event.Event) (
 // under that too.
 func (t *txn) indexEdit(e *event.Event) (isDeleted bool, err error) {
 	targets := []event.ID{e.Ref}
-	if t.version >= 4 {
+	if t.version >= versionMovedEdits {
 		target, err := t.Event(e.Conv, e.Ref)
 		if err != nil {
 			return false, err

@@ -31,7 +31,8 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 	if err != nil {
 		return Result{}, err
 	}
-	if c != nil && (c.memberCount() == 0 || c.settings.IsHidden()) && c.kind == event.ConvRoom && t.version >= 3 {
+	isEmpty := c != nil && (c.memberCount() == 0 || c.settings.IsHidden())
+	if isEmpty && c.kind == event.ConvRoom && t.version >= versionRepeats {
 		// otherwise new members would see its earlier messages
 		return refuse(Forbidden, "key: it created a room that has no members left: want a new key"), nil
 	}
@@ -40,7 +41,7 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 		if err == nil && (membership == nil || membership.GetLeft()) {
 			return refuse(Forbidden, "key: it created a room that you are no longer in: want a new key"), nil
 		}
-		if err == nil && c.kind == event.ConvDM && t.version >= 3 {
+		if err == nil && c.kind == event.ConvDM && t.version >= versionDMSettings {
 			mark, err := t.readMark(c.id, membership.GetMember().GetUser())
 			if err != nil || len(mark.GetDmSettings().GetLeft()) == 0 {
 				return Result{}, err

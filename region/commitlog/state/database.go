@@ -16,9 +16,6 @@ import (
 //     and deletions that have arrived first still apply (former_replicas.go).
 //   - Restored leaves and bans end the memberships that were granted without knowing of them.
 
-// VersionRestore is the first version of entries that know the steps of a restore.
-const VersionRestore = 5
-
 // restoreFromDatabase writes what the region's database holds of a lost log. It skips what the log has already. The
 // regions with a replica fetch what they lack, as after a reconciliation.
 func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error) {

@@ -14,10 +14,6 @@ import (
 // item in which another region would send it. A recovered log merges these items like those of a reconciliation, so an
 // old copy never undoes a later change.
 
-// VersionRecords is the first version of entries whose records the database keeps. A program that does not know
-// records, and would leave erased ones in the database, cannot lead such a log.
-const VersionRecords = 4
-
 // Record is the present state of a record.
 type Record struct {
 	Key     []byte                 // as in the state

@@ -18,9 +18,6 @@ import (
 //
 // This file turns events into decisions, and stores them.
 
-// VersionDecisions is the first version of entries in which restrictions win.
-const VersionDecisions = 5
-
 // maxSentDecisions is how many of a room's latest decisions a snapshot has.
 const maxSentDecisions = 2000
 

@@ -156,7 +156,7 @@ func (t *txn) applyAndSendDMSettings(c *conversation, user string, settings *log
 // applyDMSettings applies a member's settings, and returns the member's read mark with the new settings. It returns nil
 // if they change nothing.
 func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSettings) (*logpb.ReadMark, error) {
-	if settings == nil || t.version < 3 || c.kind != event.ConvDM {
+	if settings == nil || t.version < versionDMSettings || c.kind != event.ConvDM {
 		return nil, nil
 	}
 	m, err := t.readMark(c.id, user)
@@ -180,7 +180,7 @@ func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSe
 // checkBlocks refuses a message in a direct conversation if either user has blocked the other. A blocked user learns
 // only that the message cannot be sent.
 func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
-	if t.version < 3 || !c.hasBlocks {
+	if t.version < versionDMSettings || !c.hasBlocks {
 		return nil, nil
 	}
 	hasBlocked, isBlocked, err := t.blocksBetween(c.id, from)

@@ -244,10 +244,10 @@ func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
 		edits = append(edits, edit)
 		return true, err
 	})
-	if err == nil && t.version >= 3 {
+	if err == nil && t.version >= versionRoomChanges {
 		err = t.deletePin(c.id, id)
 	}
-	if err == nil && t.version >= 4 {
+	if err == nil && t.version >= versionRemovedFiles {
 		err = cmp.Or(t.deleteRemovedFiles(c.id, id), t.deleteReportedTexts(c.id, endsWith(id)))
 	}
 	if err != nil {

@@ -11,9 +11,6 @@ import (
 // maxCodeFailures is how many wrong codes a user can enter before the right one is refused too.
 const maxCodeFailures = 5
 
-// versionMailRefunds is the first version of entries that can take back the count of an e-mail.
-const versionMailRefunds = 5
-
 // ConfirmedEmail returns the address to which digests may be sent, or "".
 func ConfirmedEmail(x *logpb.NotificationSettings) string {
 	if x.GetEmailCode() != nil {

@@ -2,9 +2,6 @@ package state
 
 import "github.com/parley-chat/parley/region/commitlog/logpb"
 
-// VersionEncryption is the first version of entries with encryption, at rest and end to end.
-const VersionEncryption = 4
-
 // setKeysInUse replaces the IDs of the region's encryption keys, if the new revision follows the stored one.
 func (t *txn) setKeysInUse(keys *logpb.KeysInUse) (Result, error) {
 	if shard := t.s.meta.GetBootstrap().GetShard(); shard != 0 {

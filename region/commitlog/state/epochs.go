@@ -22,9 +22,6 @@ import (
 //
 // An epoch follows from what a region has seen, not from its clock. So what a cut-off region sets up ends too.
 
-// VersionEpochs is the first version of entries in which anything but devices ends with an epoch.
-const VersionEpochs = 5
-
 // EpochOf returns the current epoch of a login, which may be nil.
 func EpochOf(l *logpb.Login) *logpb.AccessEpoch {
 	return &logpb.AccessEpoch{Claim: l.GetClaim(), Erased: l.GetErased(), SignOuts: sumOfSignOuts(l)}

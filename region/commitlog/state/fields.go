@@ -22,12 +22,8 @@ import (
 //   - A record forgets its oldest tombstones by raising its base to their stamps. This never brings a value back. It can
 //     remove one that was set in another region before those removals, and has not arrived yet.
 
-const (
-	// versionFields is the first version of entries that merge records field by field.
-	versionFields = 4
-	// maxTombstones is how many removed fields a record remembers after a change.
-	maxTombstones = 256
-)
+// maxTombstones is how many removed fields a record remembers after a change.
+const maxTombstones = 256
 
 // stampedField is a field of a record of type R, or the tombstone of one.
 type stampedField[R any] struct {

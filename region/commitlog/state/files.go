@@ -17,7 +17,7 @@ var deletedFile = []byte{1}
 
 // filesOf returns the files of an event. Earlier programs ignore them, so entries before version 3 have none.
 func (t *txn) filesOf(x *logpb.Event) []event.File {
-	if t.version < 3 {
+	if t.version < versionFiles {
 		return nil
 	}
 	return logpb.ToFiles(x.GetFiles())

@@ -16,9 +16,6 @@ import (
 // A recovered region may get leaves and deletions of a conversation that it has lost. It keeps them, because its
 // database may bring the conversation back later, as it was before them.
 
-// versionFormerReplicas is the first version of entries that send leaves to former replicas.
-const versionFormerReplicas = 4
-
 // sendLeaves sends those of some memberships that have ended to all regions that may have a copy of c, with exceptions.
 func (t *txn) sendLeaves(c *conversation, memberships []*logpb.Membership, except ...string) error {
 	if t.version < versionFormerReplicas || !slices.ContainsFunc(memberships, (*logpb.Membership).GetLeft) {

@@ -28,9 +28,6 @@ import (
 // happens in a partition. What those members backed ends in turn. Each region that finds such a member writes an
 // ordinary leave, so clients, databases and regions of earlier versions need to know nothing of this.
 
-// versionGrants is the first version of entries in which these rules apply.
-const versionGrants = 4
-
 // maxEvicted is how many members one leave of writeEvictions names. Their names fit into the text of an event.
 const maxEvicted = 200
 

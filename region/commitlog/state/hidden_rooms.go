@@ -20,9 +20,6 @@ import (
 // new to it to the former replicas that it knows, in a snapshot without heads. A former replica may also hide a room
 // again after a recovery, since its database has only events. It then tells the others, and they correct it.
 
-// versionHiddenRooms is the first version of entries in which a deletion hides its room.
-const versionHiddenRooms = 5
-
 // MaxHidden is how long a deletion waits for confirmations. After that, any region makes it final.
 const MaxHidden = 24 * time.Hour
 

@@ -19,12 +19,8 @@ import (
 // Imported events rest on no user's rights, so no conflict undoes them. Everybody has read them, they have no delivery
 // trace, and their replies make nobody follow a thread.
 
-const (
-	// VersionImport is the first version of entries with imported events.
-	VersionImport = 5
-	// maxImportedJoin is how many members one imported join or leave names. Their names fit into the text of an event.
-	maxImportedJoin = 200
-)
+// maxImportedJoin is how many members one imported join or leave names. Their names fit into the text of an event.
+const maxImportedJoin = 200
 
 // CanImport reports whether a conversation has only imported events. snapshot is nil if it doesn't exist.
 func CanImport(snapshot *logpb.ConversationSnapshot) bool {

@@ -236,9 +236,6 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))
 }
 
-// versionInvitedJoins is the first version of entries whose joins say that they rest on an invitation.
-const versionInvitedJoins = 5
-
 // markInvited marks the joins that are written until its result is called.
 func (t *txn) markInvited() (end func()) {
 	t.isInvited = t.version >= versionInvitedJoins

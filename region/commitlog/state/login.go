@@ -18,9 +18,6 @@ import (
 // A login has the credentials, one-time links, devices and role of a user. Every region stores all logins, so they do
 // not depend on a user's home, and a recovered region gets back the changes that it has lost.
 
-// VersionLogins is the first version of entries that can hold logins and reservations.
-const VersionLogins = 4
-
 // TermAdministrator finds the logins of administrators.
 const TermAdministrator = "administrator"
 

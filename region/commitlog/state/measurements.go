@@ -11,9 +11,6 @@ import (
 
 // Measurements are stored as they were reported: by minute and by reporter. Readers add them up.
 
-// VersionHeartbeats is the first version of entries that can hold a heartbeat.
-const VersionHeartbeats = 4
-
 // addMeasurements stores what a reporter has measured. Storing the same report again changes nothing.
 func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	if t.receivedAt == 0 {

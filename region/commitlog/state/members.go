@@ -67,7 +67,7 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 		return t.alreadyLeft(id, m)
 	}
 	if users := m.GetMembers(); c.kind != event.ConvRoom {
-		if t.version >= 3 && len(users) == 1 && users[0].GetUser() == m.GetBy() {
+		if t.version >= versionDMSettings && len(users) == 1 && users[0].GetUser() == m.GetBy() {
 			return t.changeDMSettings(c, m.GetBy(), LeaveDM)
 		}
 		return refuse(Forbidden, "You can't remove people from a direct message."), nil
@@ -98,7 +98,7 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 // the reply to its request to leave sends it again, and the second request must succeed too.
 func (t *txn) alreadyLeft(id event.Conv, m *logpb.ConversationChange) (Result, error) {
 	users := uniqueMembers(m.GetMembers())
-	if t.version < 3 || len(users) != 1 || users[0].User != m.GetBy() {
+	if t.version < versionRepeats || len(users) != 1 || users[0].User != m.GetBy() {
 		return refuseNotMember(id), nil
 	}
 	c, err := t.loadConversation(id)
@@ -308,7 +308,7 @@ func (t *txn) describeMembers(info *ConversationInfo, c *conversation) error {
 		return err
 	}
 	for _, user := range info.Joined {
-		if t.version >= 3 {
+		if t.version >= versionReplicas {
 			membership, err := t.membership(c, user)
 			if err != nil {
 				return err
@@ -339,7 +339,7 @@ func membershipPlace(membership *logpb.Membership) event.Place {
 func (t *txn) setMembership(c *conversation, membership *logpb.Membership) error {
 	user := membership.GetMember().GetUser()
 	old, err := t.membership(c, user)
-	if err == nil && t.version >= 3 {
+	if err == nil && t.version >= versionRoomChanges {
 		membership, err = t.withRole(c, membership)
 	}
 	if err != nil {

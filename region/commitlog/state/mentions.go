@@ -7,9 +7,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// versionMentionCase is the first version of entries whose mentions match members regardless of case.
-const versionMentionCase = 4
-
 // resolveMentions returns mentions with the usernames as the members spell them, each once. A name stays as it is if it
 // is exactly that of a present or former member, or if it matches no member or several.
 func (t *txn) resolveMentions(c *conversation, names []string) ([]string, error) {

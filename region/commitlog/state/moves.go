@@ -184,7 +184,7 @@ func (t *txn) alignMembership(c *conversation, u *logpb.UserHome) error {
 		return err
 	}
 	next := t.withHome(membership, u)
-	if next == membership && t.version >= 3 {
+	if next == membership && t.version >= versionStandby {
 		return nil // prepared before, or received from another region
 	}
 	return t.replaceHome(c, membership, next)
@@ -203,7 +203,7 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 	if err := t.put(userHomeKey(u.GetUser()), u); err != nil {
 		return err
 	}
-	if t.version >= 3 {
+	if t.version >= versionStandby {
 		if err := t.forgetLostMove(u); err != nil {
 			return err
 		}
@@ -212,7 +212,7 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 	if err != nil || !isComplete {
 		return err
 	}
-	if err := t.addRow(&RecordChanged{u}, destinations...); err != nil || t.version < 3 {
+	if err := t.addRow(&RecordChanged{u}, destinations...); err != nil || t.version < versionStandby {
 		return err
 	}
 	for _, h := range handovers {
@@ -258,7 +258,7 @@ func (t *txn) alignMemberships(u *logpb.UserHome) (handovers []handover, isCompl
 // replaceHome replaces a membership with one that has another home.
 func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) error {
 	hadReplica := c.membersAt(t.s.region) > 0
-	if t.version < 3 {
+	if t.version < versionStandby {
 		if err := t.startReplicasIn(c, t.regionsToJoin(c, membership)); err != nil {
 			return err
 		}
@@ -267,7 +267,8 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 	if err := t.setMembership(c, membership); err != nil {
 		return err
 	}
-	if t.version >= 3 { // the snapshot must include the new membership, because of which these regions need a replica
+	// The snapshot must include the new membership, because of which these regions need a replica.
+	if t.version >= versionStandby {
 		if err := t.startReplicasIn(c, to); err != nil {
 			return err
 		}
@@ -282,7 +283,8 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 		return err
 	}
 	snapshot := c.briefSnapshot()
-	if !hadReplica && !c.isDescribed || t.version < 3 { // otherwise all readers of the rows know the other members and their read marks
+	// In other cases, all readers of the rows know the other members and their read marks.
+	if !hadReplica && !c.isDescribed || t.version < versionStandby {
 		var err error
 		if snapshot, err = t.describe(c); err != nil {
 			return err

@@ -23,7 +23,7 @@ const (
 // applyOnce applies a command, or returns the outcome that its request had before.
 func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 	requestID := cmd.GetRequestId()
-	if len(requestID) == 0 || t.version < 3 {
+	if len(requestID) == 0 || t.version < versionRepeats {
 		return t.applyCommand(cmd)
 	}
 	if len(requestID) > maxRequest {

@@ -19,8 +19,6 @@ const (
 	maxPins = 100
 	// maxRemovedPins is how many removed pins the log keeps of a conversation.
 	maxRemovedPins = 1000
-	// versionMembersPin is the first version of entries in which not only the owners of a room can pin.
-	versionMembersPin = 5
 )
 
 // letsMembersPin reports whether members who don't own a room can change its pins.

@@ -6,9 +6,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// VersionPlacement is the first version of entries that can hold a placement table.
-const VersionPlacement = 4
-
 // setPlacement replaces the placement table, if the new revision follows the stored one.
 func (t *txn) setPlacement(table *logpb.Placement) (Result, error) {
 	bootstrap := t.s.meta.GetBootstrap()

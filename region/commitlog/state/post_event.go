@@ -20,11 +20,12 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		Conv: conv, From: x.GetFrom(), Key: x.GetKey(), Kind: x.GetKind(), Text: x.GetText(), Data: x.GetData(),
 		Ref: event.ID{Origin: x.GetRefOrigin(), Seq: x.GetRefSeq()}, Files: t.filesOf(x),
 	}
-	if t.version >= 3 {
+	if t.version >= versionMessageFields {
 		e.Mentions, e.Forwarded = x.GetMentions(), x.GetForwarded()
 	}
 	e.InThread = x.GetInThread() && t.version >= VersionThreads
-	if e.ServerMade() || e.ChangesRoom() && t.version >= 3 || e.Kind == event.KindDup || e.Kind == event.KindLost {
+	if e.ServerMade() || e.ChangesRoom() && t.version >= versionRoomChanges ||
+		e.Kind == event.KindDup || e.Kind == event.KindLost {
 		return refuse(BadRequest, "kind: only the server creates %s events", e.Kind), nil
 	}
 	dbKey := idempotencyKeyOf(e)
@@ -73,7 +74,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if refusal := refuseMissingFiles(e.Files); refusal != nil {
 		return Result{Refusal: refusal}, nil
 	}
-	if !e.Ref.IsZero() && t.version >= 3 {
+	if !e.Ref.IsZero() && t.version >= versionMessageFields {
 		if e.Thread, err = t.threadOf(conv, e.Ref, event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()}); err != nil {
 			return Result{}, err
 		}

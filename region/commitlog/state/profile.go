@@ -141,9 +141,8 @@ func hasWord(x *logpb.Profile, part string) bool {
 
 // addUserName lets others find a user by their user name. It changes no existing profile.
 func (t *txn) addUserName(u *logpb.UserHome) error {
-	b := t.s.meta.GetBootstrap()
 	isHere := u.GetHome() == t.s.region || u.GetMoves() > 0 // else the home region adds the name
-	if t.version < 3 || !isHere || event.UserShard(u.GetUser(), max(1, int(b.GetShards()))) != int(b.GetShard()) {
+	if t.version < versionProfiles || !isHere || !t.isShardOf(u.GetUser()) {
 		return nil
 	}
 	return t.addProfile(&logpb.Profile{User: u.GetUser(), Words: userNameWords(u.GetUser())})

@@ -17,9 +17,6 @@ import (
 // New users join the default rooms, which may be in any shard of any region. So the user's shard lists them as
 // newcomers from their registration until package rooms reports that it is done.
 
-// versionKeptRooms is the first version of entries in which a user can join an empty public room.
-const versionKeptRooms = 5
-
 // publicBacker stands for the room in place of the user on whom a join rests. No user has this name.
 const publicBacker = "#public"
 

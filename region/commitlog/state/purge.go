@@ -14,9 +14,6 @@ import (
 // ways. Meta.last_deletion tells a voter whether there is anything to purge. And content is stored in one place only: rows
 // refer to profiles, notification settings and topics, as they do to events, because a row may outlive a deletion by days.
 
-// versionPurge is the first version of entries that record deletions, write rows without content, and can erase topics.
-const versionPurge = 4
-
 // Purge removes deleted and overwritten data from the files of the state. Any goroutine may call it.
 func (s *State) Purge(ctx context.Context) error { return lsm.Purge(ctx, s.db, s.fs, s.dir) }
 

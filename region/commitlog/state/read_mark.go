@@ -114,7 +114,7 @@ func (r Reader) readMarksOf(conv event.Conv, users []string) (map[string]*logpb.
 
 // putReadMark stores a read mark with a new cursor.
 func (t *txn) putReadMark(c *conversation, m *logpb.ReadMark, upto event.Cursor) error {
-	if m.Upto = logpb.FromCursor(upto); t.version >= 3 {
+	if m.Upto = logpb.FromCursor(upto); t.version >= versionReadMarks {
 		m.RaisedAfter = t.s.meta.GetRows()
 	}
 	return t.put(readMarkKey(c.id, m.GetUser()), m)
@@ -127,7 +127,7 @@ func (t *txn) raiseAndSendReadMark(c *conversation, user string, upto event.Curs
 	if err != nil || read == nil {
 		return err
 	}
-	if t.version >= 3 {
+	if t.version >= versionReadMarks {
 		m, err := t.readMark(c.id, user)
 		if err != nil {
 			return err

@@ -169,7 +169,8 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	if err := t.forwardHeads(from, batch.GetItems()); err != nil || keepsPosition || !batch.GetReconciliation().GetDone() {
 		return Result{}, err
 	}
-	if p.GetOrigin() != "" && p.GetOrigin() != batch.GetOrigin() && (t.version < 3 || !SameLog(p.GetOrigin(), batch.GetOrigin())) {
+	if p.GetOrigin() != "" && p.GetOrigin() != batch.GetOrigin() &&
+		(t.version < versionRecovery || !SameLog(p.GetOrigin(), batch.GetOrigin())) {
 		// The former log may have sent events to this region alone, which no other region sends on.
 		if err := t.addRow(&ReconciliationRequested{}); err != nil {
 			return Result{}, err

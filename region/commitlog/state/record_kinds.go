@@ -23,7 +23,7 @@ type recordKind struct {
 //nolint:gochecknoinits // an initializer would be a cycle: merging a record writes a row, which looks up its kind
 func init() {
 	recordKinds = []recordKind{{
-		1, homeCarrier, byUser(tableUserHome), mergedBy(checkUserHome, (*txn).mergeUserHome),
+		versionFirst, homeCarrier, byUser(tableUserHome), mergedBy(checkUserHome, (*txn).mergeUserHome),
 		typed(audienceOfHome), typed(audienceOfHome), neverPinned, keptInRow,
 		notRestored("the database lists this region's users, and the other regions know who has moved"),
 	}, {
@@ -41,7 +41,7 @@ func init() {
 		byUser(tableLogin), mergedBy(checkLogin, (*txn).mergeLogin),
 		allRegions, noNodes, neverPinned, onlyUserInRow, restoreRule{step: restoreCredentials},
 	}, {
-		3, carriedIn("_profiles", func(u *logpb.UserHome) **logpb.Profile { return &u.Profile }),
+		versionProfiles, carriedIn("_profiles", func(u *logpb.UserHome) **logpb.Profile { return &u.Profile }),
 		byUser(tableProfile).decodedBy(Reader.decodeProfile), mergedBy(checkProfile, (*txn).addProfile),
 		allRegions, allNodes, neverPinned, onlyUserInRow, restoreRule{step: restoreRest},
 	}, {
@@ -56,7 +56,7 @@ func init() {
 		allRegions, noNodes, &zoneRule{zone: typed((*logpb.Retention).GetZone)}, keptInRow,
 		restoreRule{step: restorePolicies},
 	}, {
-		3, carriedIn("_bots", func(u *logpb.UserHome) **logpb.Bot { return &u.Bot }),
+		versionBots, carriedIn("_bots", func(u *logpb.UserHome) **logpb.Bot { return &u.Bot }),
 		byUser(tableBot), mergedBy(checkBot, (*txn).addBot),
 		allRegions, noNodes, neverPinned, keptInRow, restoreRule{step: restoreTokens},
 	}, {
@@ -64,13 +64,14 @@ func init() {
 		byUser(tableAccount), plannedBy((*itemPlan).planAccount),
 		allRegions, noNodes, neverPinned, keptInRow, restoreRule{step: restoreAccounts},
 	}, {
-		3,
+		versionNotifications,
 		carriedIn("_notifications", func(u *logpb.UserHome) **logpb.NotificationSettings { return &u.Notifications }),
 		byUser(tableNotifications), plannedBy((*itemPlan).planNotifications),
 		itsUser, itsUser, neverPinned, onlyUserInRow,
 		restoreRule{step: restoreSettings, redact: typed(withoutEmailCode)},
 	}, {
-		3, carriedIn("_notices", func(u *logpb.UserHome) **logpb.Notices { return &u.Notices }),
+		versionNotifications,
+		carriedIn("_notices", func(u *logpb.UserHome) **logpb.Notices { return &u.Notices }),
 		keyedByAll(noticeKeys, tableNotice).decodedBy(Reader.decodeNotice), plannedBy((*itemPlan).planNotices),
 		typed(audienceOfNotices), noNodes, &zoneRule{filter: noticesWithin}, keptInRow,
 		notRestored("they change with each notification, and a lost one at worst repeats or drops that"),
@@ -102,7 +103,7 @@ func kindOf(x ReplicatedRecord) *recordKind {
 func carriedBy(u *logpb.UserHome, version uint32) (*recordKind, ReplicatedRecord) {
 	for i := len(recordKinds) - 1; ; i-- {
 		k := &recordKinds[i]
-		if x := k.carrier.unwrap(u); x != k.carrier.none && k.since <= max(version, 1) {
+		if x := k.carrier.unwrap(u); x != k.carrier.none && k.since <= max(version, versionFirst) {
 			return k, x
 		}
 	}

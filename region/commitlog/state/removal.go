@@ -9,10 +9,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// VersionRemoval is the first version of entries in which invitations move, a lost region can be removed, and a region
-// reconciles while its link reads on.
-const VersionRemoval = 4
-
 // maxRemovedRegions bounds the records of removed regions. Each is kept only while the configuration links its region.
 const maxRemovedRegions = 64
 

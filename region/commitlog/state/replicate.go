@@ -13,7 +13,7 @@ import (
 // reaches. It writes all items or none. It refuses a batch that does not continue the current position, or that needs
 // events which are missing here.
 func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
-	if batch.GetDatabase() && t.version >= 3 {
+	if batch.GetDatabase() && t.version >= versionRecovery {
 		return t.restoreFromDatabase(batch)
 	}
 	from := event.RegionOf(batch.GetOrigin())
@@ -132,7 +132,7 @@ func (p *itemPlan) head(id event.Conv) (head event.Cursor, known bool, err error
 
 func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal, error) {
 	id, err := checkSnapshot(snapshot)
-	if err == nil && p.t.version >= 3 {
+	if err == nil && p.t.version >= versionRoomChanges {
 		err = checkAttributes(snapshot)
 	}
 	if err == nil && p.t.version >= VersionDecisions {
@@ -170,7 +170,7 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 // applySnapshot starts a replica or, if there is one, adds what it lacks.
 func (p *itemPlan) applySnapshot(conv event.Conv, snapshot *logpb.ConversationSnapshot) error {
 	c, err := p.t.loadConversation(conv)
-	if err == nil && p.reconciling && p.t.version >= 3 {
+	if err == nil && p.reconciling && p.t.version >= versionRecovery {
 		err = p.t.recordLostMoves(snapshot.GetMemberships())
 	}
 	switch {
@@ -233,7 +233,7 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 	if err != nil {
 		return refuse(BadRequest, "%v", err).Refusal, nil
 	}
-	if p.t.version < 3 {
+	if p.t.version < versionMessageFields {
 		e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
 	}
 	e.InThread = e.InThread && p.t.version >= VersionThreads

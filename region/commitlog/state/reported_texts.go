@@ -12,10 +12,6 @@ import (
 // the report is closed, the message expires, or its author is erased. A decrypted text also goes
 // when the reporter is erased.
 
-// versionKeptTexts is the first version of entries in which a reported text outlasts the deletion of its message.
-// Earlier ones have texts only of encrypted messages.
-const versionKeptTexts = 5
-
 func hasReportedText(x *logpb.Report) bool { return x.GetHasText() || x.GetIsKept() }
 
 func reportedTextKey(report []byte) []byte { return append([]byte{tableReportedText}, report...) }

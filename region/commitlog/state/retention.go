@@ -19,8 +19,6 @@ import (
 // The retention clock only jumps when the installation's policy is set or the log is recovered, and a hold follows.
 
 const (
-	// VersionRetention is the first version of entries that have retention policies.
-	VersionRetention = 4
 	// MaxRetentionDays is the longest period short of forever.
 	MaxRetentionDays = 36_500
 	// RetentionHold is how long a shard deletes nothing after it has received a change, so that it can be undone.

@@ -17,8 +17,6 @@ import (
 // sends it to the others.
 
 const (
-	// VersionRevocations is the first version of entries that can hold revocations.
-	VersionRevocations = 3
 	// maxTokenID bounds token IDs, in bytes.
 	maxTokenID = 255
 	// maxPruned is how many expired revocations one entry removes.

@@ -111,7 +111,7 @@ func (r Reader) addAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 
 // mergeAttributes applies the attributes in a snapshot.
 func (t *txn) mergeAttributes(c *conversation, snapshot *logpb.ConversationSnapshot) error {
-	if t.version < 3 {
+	if t.version < versionRoomChanges {
 		return nil
 	}
 	if x := snapshot.GetImported(); x != nil && t.version >= VersionImport {

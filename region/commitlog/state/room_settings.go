@@ -12,9 +12,6 @@ import (
 // decision (decisions.go). A region enforces the settings that it knows, so a message from the other side of a partition
 // may follow the event that archived its room.
 
-// VersionRooms is the first version of entries with room settings, the directory and the deletion of rooms.
-const VersionRooms = 4
-
 // settingPairs has the texts of the events that turn each setting on and off.
 var settingPairs = [][2]string{
 	{event.SettingPublic, event.SettingPrivate},
@@ -35,7 +32,7 @@ func pairOf(text string) [2]string {
 
 // isRoomChange reports whether an event changes a room in the current entry.
 func (t *txn) isRoomChange(e *event.Event) bool {
-	return t.version >= 3 && e.IsRoomChange() && (e.Kind != event.KindSetting || t.version >= VersionRooms)
+	return t.version >= versionRoomChanges && e.IsRoomChange() && (e.Kind != event.KindSetting || t.version >= VersionRooms)
 }
 
 // configureRoom changes the settings or bans of a room, or deletes it, for an owner.

@@ -24,8 +24,6 @@ import (
 // One-time links end in the same way as devices, and epochs.go has what else does.
 
 const (
-	// versionSignOuts is the first version of entries in which these rules apply.
-	versionSignOuts = 5
 	// maxApprovers bounds a device's chain of approvers.
 	maxApprovers = 8
 

@@ -13,12 +13,8 @@ import (
 // A registration can do without a region only if that region creates no users meanwhile. The sign-up rule of a shard
 // enforces that. Package signup changes the rule, together with the other regions.
 
-const (
-	// VersionSignUp is the first version of entries that can hold a sign-up rule.
-	VersionSignUp = 5
-	// maxSignUpRegions bounds the lists of a sign-up rule.
-	maxSignUpRegions = 256
-)
+// maxSignUpRegions bounds the lists of a sign-up rule.
+const maxSignUpRegions = 256
 
 // IsRegistrationOnly reports whether only registration creates users under a rule, which may be nil. That includes the
 // time of any change, because other regions may still, or already, register names without this one.
@@ -74,9 +70,7 @@ func (r Reader) isUnregistered(user string) (bool, error) {
 // refuseIfUnregistered returns a refusal for a new user while only registration creates users. Callers have checked
 // that with signup.Agreement.CheckUser, or have heard of the user from another region, so they try again.
 func (t *txn) refuseIfUnregistered(user string) (Result, error) {
-	b := t.s.meta.GetBootstrap()
-	isUsersShard := event.UserShard(user, max(1, int(b.GetShards()))) == int(b.GetShard())
-	if t.version < VersionSignUp || !isUsersShard || !IsRegistrationOnly(t.s.meta.GetSignUpRule()) {
+	if t.version < VersionSignUp || !t.isShardOf(user) || !IsRegistrationOnly(t.s.meta.GetSignUpRule()) {
 		return Result{}, nil
 	}
 	if isNew, err := t.isUnregistered(user); !isNew || err != nil {

@@ -18,12 +18,8 @@ import (
 // can crowd out a removal. A user's set can't be divided like that, because the server can't tell a stolen device from
 // the others. It has a reserve instead: see signed_records_reserve.go.
 
-const (
-	// versionKeptRecords is the first version of entries that can limit what outlasts an erasure.
-	versionKeptRecords = 5
-	// MaxKeptBytes is that limit.
-	MaxKeptBytes = 128 << 10
-)
+// MaxKeptBytes limits the records that outlast an erasure.
+const MaxKeptBytes = 128 << 10
 
 // quota limits the records that one user has added to a set.
 type quota struct{ records, bytes int }

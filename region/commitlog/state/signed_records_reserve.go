@@ -16,9 +16,6 @@ import (
 // regions have, so it survives a move, a failover and a recovery. If the revocation has expired, or a cut-off region
 // has taken more of the thief's records, the user signs out everywhere again.
 
-// versionReserve is the first version of entries in which a full set has a reserve, and is never replaced.
-const versionReserve = 5
-
 var (
 	userReserve = quota{records: 512, bytes: 256 << 10}
 	// userCeiling bounds a set, however often its reserve is renewed.

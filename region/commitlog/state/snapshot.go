@@ -71,7 +71,7 @@ func (t *txn) unneededSince(c *conversation, region string) (row uint64, err err
 
 // recordUnneeded records which regions no longer need a replica, after a change of a membership.
 func (t *txn) recordUnneeded(c *conversation, former *logpb.Membership) {
-	if t.version < 3 || former == nil {
+	if t.version < versionReplicas || former == nil {
 		return
 	}
 	for _, region := range regionsOf(former) {
@@ -136,7 +136,7 @@ func (r Reader) conversationSnapshot(c *conversation) (*logpb.ConversationSnapsh
 // describe returns a snapshot for the region's own readers of rows, which lack some members and read marks. Later rows
 // report each change.
 func (t *txn) describe(c *conversation) (*logpb.ConversationSnapshot, error) {
-	c.isDescribed = t.version >= 3
+	c.isDescribed = t.version >= versionReplicas
 	t.markDirty(c)
 	snapshot, err := t.conversationSnapshot(c)
 	if err == nil {
@@ -168,7 +168,7 @@ func (t *txn) addMemberships(c *conversation, snapshot *logpb.ConversationSnapsh
 		hasRole[r.GetUser()] = true
 	}
 	for i, membership := range memberships {
-		if t.version >= 3 && hasRole[membership.GetMember().GetUser()] {
+		if t.version >= versionRoomChanges && hasRole[membership.GetMember().GetUser()] {
 			if membership, err = t.withRole(c, membership); err != nil {
 				return nil, err
 			}

@@ -36,7 +36,7 @@ func (t *txn) rankOf(user string) (rank, error) {
 
 // findSuccessor finds the successor of a room that may have lost its last owner.
 func (t *txn) findSuccessor(c *conversation) error {
-	if t.version < 3 || c.kind != event.ConvRoom || c.successorKnown && c.successor == "" {
+	if t.version < versionRoomChanges || c.kind != event.ConvRoom || c.successorKnown && c.successor == "" {
 		return nil
 	}
 	var first *logpb.Membership
@@ -70,7 +70,7 @@ func (t *txn) findSuccessor(c *conversation) error {
 // announceSuccessor writes a role event for the successor, after the last owner has left in this region. Only a person
 // gets the role: a bot yields to the first person who joins.
 func (t *txn) announceSuccessor(c *conversation) error {
-	if t.version < 3 || c.successor == "" {
+	if t.version < versionRoomChanges || c.successor == "" {
 		return nil
 	}
 	if r, err := t.rankOf(c.successor); err != nil || r != rankPerson {

@@ -68,7 +68,7 @@ func (r Reader) threadOf(conv event.Conv, ref, claimed event.ID) (event.ID, erro
 
 // addToThread adds a new event to the index of its thread.
 func (t *txn) addToThread(e *event.Event) error {
-	if t.version < 3 || e.Root().IsZero() {
+	if t.version < versionMessageFields || e.Root().IsZero() {
 		return nil
 	}
 	if err := t.set(threadEventKey(e), nil); err != nil || !isReply(e) {
@@ -163,7 +163,7 @@ func (t *txn) indexEarlierEvent(e *event.Event) (err error) {
 
 // updateThread updates the index after a change of a stored event. e is nil if the event was removed.
 func (t *txn) updateThread(old, e *event.Event) error {
-	if t.version < 3 || old.Root().IsZero() {
+	if t.version < versionMessageFields || old.Root().IsZero() {
 		return nil
 	}
 	dbKey := threadEventKey(old)

@@ -11,9 +11,6 @@ import (
 // A user's home and next home need their thread marks, but may have begun their replica after the marks were sent. So
 // the marks are sent again whenever the user's regions change, and when the user returns to a room.
 
-// versionHandover is the first version of entries that hand thread marks over after the user's new regions.
-const versionHandover = 5
-
 // handover is a user's membership whose regions get their thread marks.
 type handover struct {
 	conv       *conversation

@@ -20,8 +20,6 @@ import (
 // any unfollow beats. Every region applies these rules, because the reply's own region may not have the root.
 
 const (
-	// VersionThreads is the first version of entries with thread marks, and with replies that stay in their thread.
-	VersionThreads = 4
 	// maxThreadMarks is how many thread marks a user has in a conversation. A further one replaces the least recently
 	// used.
 	maxThreadMarks = 500

@@ -34,7 +34,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 			return Result{}, err
 		}
 	}
-	if t.version >= 3 && u.GetMoves() == 1 {
+	if t.version >= versionStandby && u.GetMoves() == 1 {
 		if err := checkUserHome(u); err != nil {
 			return refuse(BadRequest, "%v", err), nil
 		}

@@ -60,7 +60,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 		}
 	}
 	if source.region != "" && !source.isInGap {
-		isForAll := t.version >= 3 && e.Kind == event.KindLeave || restricts(decision)
+		isForAll := t.version >= versionReplicas && e.Kind == event.KindLeave || restricts(decision)
 		destinations = source.replicasToNotify(destinations, e, isForAll)
 	}
 	if source.isBackfilled {

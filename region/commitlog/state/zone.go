@@ -14,9 +14,6 @@ import (
 // can be taken over anywhere. Such a user stays a member without a replica, like one whose standby is outside: their
 // region knows nothing of the room. They have it again, with its history, when they move into the zone.
 
-// VersionZones is the first version of entries with pinned rooms.
-const VersionZones = 4
-
 // createPinnedRoom creates a room that is pinned to a zone, or finds the existing one.
 func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())

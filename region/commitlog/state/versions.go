@@ -1,0 +1,146 @@
+package state
+
+// Version is the version of the entries that this program writes, and the highest that it can read.
+//
+// Voters with different binaries must apply an entry alike. So every effect on the state that is new since a release
+// has a constant below, and applies only to entries from that version on (txn.version). The constants of a released
+// version never change.
+const Version = 5
+
+// Versions 1 to 3 are released.
+const (
+	// versionFirst has conversations, members, messages, read marks and moves.
+	versionFirst = 1
+	// versionMeasurements is the first version that carries measurements of delivery times.
+	versionMeasurements = 2
+	// versionBots is the first version that has bots.
+	versionBots = 3
+	// versionCompaction is the first version that removes rows that their readers have passed.
+	versionCompaction = 3
+	// versionDMSettings is the first version that lets a user leave or block a direct conversation.
+	versionDMSettings = 3
+	// versionFiles is the first version that has files.
+	versionFiles = 3
+	// versionInvitations is the first version that has invitations.
+	versionInvitations = 3
+	// versionMessageFields is the first version that has an event's mentions, thread and forwarded author, and the
+	// index of threads.
+	versionMessageFields = 3
+	// versionNotifications is the first version that has settings for notifications, notices and mail quotas.
+	versionNotifications = 3
+	// versionProfiles is the first version that has profiles.
+	versionProfiles = 3
+	// versionReadMarks is the first version that sets many read marks at once, and records when each was raised.
+	versionReadMarks = 3
+	// versionRecovery is the first version that restores a lost log from the database and from other regions.
+	versionRecovery = 3
+	// versionRepeats is the first version that gives a repeated request the outcome of the first.
+	versionRepeats = 3
+	// versionReplicas is the first version that tracks which regions need a replica, and relays every leave.
+	versionReplicas = 3
+	// VersionRevocations is the first version that can hold revocations.
+	VersionRevocations = 3
+	// versionRoomChanges is the first version that changes a room's name, topic, roles and pins, and finds a successor
+	// for its last owner.
+	versionRoomChanges = 3
+	// versionStampEpochs is the first version that starts a new epoch after a stamp far in the future.
+	versionStampEpochs = 3
+	// versionStandby is the first version that has standbys, failovers, and moves in steps that can be resumed.
+	versionStandby = 3
+	// versionUpgrades is the first version that records itself in the state, and reconciles and indexes earlier data
+	// after an upgrade.
+	versionUpgrades = 3
+)
+
+// Version 4 is released.
+const (
+	// versionAcceptedBy is the first version that uses the node that accepted a command.
+	versionAcceptedBy = 4
+	// versionActivity is the first version that maintains the activity index.
+	versionActivity = 4
+	// versionAdministration is the first version with the audit log and the times when users were seen.
+	versionAdministration = 4
+	// VersionBindings is the first version that can hold bindings.
+	VersionBindings = 4
+	// VersionCalls is the first version that gives the events of calls a meaning; earlier ones store them as unknown
+	// events.
+	VersionCalls = 4
+	// VersionEncryption is the first version with encryption, at rest and end to end.
+	VersionEncryption = 4
+	// versionFields is the first version that merges records field by field.
+	versionFields = 4
+	// versionFormerReplicas is the first version that sends leaves to former replicas.
+	versionFormerReplicas = 4
+	// versionGrants is the first version that ends grants with the member who made them: see grants.go.
+	versionGrants = 4
+	// VersionHeartbeats is the first version that can hold a heartbeat.
+	VersionHeartbeats = 4
+	// versionJoins is the first version that lets several users join in one event.
+	versionJoins = 4
+	// VersionLogins is the first version that can hold logins and reservations.
+	VersionLogins = 4
+	// versionMentionCase is the first version whose mentions match members regardless of case.
+	versionMentionCase = 4
+	// versionModeration is the first version with bans and reports.
+	versionModeration = 4
+	// versionMovedEdits is the first version that indexes the edit of a duplicate under its original too.
+	versionMovedEdits = 4
+	// VersionPlacement is the first version that can hold a placement table.
+	VersionPlacement = 4
+	// versionPurge is the first version that records deletions, writes rows without content, and can erase topics.
+	versionPurge = 4
+	// VersionRecords is the first version that has its records kept by the database. A binary that would leave erased
+	// ones there can't lead such a log.
+	VersionRecords = 4
+	// VersionRemoval is the first version in which invitations move, a lost region can be removed, and a region
+	// reconciles while its link reads on.
+	VersionRemoval = 4
+	// versionRemovedFiles is the first version that removes a deleted message's reported texts, and its list of
+	// removed files.
+	versionRemovedFiles = 4
+	// VersionRetention is the first version that has retention policies.
+	VersionRetention = 4
+	// VersionRooms is the first version with room settings, the directory and the deletion of rooms.
+	VersionRooms = 4
+	// VersionThreads is the first version with thread marks, and with replies that stay in their thread.
+	VersionThreads = 4
+	// VersionZones is the first version with pinned rooms.
+	VersionZones = 4
+)
+
+// Version 5.
+const (
+	// VersionBookmarks is the first version with bookmarks.
+	VersionBookmarks = 5
+	// VersionDecisions is the first version in which restrictions win.
+	VersionDecisions = 5
+	// VersionEpochs is the first version in which anything but devices ends with an epoch.
+	VersionEpochs = 5
+	// versionHandover is the first version that hands thread marks over after the user's new regions.
+	versionHandover = 5
+	// versionHiddenRooms is the first version in which a deletion hides its room.
+	versionHiddenRooms = 5
+	// VersionImport is the first version with imported events.
+	VersionImport = 5
+	// versionInvitedJoins is the first version whose joins say that they rest on an invitation.
+	versionInvitedJoins = 5
+	// versionKeptRecords is the first version that can limit what outlasts an erasure.
+	versionKeptRecords = 5
+	// versionKeptRooms is the first version in which a user can join an empty public room.
+	versionKeptRooms = 5
+	// versionKeptTexts is the first version in which a reported text outlasts the deletion of its message. Earlier
+	// ones have texts only of encrypted messages.
+	versionKeptTexts = 5
+	// versionMailRefunds is the first version that can take back the count of an e-mail.
+	versionMailRefunds = 5
+	// versionMembersPin is the first version in which not only the owners of a room can pin.
+	versionMembersPin = 5
+	// versionReserve is the first version in which a full set has a reserve, and is never replaced.
+	versionReserve = 5
+	// VersionRestore is the first version that knows the steps of a restore.
+	VersionRestore = 5
+	// versionSignOuts is the first version that lets a sign-out win over concurrent sign-ins: see sign_outs.go.
+	versionSignOuts = 5
+	// VersionSignUp is the first version that can hold a sign-up rule.
+	VersionSignUp = 5
+)
