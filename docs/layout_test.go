@@ -30,7 +30,7 @@ var layers = [][]string{
 	{"region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
 	{"config", "docs", "region/keyring", "region/transport"},
-	{"region/commitlog/logpb", "region/storage"},
+	{"region/commitlog/logpb", "region/picture", "region/storage"},
 	{"region/clock", "region/event", "region/fanout", "region/fold", "region/markdown", "region/retry"},
 }
 

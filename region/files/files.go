@@ -22,6 +22,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/picture"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/share"
 	"github.com/parley-chat/parley/region/storage"
@@ -83,7 +84,7 @@ type Files struct {
 	copied   atomic.Int64 // bytes of copies since copies were last removed
 	warned   atomic.Int64 // when a failure of the bucket was logged, in Unix seconds
 
-	thumbnails *thumbnailCache
+	thumbnails *picture.Cache
 
 	isInFolder   bool
 	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
@@ -112,7 +113,7 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		assembling:      share.NewPool(maxUploads, maxUserUploads),
 		charging:        share.NewPool(maxCharging, 1),
 		decodes:         share.NewPool(1, 1),
-		thumbnails:      newThumbnailCache(),
+		thumbnails:      picture.NewCache(),
 		prefetchQueue:   share.NewPool(maxPrefetches, maxUserPrefetches),
 		prefetching:     share.NewPool(maxPrefetching, 1),
 		detachedFetches: semaphore.NewWeighted(maxDetachedFetches),

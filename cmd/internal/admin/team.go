@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/picture"
 )
 
 var setTeamRoute = route{"/team/set", fullAccess, noTarget, jsonHandler((*Backend).setTeam)}
@@ -50,7 +50,7 @@ func (b *Backend) setTeam(ctx context.Context, req setTeamRequest) (none struct{
 		if len(*req.Logo) > event.MaxPicture {
 			return none, fmt.Errorf("logo of %d bytes: want up to %d", len(*req.Logo), event.MaxPicture)
 		}
-		if x.PictureType, x.Picture, err = files.DecodeProfilePicture(*req.Logo); err != nil {
+		if x.PictureType, x.Picture, err = picture.DecodeProfile(*req.Logo); err != nil {
 			return none, fmt.Errorf("logo: %w", err)
 		}
 	}

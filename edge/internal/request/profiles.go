@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/picture"
 )
 
 var profileRecords = []declaration{
@@ -61,7 +61,7 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 		}
 	}
 	if f.Picture != nil {
-		if x.PictureType, x.Picture, err = files.DecodeProfilePicture(*f.Picture); err != nil {
+		if x.PictureType, x.Picture, err = picture.DecodeProfile(*f.Picture); err != nil {
 			return nil, refusal(state.BadRequest, "picture: %v", err)
 		}
 	}

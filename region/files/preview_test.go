@@ -9,8 +9,13 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/region/internal/picturetest"
+	"github.com/parley-chat/parley/region/picture"
 )
 
 func sample(t testing.TB, name string) []byte {
@@ -62,16 +67,6 @@ func TestSizeIsFoundAfterLargeMetadata(t *testing.T) {
 	require.Equal(t, image.Pt(64, 96), image.Pt(u.File.Width, u.File.Height))
 }
 
-func FuzzDisplaySize(f *testing.F) {
-	for _, name := range []string{"located.jpg", "located.png", "located.avif", "plain.bmp"} {
-		f.Add(sample(f, name))
-	}
-	f.Fuzz(func(t *testing.T, head []byte) {
-		size := displaySize(head, bytes.NewReader(nil))
-		require.True(t, size.In(image.Rect(0, 0, maxPictureSide+1, maxPictureSide+1)), size)
-	})
-}
-
 func TestWebClientShowsTheTypesThatAreServedInline(t *testing.T) {
 	source, err := os.ReadFile("../../edge/web/static/js/shared/media.mjs")
 	require.NoError(t, err)
@@ -89,4 +84,40 @@ func TestGIFWithAnEmptyFrameGetsNoPreview(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 10, u.File.Width)
 	require.Empty(t, u.File.Preview)
+}
+
+func TestExpensiveImageIsStoredWithoutAPreview(t *testing.T) {
+	f := newFiles(t, NewFolder(t.TempDir(), 0), nil)
+	for name, content := range map[string][]byte{
+		"progressive CMYK JPEG":     picturetest.ProgressiveJPEG(5000, 4, 4),
+		"JPEG with 10,000 scans":    picturetest.ProgressiveJPEG(2048, 1, 10_000),
+		"interlaced 16-bit PNG":     picturetest.BlackPNG(4000, 16, 1, 0),
+		"PNG with a hidden header":  picturetest.BlackPNG(4000, 16, 1, 0, "abCd"+string(make([]byte, 20))),
+		"lossless WebP of 28 bytes": picturetest.LosslessWebP(5000),
+	} {
+		_, err := picture.Preview(t.Context(), content)
+		require.ErrorIs(t, err, picture.ErrOverBudget, name)
+		u, err := upload(t, f, "a", "", content)
+		require.NoError(t, err, name)
+		require.True(t, u.Finished, name)
+		require.NotZero(t, u.File.Width, name)
+		require.Empty(t, u.File.Preview, name)
+	}
+}
+
+func TestUploadWaitsOnlyBrieflyForOtherImages(t *testing.T) {
+	dir := t.TempDir()
+	clocktest.Bubble(t, func(t *testing.T) {
+		f := newFiles(t, NewFolder(dir, 0), nil)
+		require.NoError(t, f.decodes.TryAcquire("bob"))
+		start := time.Now()
+		u, err := upload(t, f, "a", "", picturetest.SmallGIF(t, 8))
+		require.NoError(t, err)
+		require.Empty(t, u.File.Preview)
+		require.Equal(t, decodeWait, time.Since(start))
+		f.decodes.Release("bob")
+		u, err = upload(t, f, "a", "", picturetest.SmallGIF(t, 8))
+		require.NoError(t, err)
+		require.NotEmpty(t, u.File.Preview)
+	})
 }

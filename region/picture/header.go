@@ -1,4 +1,4 @@
-package files
+package picture
 
 import (
 	"bytes"
@@ -8,8 +8,21 @@ import (
 	"iter"
 )
 
-// headBytes is how much of a picture is searched for its orientation.
-const headBytes = 256 << 10
+const (
+	// headBytes is how much of a picture is searched for its orientation.
+	headBytes = 256 << 10
+	// maxPictureSide is the largest width and height that are believed.
+	maxPictureSide = 1 << 16
+)
+
+// Size returns the size at which browsers show a file of a length, or zeros if the file is no picture.
+func Size(content io.Reader, length int64) (image.Point, error) {
+	head := make([]byte, min(length, headBytes))
+	if _, err := io.ReadFull(content, head); err != nil {
+		return image.Point{}, err
+	}
+	return displaySize(head, io.LimitReader(content, maxPictureBytes)), nil
+}
 
 // displaySize returns the size at which browsers show a picture, or zeros. rest is what follows head: a portrait photo
 // can have megabytes of metadata before its size.

@@ -1,18 +1,21 @@
-package files
+package picture
 
 import (
 	"bytes"
 	"context"
-	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"image"
+	_ "image/gif" // the formats that are decoded
+	_ "image/jpeg"
+	_ "image/png"
 	"io"
-	"net/http"
-	"slices"
-	"strings"
-	"time"
+
+	_ "golang.org/x/image/bmp"
+	_ "golang.org/x/image/webp"
+
+	"github.com/parley-chat/parley/region/event"
 )
 
 // A small file can describe an image that takes gigabytes or minutes to decode, and the decoders can't be interrupted or
@@ -21,32 +24,36 @@ import (
 const (
 	// maxDecodeBytes bounds the memory for decoding an image, with the file itself.
 	maxDecodeBytes = 192 << 20
+	// maxPictureBytes is the size of the largest file that is decoded.
+	maxPictureBytes = 32 << 20
 	// maxPixels bounds the work that a decoder does without reading.
 	maxPixels = 24 << 20
 	// maxScans bounds the scans of a JPEG, each of which visits the whole image. Encoders write about 10.
 	maxScans = 64
-	// decodeTimeout bounds the time to read and decode an image, and decodeWait the time to wait for other images.
-	decodeTimeout, decodeWait = 5 * time.Second, 10 * time.Second
 	// webpTreeBytes is the size of the 2,600 groups of Huffman trees that a lossless WebP of nearly any size can have.
 	webpTreeBytes = 136 << 20
-	// maxProfileSide is the largest width and height of a profile picture.
-	maxProfileSide = 2048
 )
 
-var errOverBudget = errors.New("too expensive to decode")
+// ErrOverBudget means that decoding an image would take too much memory or time.
+var ErrOverBudget = errors.New("too expensive to decode")
 
-// checkBudget returns an error that wraps errOverBudget if an image needs too much memory or too many passes.
+// IsDecodable reports whether a picture is small enough to read it and compute the cost of decoding it.
+func IsDecodable(file event.File) bool {
+	return file.Width*file.Height <= maxPixels && file.Size <= maxPictureBytes
+}
+
+// checkBudget returns an error that wraps ErrOverBudget if an image needs too much memory or too many passes.
 func checkBudget(data []byte, format string, about image.Config) error {
 	pixels := int64(about.Width) * int64(about.Height)
 	if pixels > maxPixels {
-		return fmt.Errorf("%w: %d pixels, want at most %d", errOverBudget, pixels, maxPixels)
+		return fmt.Errorf("%w: %d pixels, want at most %d", ErrOverBudget, pixels, maxPixels)
 	}
 	memory, scans := decodeCost(data, format, about)
 	if scans > maxScans {
-		return fmt.Errorf("%w: %d scans, want at most %d", errOverBudget, scans, maxScans)
+		return fmt.Errorf("%w: %d scans, want at most %d", ErrOverBudget, scans, maxScans)
 	}
 	if memory > maxDecodeBytes {
-		return fmt.Errorf("%w: %d MiB of memory, want at most %d", errOverBudget, memory>>20, maxDecodeBytes>>20)
+		return fmt.Errorf("%w: %d MiB of memory, want at most %d", ErrOverBudget, memory>>20, maxDecodeBytes>>20)
 	}
 	return nil
 }
@@ -160,39 +167,4 @@ func (r interruptibleReader) Read(into []byte) (int, error) {
 		return 0, err
 	}
 	return r.from.Read(into)
-}
-
-// DecodeProfilePicture returns the type and the content of an image in a data URL, or nothing for an empty one.
-func DecodeProfilePicture(url string) (kind string, picture []byte, err error) {
-	if url == "" {
-		return "", nil, nil
-	}
-	head, encoded, _ := strings.Cut(url, ";base64,")
-	kind, isData := strings.CutPrefix(head, "data:")
-	if isData && slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp"}, kind) {
-		picture, err = base64.StdEncoding.DecodeString(encoded)
-	}
-	if err != nil || len(picture) == 0 || http.DetectContentType(picture) != kind {
-		return "", nil, errors.New(
-			"want a data URL with a PNG, JPEG, GIF or WebP image, such as data:image/png;base64,iVBO")
-	}
-	return kind, picture, CheckProfilePicture(picture)
-}
-
-// CheckProfilePicture returns an error if an image is too expensive for a profile. It has no preview to leave out: the client
-// of everyone who sees the user decodes the picture itself.
-func CheckProfilePicture(data []byte) error {
-	about, format, err := image.DecodeConfig(bytes.NewReader(data))
-	if err != nil {
-		return errors.New("cannot read the image's dimensions: want a valid PNG, JPEG, GIF or WebP image")
-	}
-	if about.Width > maxProfileSide || about.Height > maxProfileSide {
-		return fmt.Errorf("%d by %d pixels: want at most %d per side", about.Width, about.Height, maxProfileSide)
-	}
-	if format == "gif" { // browsers enlarge the image if its first frame is larger than it says
-		if _, _, err := image.Decode(bytes.NewReader(data)); err != nil {
-			return errors.New("cannot read the first frame: want a valid GIF image")
-		}
-	}
-	return checkBudget(data, format, about)
 }
