@@ -21,3 +21,16 @@ test('imports point from admin, account and panel to views to state to shared, a
     }
   }
 });
+
+test('no module imports itself through others', () => {
+  const done = new Set();
+  const visit = (file, path) => {
+    assert.ok(!path.includes(file.href), [...path, file.href].map((href) => href.slice(JS.href.length)).join(' -> '));
+    if (done.has(file.href) || !file.href.startsWith(JS.href)) return;
+    for (const [, name] of readFileSync(file, 'utf8').matchAll(/^(?:import|export) [^;]*? from '(\.[^']+)';/gm)) {
+      visit(new URL(name, file), [...path, file.href]);
+    }
+    done.add(file.href);
+  };
+  for (const name of readdirSync(JS, { recursive: true })) if (name.endsWith('.mjs')) visit(new URL(name, JS), []);
+});

@@ -3,7 +3,7 @@
 import { h } from '../shared/dom.mjs';
 import { call } from '../state/accounts.mjs';
 import { accountForm, button, knownUsername, newCredential, usernameField } from './forms.mjs';
-import { backToSignIn, signIn, signInWithPassword } from './sign_in.mjs';
+import { backToSignIn, signInWithPassword } from './sign_in.mjs';
 
 /** @import { Screens } from './screens.mjs' */
 
@@ -44,7 +44,7 @@ export function resetCredentials(screens, link, user, isNew = false) {
     const password = credential.password();
     const token = password && await signInWithPassword(user, password).catch(() => '');
     if (token) screens.app.onToken(token);
-    else signIn(screens, { user, intro: `Your new ${password ? 'password' : 'passkey'} is saved. Use it to sign in.` });
+    else screens.signIn({ user, intro: `Your new ${password ? 'password' : 'passkey'} is saved. Use it to sign in.` });
   }, knownUsername(user), ...credential.fields);
   const effect = isNew ? 'Your conversations from Slack are waiting for you.'
     : 'Your old password will stop working, and you’ll be signed out everywhere. '

@@ -7,7 +7,6 @@ import { call } from '../state/accounts.mjs';
 import { field } from '../views/view_dialog.mjs';
 import { invitedBy } from '../dialogs/invitations.mjs';
 import { accountForm, button, newCredential, usernameField } from './forms.mjs';
-import { signIn } from './sign_in.mjs';
 
 /** @import { Link } from '../state/accounts.mjs' */
 /** @import { Screens } from './screens.mjs' */
@@ -45,7 +44,7 @@ export function register(screens, link, about) {
     return;
   }
   const intro = about && `${invitedBy(about)} Sign in to accept.`;
-  const toSignIn = button('Sign in', () => signIn(screens, { intro }));
+  const toSignIn = button('Sign in', () => screens.signIn({ intro }));
   screens.show(about?.room ? `Join ${about.room}` : 'Create your account',
     about ? h('p', {}, `${invitedBy(about)} Create an account to accept.`) : false, form,
     h('p', { class: 'footer' }, h('span', {}, 'Already have an account? ', toSignIn)));

@@ -6,7 +6,7 @@ import { brand, teamName } from '../views/view_brand.mjs';
 import { invitedBy } from '../dialogs/invitations.mjs';
 import { signIn as signInWithToken } from '../views/view_signin.mjs';
 import { button } from './forms.mjs';
-import { confirmEmail, resetCredentials } from './recovery.mjs';
+import { confirmEmail, forgotPassword, resetCredentials } from './recovery.mjs';
 import { register } from './register.mjs';
 import { signIn } from './sign_in.mjs';
 
@@ -96,6 +96,16 @@ export class Screens {
   #forget(link) {
     this.app.tab.set(link.startsWith('join=') ? 'join' : 'link', null);
   }
+
+  // Screens lead to each other through these, so that their modules form no cycle.
+
+  /** @param {Parameters<typeof signIn>[1]} options */
+  signIn = (options) => signIn(this, options);
+
+  register = () => register(this);
+
+  /** @param {string} user */
+  forgotPassword = (user) => forgotPassword(this, user);
 
   /** Forgets the one-time link, and returns to the app. */
   leave() {

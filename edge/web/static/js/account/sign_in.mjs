@@ -7,8 +7,6 @@ import { pageLink, single, tokenForm } from '../views/view_signin.mjs';
 import { Autofill } from './autofill.mjs';
 import { accountForm, button, passwordField, usernameField } from './forms.mjs';
 import { canUsePasskeys, getPasskey } from './passkeys.mjs';
-import { forgotPassword } from './recovery.mjs';
-import { register } from './register.mjs';
 
 /** @import { Passkey } from './passkeys.mjs' */
 /** @import { Screens } from './screens.mjs' */
@@ -24,7 +22,7 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
   const label = methods.email ? 'Username or email' : 'Username';
   const username = usernameField(label, { autocomplete, value: user, autofocus: true });
   const password = passwordField('Password');
-  password.el.append(button('Forgot password?', () => forgotPassword(screens, username.input.value), 'link aside'));
+  password.el.append(button('Forgot password?', () => screens.forgotPassword(username.input.value), 'link aside'));
   const form = accountForm('Sign in', async () => {
     app.onToken(await signInWithPassword(username.input.value.trim(), password.input.value));
   }, username.el, password.el);
@@ -54,7 +52,7 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
     hasPasskeys && button('Sign in with a passkey', askForPasskey, 'secondary'),
     page,
     h('p', { class: 'footer' },
-      methods.sign_up && button('Create an account', () => register(screens)),
+      methods.sign_up && button('Create an account', () => screens.register()),
       !page && button('Use a token', () => useToken(screens))));
 
   const autofill = new Autofill(signal, usePasskey);
