@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"net/netip"
 	"net/url"
 	"reflect"
 	"slices"
@@ -168,10 +167,9 @@ func (r *reader) checkAdvertised(c *Config) {
 		}
 	}
 	for i, proxy := range c.Edge.Proxies {
-		if _, err := netip.ParsePrefix(proxy); err != nil {
-			if a, err := netip.ParseAddr(proxy); err != nil || a.Zone() != "" {
-				r.fail(fmt.Sprintf("edge.proxies[%d]", i), "%q: want the address or network of a load balancer, such as 10.0.0.5 or 10.0.0.0/24", proxy)
-			}
+		if _, isValid := parseNetwork(proxy); !isValid {
+			r.fail(fmt.Sprintf("edge.proxies[%d]", i),
+				"%q: want the address or network of a load balancer, such as 10.0.0.5 or 10.0.0.0/24", proxy)
 		}
 	}
 	for i, host := range c.Admin.Hosts {

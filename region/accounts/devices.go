@@ -142,19 +142,6 @@ func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
 	return err
 }
 
-// SignOutOthers signs out all of a user's devices but one, including those that only an unreachable region knows. It
-// may return ErrPending.
-func (ls *Logins) SignOutOthers(ctx context.Context, user, keepDeviceID string) error {
-	l, err := toLogin(readLogin(ctx, ls.shards.OfUser(user), user))
-	if err == nil {
-		_, err = ls.change(ctx, l, &logpb.LoginChange{SignsOut: true, KeepsDevice: keepDeviceID})
-	}
-	if err != nil {
-		return err
-	}
-	return ls.copySignOuts(ctx, l.Devices, keepDeviceID)
-}
-
 // copySignOuts follows a change that has signed out all devices but one, in the user's shard only. It writes their
 // revocations to the other shards, as Accounts.Revoke does. Its only error is ErrPending.
 func (ls *Logins) copySignOuts(ctx context.Context, devices []Device, keepDeviceID string) error {

@@ -124,7 +124,7 @@ func TestCredentialsChangeOnlyFromTheirLatestState(t *testing.T) {
 	require.ErrorIs(t, r.Logins.SetPassword(ctx, both, "", ""), accounts.ErrStale, "it would leave no credential")
 	_, err = r.Logins.AddDevice(ctx, both, accounts.SignIn{Expires: kept.Expires, Passkey: &key})
 	require.ErrorIs(t, err, accounts.ErrStale)
-	require.NoError(t, r.Logins.SignOutOthers(ctx, "ann", kept.ID))
+	require.NoError(t, r.Logins.SetPassword(ctx, r.ann(), "another hash", kept.ID))
 	require.Equal(t, []accounts.Device{kept}, r.ann().Devices)
 }
 

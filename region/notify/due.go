@@ -57,7 +57,7 @@ func (n *Notifier) dueNotices(
 			if r == homes.NotResponsible || held && r != homes.Responsible {
 				continue
 			}
-			due, err := l.SelectDueNotices(home, held, n.cfg.Now().UnixMilli()+1, maxStep, isWanted)
+			due, err := l.DueNotices(home, held, n.cfg.Now().UnixMilli()+1, maxStep, isWanted)
 			if err != nil {
 				return nil, err
 			}

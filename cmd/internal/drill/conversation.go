@@ -212,13 +212,6 @@ func (c *conversation) update(change func()) {
 	c.changed = make(chan struct{})
 }
 
-// listViolations returns the violations so far.
-func (c *conversation) listViolations() []string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.Clone(c.violations)
-}
-
 func (c *conversation) addViolation(format string, args ...any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

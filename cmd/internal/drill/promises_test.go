@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -61,4 +62,11 @@ func TestDrillFindsBrokenPromisesInWhatArrives(t *testing.T) {
 	require.Contains(t, c.listViolations(), "bob received message 1 from alice after message 2")
 	receive(4, "k4")
 	require.Contains(t, c.listViolations(), "bob received message 4 from alice, which was not sent to that room")
+}
+
+// listViolations returns the violations so far.
+func (c *conversation) listViolations() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.violations)
 }

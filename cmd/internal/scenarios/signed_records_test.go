@@ -86,7 +86,8 @@ func TestTakingAnAccountBackMakesRoomInAFullSet(t *testing.T) {
 		account["link"] = "setup=" + setup.Secret
 		stolen := signIn("/v1/login/register")
 		w.fillSet(stolen, "first")
-		require.NoError(t, w.aa.Logins.SignOutOthers(w.ctx, "ann", w.aa.login("ann").Devices[0].ID))
+		ann := w.aa.login("ann")
+		require.NoError(t, w.aa.Logins.SetPassword(w.ctx, ann, ann.PasswordHash, ann.Devices[0].ID))
 		require.False(t, w.uploads(stolen, "junk"), "a thief could repeat this sign-out")
 
 		w.signOutEverywhere(signIn("/v1/login/password"))

@@ -100,7 +100,7 @@ test('messages that cross stand where the log will put them, and none can be dat
 
 test('the fields of a send travel as they are, and a thread shows only its replies', async () => {
   const { alice, items, shown, forge } = await chatting();
-  const fields = { data: btoa('ciphertext'), ref: `${US}/2`, thread: `${US}/1`, in_thread: true, mentions: ['bob'] };
+  const fields = { text: 'In the thread', ref: `${US}/2`, thread: `${US}/1`, in_thread: true, mentions: ['bob'] };
   alice.client.direct.onSend({ t: 'send', conv: CONV, key: 'sealed', kind: 'message', ...fields });
   await forge({ text: 'In the room' });
   assert.equal(shown().length, 2);
@@ -112,7 +112,7 @@ test('what a server would refuse or complete is dropped, and nothing else of a f
   const { alice, items, shown, forge } = await chatting();
   for (const fields of [
     { kind: 'delete', ref: `${US}/1` }, { kind: 'join' }, { files: [{ id: 'f' }] }, { forward: {} }, { conv: 'other' },
-    { text: '' }, { text: {} }, { text: 'x'.repeat(16_385) }, { text: '\ud800' }, { data: '<>' }, { data: null },
+    { text: '' }, { text: {} }, { text: 'x'.repeat(16_385) }, { text: '\ud800' },
     { key: '' }, { key: 'k'.repeat(65) }, { key: 1 }, { ts: 'now' }, { ref: 'early/k' }, { thread: [] },
     { in_thread: true }, { mentions: 'bob' }, { mentions: [{}] }, { mentions: Array(51).fill('bob') },
   ]) await forge({ text: 'Hello', ...fields });

@@ -52,14 +52,10 @@ func (r Reader) NoticesOf(user string) (all []*logpb.Notice, err error) {
 	return all, err
 }
 
-// DueNotices returns at most limit notices of users with a home region that are due before a time, in Unix milliseconds: those
-// that are held, or the others. The earliest come first.
-func (r Reader) DueNotices(home string, held bool, before int64, limit int) (due []*logpb.Notice, err error) {
-	return r.SelectDueNotices(home, held, before, limit, func(string, []byte) bool { return true })
-}
-
-// SelectDueNotices is DueNotices for the notices that isWanted accepts. It reads only the keys of the others.
-func (r Reader) SelectDueNotices(
+// DueNotices returns at most limit notices of users with a home region that are due before a time, in Unix
+// milliseconds: those that are held, or the others. The earliest come first. It reads only the keys of those that
+// isWanted rejects.
+func (r Reader) DueNotices(
 	home string, held bool, before int64, limit int, isWanted func(user string, conv []byte) bool,
 ) (due []*logpb.Notice, err error) {
 	start := noticeDuePrefix(home, held, 0)

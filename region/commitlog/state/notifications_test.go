@@ -85,6 +85,8 @@ func TestRevocationRemovesSubscriptionsInAllRegions(t *testing.T) {
 	}
 }
 
+func anyNotice(string, []byte) bool { return true }
+
 func TestNoticesAreDueInOrderAndOnlyOnce(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
@@ -93,7 +95,7 @@ func TestNoticesAreDueInOrderAndOnlyOnce(t *testing.T) {
 		require.Nil(t, aa.apply(&logpb.Entry{Commands: []*logpb.Command{{Notices: x}}})[0].Refusal)
 	}
 	due := func(before int64) (users []string) {
-		all, err := aa.DueNotices("aa", false, before, 10)
+		all, err := aa.DueNotices("aa", false, before, 10, anyNotice)
 		require.NoError(t, err)
 		for _, n := range all {
 			users = append(users, n.GetUser())
@@ -122,12 +124,12 @@ func TestDigestRequestedWhileOneIsSentIsDueLater(t *testing.T) {
 	} {
 		require.Nil(t, aa.apply(&logpb.Entry{Commands: []*logpb.Command{{Notices: x}}})[0].Refusal)
 	}
-	due, err := aa.DueNotices("aa", false, 1000, 10)
+	due, err := aa.DueNotices("aa", false, 1000, 10, anyNotice)
 	require.NoError(t, err)
 	require.Len(t, due, 1)
 	require.Equal(t, int64(200), due[0].GetDue())
 	require.Nil(t, aa.apply(&logpb.Entry{Commands: []*logpb.Command{{Notices: &logpb.Notices{Remove: []*logpb.Notice{{User: "a"}}}}}})[0].Refusal)
-	due, err = aa.DueNotices("aa", false, 1000, 10)
+	due, err = aa.DueNotices("aa", false, 1000, 10, anyNotice)
 	require.NoError(t, err)
 	require.Empty(t, due)
 }

@@ -63,7 +63,7 @@ func TestNoticesFollowTheirUser(t *testing.T) {
 		put("aa", 400, 3, 4)
 		apply("aa", &logpb.Command{MoveUser: &logpb.UserHome{User: "a0", Home: "bb", Moves: 2}})
 		expect(400, 3, "bb")
-		due, err := rs.at("bb").DueNotices("bb", false, 500, 10)
+		due, err := rs.at("bb").DueNotices("bb", false, 500, 10, anyNotice)
 		require.NoError(t, err)
 		require.Len(t, due, 1)
 		put("aa", 0, 4, 4) // it was being sent during the move

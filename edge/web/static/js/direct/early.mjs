@@ -26,8 +26,7 @@ export const CONFIRM_WITHIN = 10_000; // ms
 export const MAX_EARLY = 100; // messages of a conversation
 const MAX_KEYS = 1000; // of the log's latest events in a conversation
 const MAX_AGE = 2000; // ms by which a sender can date a message back
-const MAX_TEXT = 16_384; // characters, and MAX_DATA those of 64 KiB in base64
-const MAX_DATA = 87_384;
+const MAX_TEXT = 16_384; // characters
 const MAX_MENTIONS = 50;
 
 /**
@@ -72,12 +71,12 @@ export class Early {
    */
   add(frame) {
     const [client, c, from] = [this.#client, this.#c, this.#user];
-    const { key, text, data, ref, thread, in_thread: isInThread, mentions } = frame;
+    const { key, text, ref, thread, in_thread: isInThread, mentions } = frame;
     if (!isValid(frame) || frame.conv !== c.id || this.#events.has(key) || this.#logged.has(key)) return;
     if (c.isEncrypted || !this.#makeRoom()) return; // there, only what the log's copy proves is shown
     /** @type {EarlyEvent} */
     const event = {
-      ...{ conv: c.id, origin: 'early', seq: key, kind: 'message', data, mentions, in_thread: isInThread },
+      ...{ conv: c.id, origin: 'early', seq: key, kind: 'message', mentions, in_thread: isInThread },
       ...{ from, key, text, ref, thread, ts: this.#timeOf(frame.ts), fresh: true, unsent: { state: 'early' } },
     };
     this.#events.set(key, event);
@@ -156,9 +155,9 @@ const isRef = (value) => value === undefined || matches(value, /^[\w.-]+\/\d+$/,
 
 /** @param {Frame} frame */
 function isValid(frame) {
-  const { key, ts, text = '', data = '', ref, thread, in_thread: isInThread = false, mentions = [] } = frame;
-  return canBeEarly(frame) && isName(key) && Number.isSafeInteger(ts) && Boolean(text || data)
-    && matches(text, /^\P{Cs}*$/u, MAX_TEXT) && matches(data, /^[A-Za-z0-9+/]*={0,2}$/, MAX_DATA)
+  const { key, ts, text = '', ref, thread, in_thread: isInThread = false, mentions = [] } = frame;
+  return canBeEarly(frame) && isName(key) && Number.isSafeInteger(ts) && Boolean(text)
+    && matches(text, /^\P{Cs}*$/u, MAX_TEXT)
     && isRef(ref) && isRef(thread) && (isInThread === false || (isInThread === true && ref !== undefined))
     && Array.isArray(mentions) && mentions.length <= MAX_MENTIONS && mentions.every(isName);
 }
