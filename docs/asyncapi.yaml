@@ -951,11 +951,11 @@ components:
     count: { type: integer, minimum: 0, maximum: 9007199254740991 }
     ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'A duration or a Unix timestamp, in milliseconds.' }
     limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
-    conv: { type: string, pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$', description: A conversation ID. }
+    conv: { type: string, pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$', description: 'A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`.' }
     user: { type: string, pattern: '^[A-Za-z0-9._:@-]{1,64}$' }
     botName: { type: string, pattern: '^[A-Za-z0-9._@-]{1,32}$' }
     typedName: { type: string, minLength: 1, maxLength: 128, description: 'A username in any case or, with `display_names`, a display name.' }
-    typedNames: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/typedName' } }
+    typedNames: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'At most 20 of the names in a request can be something other than an exact username.' }
     displayNames: { type: boolean, default: false, description: 'A person has typed the names, so they may be display names too.' }
     users: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/user' } }
     region: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$' }
@@ -965,15 +965,15 @@ components:
       type: string
       pattern: '^([a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,10}:(0|[1-9][0-9]{0,15})(,[a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,10}:(0|[1-9][0-9]{0,15}))*)?$'
       description: A reader's position in a conversation, as up to 64 `origin:seq` pairs sorted by origin.
-    key: { type: string, pattern: '^[ -~]{1,64}$', description: An idempotency key. Must be unique across all of a user's devices. }
+    key: { type: string, pattern: '^[ -~]{1,64}$', description: 'An idempotency key. Must be unique across all of a user''s devices. Reusing it in the same conversation with other content is a `conflict`.' }
     text: { type: string, maxLength: 16384 }
-    data: { type: string, contentEncoding: base64, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', maxLength: 87384, description: Up to 64 KiB of arbitrary binary data. }
-    mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members.' }
+    data: { type: string, contentEncoding: base64, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', maxLength: 87384, description: 'Up to 64 KiB of arbitrary binary data. It is opaque to the server. Webhooks use it for a layout, and encrypted conversations for the ciphertext.' }
+    mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list.' }
     convKind: { type: string, enum: [dm, room] }
     fileId: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,40}$', description: The ID of an uploaded file. }
     original:
       type: object
-      description: The message to forward. Its text and files are copied, and the new message cannot have `data`.
+      description: 'The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.'
       required: [conv, ref]
       properties:
         conv: { $ref: '#/components/schemas/conv' }
@@ -991,22 +991,22 @@ components:
         name: { type: string, description: 'The file name that the sender provided. Treat it as text, not as a path.' }
         type: { type: string, description: 'A media type that matches the content, such as image/jpeg.' }
         size: { $ref: '#/components/schemas/count' }
-        width: { $ref: '#/components/schemas/count', description: The display width of an image. }
+        width: { $ref: '#/components/schemas/count', description: 'The display width of an image. It accounts for any rotation that browsers apply. Set for JPEG, PNG, APNG, GIF, WebP, BMP and AVIF.' }
         height: { $ref: '#/components/schemas/count' }
-        preview: { type: string, format: byte, description: 'A base64-encoded JPEG thumbnail of an image, up to 2 KiB.' }
+        preview: { type: string, format: byte, description: 'A base64-encoded JPEG thumbnail of an image, up to 2 KiB. It measures up to 40 pixels. AVIF images have none.' }
     dmSettings:
       type: object
-      description: The user's own settings for a direct conversation.
+      description: 'The user''s own settings for a direct conversation. Included once the user has hidden or blocked the conversation. The other user is not told.'
       required: [left, blocked]
       properties:
         left: { type: boolean, description: The conversation is hidden from lists until a new event arrives. }
-        blocked: { type: boolean, description: The other user cannot send messages to the conversation. }
+        blocked: { type: boolean, description: 'The other user cannot send messages to the conversation. They can still delete their own messages.' }
     place:
       type: object
       required: [name, url]
       properties:
         name: { $ref: '#/components/schemas/region' }
-        url: { type: string, format: uri }
+        url: { type: string, format: uri, description: 'A base URL, as `https://host[:port]`.' }
     invitationToken: { type: string, maxLength: 128 }
     profile:
       type: object
@@ -1050,11 +1050,11 @@ components:
       properties:
         t: { const: hello }
         id: { $ref: '#/components/schemas/id' }
-        token: { type: string, minLength: 1, maxLength: 16384 }
+        token: { type: string, minLength: 1, maxLength: 16384, description: 'A later `hello` with the token of another user is `forbidden`.' }
         device: { type: string, maxLength: 128 }
-        cursors: { type: object, propertyNames: { $ref: '#/components/schemas/conv' }, additionalProperties: { $ref: '#/components/schemas/cursor' } }
+        cursors: { type: object, propertyNames: { $ref: '#/components/schemas/conv' }, additionalProperties: { $ref: '#/components/schemas/cursor' }, description: 'List the most recently active conversations first. If a cursor is ahead of the region, delivery resumes after the cursor.' }
         merge_marks: { type: boolean, description: The client supports `others` in `mark` frames. }
-        requests_only: { type: boolean, description: 'The session only handles requests. It receives no events, read marks or typing indicators.' }
+        requests_only: { type: boolean, description: 'The session only handles requests. It receives no events, read marks or typing indicators. It also receives no signals, does not count as online, and can start during a partial outage without `partial`.' }
         partial: { type: boolean, description: The client supports `incomplete` in `welcome` and `outage` frames. }
         calls: { type: boolean, description: The client wants `signal` frames. }
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: For how long the client has wanted to be connected without a break. }
@@ -1070,7 +1070,7 @@ components:
         text: { $ref: '#/components/schemas/text' }
         data: { $ref: '#/components/schemas/data' }
         ref: { $ref: '#/components/schemas/eventId' }
-        thread: { $ref: '#/components/schemas/eventId', description: 'The `thread` of the event in `ref`, if it has one.' }
+        thread: { $ref: '#/components/schemas/eventId', description: 'The `thread` of the event in `ref`, if it has one. The server needs it for events from before its region had the conversation.' }
         in_thread: { $ref: '#/components/schemas/inThread' }
         files: { type: array, maxItems: 10, description: Uploaded files to attach to the message., items: { $ref: '#/components/schemas/uploadedFile' } }
         mentions: { $ref: '#/components/schemas/mentions' }
@@ -1082,10 +1082,10 @@ components:
         t: { const: history }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
-        before: { $ref: '#/components/schemas/eventId' }
-        after: { $ref: '#/components/schemas/cursor' }
+        before: { $ref: '#/components/schemas/eventId', description: 'Page backward from this event. Without `before` and `after`, the page ends at the newest event.' }
+        after: { $ref: '#/components/schemas/cursor', description: 'Page forward from this cursor.' }
         limit: { $ref: '#/components/schemas/limit' }
-        thread: { $ref: '#/components/schemas/eventId', description: Return only the thread that contains this event. }
+        thread: { $ref: '#/components/schemas/eventId', description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains.' }
         message: { $ref: '#/components/schemas/eventId', description: 'Return only this message, with its latest text. The page is empty if it was deleted.' }
     client.list:
       type: object
@@ -1094,7 +1094,7 @@ components:
         t: { const: list }
         partial: { type: boolean, description: Return an incomplete list instead of an error while a part of the region is unavailable. }
         id: { $ref: '#/components/schemas/id' }
-        after: { $ref: '#/components/schemas/conv' }
+        after: { $ref: '#/components/schemas/conv', description: 'The last conversation on the previous page. On one connection, the list keeps its initial order and returns every conversation that existed then, possibly twice. On a new connection, naming a conversation that the user has left restarts the list.' }
         limit: { $ref: '#/components/schemas/limit' }
     client.info:
       type: object
@@ -1113,8 +1113,8 @@ components:
         name: { type: string, maxLength: 256 }
         members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' } }
         display_names: { $ref: '#/components/schemas/displayNames' }
-        key: { $ref: '#/components/schemas/key' }
-        zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to one of the `zones` in `welcome`. }
+        key: { $ref: '#/components/schemas/key', description: 'Makes the request idempotent for the same user and `zone`. Reusing the key of a room that everyone has left is `forbidden`.' }
+        zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Permanently pins the room to one of the `zones` in `welcome`. A standby outside the zone does not list the room, and responds to requests for it with `unavailable`.' }
         public: { type: boolean, description: Everyone can find and join the room. }
         announcement: { type: boolean, description: Only owners can post. }
         encrypted: { type: boolean, description: 'Makes it end-to-end encrypted, for good. A room then needs a `key`.' }
@@ -1138,6 +1138,7 @@ components:
         display_names: { $ref: '#/components/schemas/displayNames' }
     client.remove:
       type: object
+      description: 'Name yourself to leave a room, which is idempotent, or to hide a direct conversation.'
       required: [t, id, conv, users]
       properties:
         t: { const: remove }
@@ -1162,6 +1163,7 @@ components:
         topic: { type: string, maxLength: 1024 }
     client.configure:
       type: object
+      description: 'Set at least one of `public`, `announcement` and `archived`.'
       required: [t, id, conv]
       properties:
         t: { const: configure }
@@ -1179,6 +1181,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
     client.report:
       type: object
+      description: 'Repeating a report has no effect while it is open.'
       required: [t, id, conv, ref, reason]
       properties:
         t: { const: report }
@@ -1251,7 +1254,7 @@ components:
       properties:
         t: { const: rooms }
         id: { $ref: '#/components/schemas/id' }
-        query: { type: string, maxLength: 200, description: Words that must all occur in the name or topic. }
+        query: { type: string, maxLength: 200, description: 'Words that must all occur in the name or topic. Case, accents and a leading `#` are ignored.' }
         after: { type: string, maxLength: 8192, description: The `next` of the previous page. }
         limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     client.pin:
@@ -1272,6 +1275,7 @@ components:
         ref: { $ref: '#/components/schemas/eventId' }
     client.pins:
       type: object
+      description: 'The page has the pinned messages with their latest text, most recently pinned first.'
       required: [t, id, conv]
       properties:
         t: { const: pins }
@@ -1363,7 +1367,7 @@ components:
         t: { const: profile }
         id: { $ref: '#/components/schemas/id' }
         name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it.' }
-        picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image.' }
+        picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048 pixels per side, and a JPEG up to 64 scans.' }
         status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status.' }
         status_until: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead.' }
         time_zone: { type: string, maxLength: 64, description: 'An IANA time zone, such as `Europe/Berlin`. An empty string removes it.' }
@@ -1377,11 +1381,12 @@ components:
         users: { $ref: '#/components/schemas/users' }
     client.find:
       type: object
+      description: 'Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are taken from up to 1,000 matches per shard.'
       required: [t, id, text]
       properties:
         t: { const: find }
         id: { $ref: '#/components/schemas/id' }
-        text: { type: string, maxLength: 128 }
+        text: { type: string, maxLength: 128, description: 'Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored.' }
         limit: { type: integer, minimum: 1, maximum: 50, default: 50 }
     client.activity:
       type: object
@@ -1389,19 +1394,20 @@ components:
       properties:
         t: { const: activity }
         id: { $ref: '#/components/schemas/id' }
-        kind: { type: string, enum: [mention, reply, reaction], description: List only items of this kind. }
+        kind: { type: string, enum: [mention, reply, reaction], description: 'List only items of this kind. Without it, a reply that mentions the user is listed only as a `mention`.' }
         unread: { type: boolean, description: List only unread items. }
         after: { type: string, maxLength: 128, description: The `next` value from the previous page. }
         limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     client.search:
       type: object
+      description: 'Fails with `unsupported` if search is disabled, and with `unavailable` if the index is unusable.'
       required: [t, id, query]
       properties:
         t: { const: search }
         id: { $ref: '#/components/schemas/id' }
-        query: { type: string, maxLength: 512, description: 'Words, "quoted phrases" and the filters from:, in:, before:, after:, on: and has:.' }
+        query: { type: string, maxLength: 512, description: 'Words, "quoted phrases" and the filters from:, in:, before:, after:, on: and has:. Up to 50 words. Curly quotes and guillemets also enclose a phrase. `before:` and `after:` also take a time, such as 2026-12-24T18:00:00+01:00. `from:me` is the user who searches, unless a contact has that name. Invisible characters are ignored, digits match in any script, and Arabic matches with or without the prefixes ال, و, بال, كال, فال and لل.' }
         conv: { $ref: '#/components/schemas/conv', description: Search only this conversation. }
-        order: { type: string, enum: [newest, best], default: newest }
+        order: { type: string, enum: [newest, best], default: newest, description: '`best` ranks the latest 10,000 matches by word frequency and adjacency.' }
         after: { type: string, maxLength: 128, description: The `after` value from the previous page. }
         limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
         time_zone: { type: string, maxLength: 64, default: UTC, description: 'The time zone of the days in `query`, as an IANA name or an offset such as +01:00.' }
@@ -1416,6 +1422,7 @@ components:
         expires: { $ref: '#/components/schemas/ms', description: 'When the invitation expires, at most a year from now. Defaults to seven days from now.' }
     client.invitations:
       type: object
+      description: 'Owners get all invitations to the room, and other members get their own.'
       required: [t, id, conv]
       properties:
         t: { const: invitations }
@@ -1423,6 +1430,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
     client.uninvite:
       type: object
+      description: 'Owners can revoke any invitation to the room, and other members their own.'
       required: [t, id, conv, token]
       properties:
         t: { const: uninvite }
@@ -1431,6 +1439,7 @@ components:
         token: { $ref: '#/components/schemas/invitationToken' }
     client.join:
       type: object
+      description: 'The response arrives once the user''s own region has the room. Each node admits about 2,500 users per second by one invitation.'
       required: [t, id, invitation]
       properties:
         t: { const: join }
@@ -1443,7 +1452,7 @@ components:
         t: { const: push }
         id: { $ref: '#/components/schemas/id' }
         subscription: { $ref: '#/components/schemas/pushSubscription' }
-        secret: { type: string, minLength: 22, maxLength: 128, description: A random string with which the service worker maintains the subscription without a token }
+        secret: { type: string, minLength: 22, maxLength: 128, description: 'A random string with which the service worker maintains the subscription without a token. It is valid as long as the subscription is.' }
     client.unpush:
       type: object
       required: [t, id, endpoint]
@@ -1462,7 +1471,7 @@ components:
         favourite: { $ref: '#/components/schemas/favourite' }
         marked_unread: { $ref: '#/components/schemas/markedUnread' }
         ref: { $ref: '#/components/schemas/eventId', description: 'The first unread message with `marked_unread`, or the message that `saved` applies to.' }
-        saved: { type: boolean, description: Whether `ref` is one of the user's saved messages. }
+        saved: { type: boolean, description: 'Whether `ref` is one of the user''s saved messages. A user can save 500 messages. Only the ID is stored, so read the message with `history`.' }
         quiet: { $ref: '#/components/schemas/quietHours', description: Set to null or an empty object to turn off quiet hours. }
         email: { $ref: '#/components/schemas/email' }
         email_code: { $ref: '#/components/schemas/emailCode' }
@@ -1472,10 +1481,11 @@ components:
       properties:
         t: { const: mark }
         conv: { $ref: '#/components/schemas/conv' }
-        upto: { $ref: '#/components/schemas/cursor' }
+        upto: { $ref: '#/components/schemas/cursor', description: 'The read mark only moves forward, and never past the events that exist.' }
         room_only: { $ref: '#/components/schemas/roomOnly' }
     client.thread:
       type: object
+      description: 'The user''s state is private. It is kept for their 500 most recently active threads in a conversation, and may be dropped once the root and all replies are deleted or have expired.'
       required: [t, id, conv, root]
       properties:
         t: { const: thread }
@@ -1486,6 +1496,7 @@ components:
         upto: { $ref: '#/components/schemas/cursor', description: How far the user has read the thread. }
     client.threads:
       type: object
+      description: 'Lists the threads by their latest reply, and up to 2,000 from each shard.'
       required: [t, id]
       properties:
         t: { const: threads }
@@ -1500,10 +1511,11 @@ components:
         t: { const: signal }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
-        to: { type: string, maxLength: 64, description: 'The one session that receives it. By default, all other sessions of both users do.' }
-        payload: { type: string, minLength: 1, maxLength: 32768 }
+        to: { type: string, maxLength: 64, description: 'The one session that receives it. By default, all other sessions of both users do. A session''s ID changes when its client reconnects.' }
+        payload: { type: string, minLength: 1, maxLength: 32768, description: 'The server neither reads nor stores it. A signal that waits 3 s for a link between regions is dropped.' }
     client.call:
       type: object
+      description: 'A repeated report gets `ok`. Calls are exported, retained and erased like messages, but cannot be edited or found by search.'
       required: [t, id, conv, call, state]
       properties:
         t: { const: call }
@@ -1511,7 +1523,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         call: { type: string, pattern: '^[A-Za-z0-9_-]{1,48}$', description: The ID that the caller has chosen. }
         state: { type: string, enum: [started, answered, missed, declined, ended] }
-        reports_answer: { type: boolean, description: 'With `started`: the server records a missed call unless `answered` or an end follows within 75 s.' }
+        reports_answer: { type: boolean, description: 'With `started`: the server records a missed call unless `answered` or an end follows within 75 s. It records none if the node stops too.' }
         video: { type: boolean }
         seconds: { type: integer, minimum: 0, maximum: 604800, description: 'The duration, with `ended`.' }
     client.ice:
@@ -1553,9 +1565,9 @@ components:
       properties:
         t: { const: ping }
         id: { $ref: '#/components/schemas/id' }
-        rtt: { type: object, propertyNames: { $ref: '#/components/schemas/region' }, additionalProperties: { type: number, minimum: 0 } }
+        rtt: { type: object, propertyNames: { $ref: '#/components/schemas/region' }, additionalProperties: { type: number, minimum: 0 }, description: 'The round trip that the client measured to each region, in milliseconds.' }
         waits: { type: array, maxItems: 100, items: { $ref: '#/components/schemas/wait' } }
-        away: { type: boolean }
+        away: { type: boolean, description: 'The user is not active on this client.' }
 
     # ---- frames from the server
     server.welcome:
@@ -1566,20 +1578,20 @@ components:
         re: { $ref: '#/components/schemas/id' }
         user: { $ref: '#/components/schemas/user' }
         session: { type: string }
-        region: { $ref: '#/components/schemas/region' }
-        home: { $ref: '#/components/schemas/region' }
+        region: { $ref: '#/components/schemas/region', description: 'The region that the client is connected to.' }
+        home: { $ref: '#/components/schemas/region', description: 'The user''s home region, or the standby that serves them.' }
         node: { type: string }
         heartbeat_ms: { $ref: '#/components/schemas/ms' }
-        conversations: { type: array, items: { $ref: '#/components/schemas/server.conversation' } }
+        conversations: { type: array, items: { $ref: '#/components/schemas/server.conversation' }, description: 'The 200 most recently active conversations.' }
         more: { type: boolean }
         limits: { $ref: '#/components/schemas/limits' }
         calls: { type: boolean, description: This user can make calls. }
-        better: { $ref: '#/components/schemas/place' }
+        better: { $ref: '#/components/schemas/place', description: 'A region that may be nearer to the client.' }
         push_key: { type: string, description: 'The public key for `PushManager.subscribe`, in base64url. Omitted if notifications are disabled on the server.' }
         zones: { type: array, items: { type: string }, description: The zones that the user can pin a new room to. }
         encryption: { type: boolean, description: End-to-end encrypted conversations are available. }
         incomplete: { type: boolean, description: 'Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.' }
-        now: { $ref: '#/components/schemas/ms' }
+        now: { $ref: '#/components/schemas/ms', description: 'The server''s time. Only with `incomplete`.' }
     server.conversations:
       type: object
       required: [t, re, conversations, more]
@@ -1600,18 +1612,18 @@ components:
         name: { type: string }
         topic: { type: string, description: The room's topic. }
         retention_days: { type: integer, minimum: 1, description: For how many days messages are kept. Absent for forever. }
-        expired_before: { type: integer, description: 'Unix milliseconds. Earlier messages have expired: hide them, and delete cached copies.' }
+        expired_before: { type: integer, description: 'Unix milliseconds. Earlier messages have expired: hide them, and delete cached copies. The announcement of a new conversation has neither this field nor `retention_days`.' }
         zone: { type: string, description: The zone that the room is pinned to. Only regions in that zone store the room. }
         public: { type: boolean, description: Everyone can find and join the room. }
         announcement: { type: boolean, description: Only owners can post. }
         archived: { type: boolean, description: The room is read-only. }
         encrypted: { type: boolean, description: It is end-to-end encrypted. }
-        direct: { type: boolean, description: 'It is the encrypted direct conversation of its `members`, although its `kind` is `room`.' }
-        members: { type: array, items: { $ref: '#/components/schemas/member' } }
+        direct: { type: boolean, description: 'It is the encrypted direct conversation of its `members`, although its `kind` is `room`. Its `name` is for clients that do not know this field.' }
+        members: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'Only for a direct conversation.' }
         member_count: { $ref: '#/components/schemas/count' }
         head: { $ref: '#/components/schemas/cursor' }
         read: { $ref: '#/components/schemas/cursor' }
-        last: { $ref: '#/components/schemas/server.event' }
+        last: { $ref: '#/components/schemas/server.event', description: 'The latest event, for a list of conversations, with the text and data of its latest edit. A call appears as a `message` with a text such as "Missed voice call", but keeps its `kind` in an encrypted conversation.' }
         last_in_room: { $ref: '#/components/schemas/server.event', description: 'The latest event that the room shows, if `last` stays in its thread.' }
         role: { type: string, description: 'The user''s role in the room, `owner` or `member`.' }
         blocked: { type: boolean, description: The user has blocked the other user in this direct conversation. }
@@ -1635,7 +1647,7 @@ components:
         re: { $ref: '#/components/schemas/id' }
         rooms: { type: array, items: { $ref: '#/components/schemas/room' } }
         next: { type: string, description: The `after` of the next page. Absent on the last page. }
-        unreachable: { type: array, items: { $ref: '#/components/schemas/region' }, description: 'Unreachable regions, whose rooms may be missing.' }
+        unreachable: { type: array, items: { $ref: '#/components/schemas/region' }, description: 'Unreachable regions, whose rooms may be missing. A region is listed if it is known to be down, or does not respond within 4 s.' }
     server.members:
       type: object
       required: [t, re, conv, members, more]
@@ -1665,11 +1677,11 @@ components:
         ts: { $ref: '#/components/schemas/ms' }
         n: { $ref: '#/components/schemas/counter' }
         epoch: { $ref: '#/components/schemas/epoch' }
-        from: { $ref: '#/components/schemas/user' }
+        from: { $ref: '#/components/schemas/user', description: '`@admin` for the action of an administrator, and `-` in a `lost` event.' }
         key: { $ref: '#/components/schemas/key' }
-        kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, dup or lost. Later versions may add more.' }
+        kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more.' }
         text: { $ref: '#/components/schemas/text' }
-        data: { $ref: '#/components/schemas/data' }
+        data: { $ref: '#/components/schemas/data', description: 'Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version 5.' }
         ref: { $ref: '#/components/schemas/eventId' }
         thread: { $ref: '#/components/schemas/eventId', description: The first event in the thread. Omitted if it is the same as `ref`. }
         in_thread: { $ref: '#/components/schemas/inThread' }
@@ -1677,7 +1689,7 @@ components:
         mentions: { $ref: '#/components/schemas/mentions' }
         forwarded: { $ref: '#/components/schemas/user', description: The original author of a forwarded message. }
         imported: { type: boolean, description: 'History from another service, with its original time. Treat it as read.' }
-        replies: { type: integer, minimum: 1, maximum: 4294967295, description: The number of replies in the thread that this event started. Only included in pages. }
+        replies: { type: integer, minimum: 1, maximum: 4294967295, description: 'The number of replies in the thread that this event started. Only included in pages. Deleted replies are not counted.' }
     server.sent:
       type: object
       required: [t, re, conv, origin, seq, ts, n]
@@ -1690,7 +1702,7 @@ components:
         ts: { $ref: '#/components/schemas/ms' }
         n: { $ref: '#/components/schemas/counter' }
         epoch: { $ref: '#/components/schemas/epoch' }
-        dup: { type: boolean }
+        dup: { type: boolean, description: 'The region had already accepted this `key`. It recognizes a key for 24 hours, and beyond that while its commit log has the event.' }
     server.page:
       type: object
       required: [t, re, conv, events, more]
@@ -1699,7 +1711,7 @@ components:
         re: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         events: { type: array, items: { $ref: '#/components/schemas/server.event' } }
-        more: { type: boolean }
+        more: { type: boolean, description: 'If false, the page reaches every head that was announced on this connection. A region that cannot provide that responds with `unavailable`.' }
         threads: { type: array, description: The threads of the events that have replies., items: { $ref: '#/components/schemas/server.thread' } }
     server.thread:
       type: object
@@ -1725,7 +1737,7 @@ components:
         id: { $ref: '#/components/schemas/eventId' }
         from: { $ref: '#/components/schemas/user' }
         ts: { $ref: '#/components/schemas/ms' }
-        text: { type: string, description: Up to 200 bytes of the latest text. }
+        text: { type: string, description: 'Up to 200 bytes of the latest text. Omitted in encrypted conversations, and once only the database has the message.' }
     server.threads:
       type: object
       required: [t, re, threads]
@@ -1750,7 +1762,7 @@ components:
       properties:
         t: { const: activity }
         re: { $ref: '#/components/schemas/id' }
-        items: { type: array, items: { $ref: '#/components/schemas/activityItem' }, description: The latest first. }
+        items: { type: array, items: { $ref: '#/components/schemas/activityItem' }, description: 'The latest first. A late event sorts by its `ts`, so it can appear on any page. Deleted and expired content is left out, as are conversations that the user has left or blocked. `@room` counts from when the user joined, and not in replies that stay in their thread.' }
         next: { type: string, description: 'Pass this value as `after` to get the next page. Any page can be short or empty.' }
         incomplete: { type: boolean, description: 'Items may be missing because a part of the region or its database is unavailable, or older messages are still being copied or indexed.' }
     activityItem:
@@ -1771,7 +1783,7 @@ components:
         results: { type: array, items: { $ref: '#/components/schemas/foundMessage' } }
         after: { type: string, description: Pass this value as `after` to get the next page. }
         more: { type: boolean }
-        incomplete: { type: boolean, description: 'Results may be missing because the index is still being built or is lagging, a part of the region is unavailable, or a region with older messages is unreachable.' }
+        incomplete: { type: boolean, description: 'Results may be missing because the index is still being built or is lagging, a part of the region is unavailable, or a region with older messages is unreachable. The index counts as lagging when it is over 2 s behind.' }
     foundMessage:
       type: object
       required: [event, spans]
@@ -1779,7 +1791,7 @@ components:
         event: { $ref: '#/components/schemas/server.event', description: 'The message, including any edits.' }
         spans:
           type: array
-          description: The matching parts of the text, as start and end offsets in UTF-16 code units.
+          description: 'The matching parts of the text, as start and end offsets in UTF-16 code units. There are at most 100.'
           items: { type: array, minItems: 2, maxItems: 2, items: { type: integer, minimum: 0 } }
     server.gap:
       type: object
@@ -1787,9 +1799,10 @@ components:
       properties:
         t: { const: gap }
         conv: { $ref: '#/components/schemas/conv' }
-        head: { $ref: '#/components/schemas/cursor' }
+        head: { $ref: '#/components/schemas/cursor', description: 'Live delivery resumes after this cursor, which is never below the client''s own.' }
     server.mark:
       type: object
+      description: 'Other members'' marks are sent only when they change: at most 7 times in the minute after an event, and then once a minute.'
       required: [t, conv, from, upto]
       properties:
         t: { const: mark }
@@ -1837,9 +1850,9 @@ components:
       properties:
         t: { const: presence }
         user: { $ref: '#/components/schemas/user' }
-        status: { type: string, enum: [online, away, offline] }
-        since: { $ref: '#/components/schemas/ms' }
-        unreachable: { type: boolean, description: 'The user''s home region is unreachable, so their presence is unknown.' }
+        status: { type: string, enum: [online, away, offline], description: 'A user who was added to a conversation appears `offline` until they post in a shared one. In a direct conversation, the post must be among the latest 200 events.' }
+        since: { $ref: '#/components/schemas/ms', description: 'When the status began, or 0 if that is unknown or hidden.' }
+        unreachable: { type: boolean, description: 'The user''s home region is unreachable, so their presence is unknown. They appear `offline`, with the last known `since`.' }
     server.bot:
       type: object
       required: [t, name, user, created]
@@ -1864,6 +1877,7 @@ components:
         next: { $ref: '#/components/schemas/user', description: 'The `after` for the next page of `room_bots`. Even an empty page can have one.' }
     server.profile:
       type: object
+      description: 'Sent on a best-effort basis when the user''s own profile or a watched one changes.'
       required: [t, user, name]
       properties:
         t: { const: profile }
@@ -1888,11 +1902,11 @@ components:
       properties:
         user: { $ref: '#/components/schemas/user' }
         conv: { $ref: '#/components/schemas/conv' }
-        digest: { type: string, description: Changes with the set. Absent if it is empty. }
+        digest: { type: string, description: 'Changes with the set. Absent if it is empty. It also covers records that this user cannot read.' }
         records: { type: array, items: { $ref: '#/components/schemas/signedRecord' }, description: Absent if `digest` is that of the request. }
         more: { type: boolean, description: 'Request the set again, with `after` if there is one.' }
         after: { type: string }
-        watched: { type: boolean, description: The session receives the next `records_changed` of this set. }
+        watched: { type: boolean, description: 'The session receives the next `records_changed` of this set. Omitted over the HTTP API, with `requests_only`, and beyond 10,000 watched sets.' }
     server.records_changed:
       type: object
       required: [t]
@@ -1906,8 +1920,8 @@ components:
       properties:
         t: { const: profiles }
         re: { $ref: '#/components/schemas/id' }
-        users: { type: array, items: { $ref: '#/components/schemas/profile' } }
-        can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile.' }
+        users: { type: array, items: { $ref: '#/components/schemas/profile' }, description: 'For `users`, in the requested order.' }
+        can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it, and ignore those fields.' }
     server.invitation:
       type: object
       required: [t, token, url, conv, by, uses, used, expires]
@@ -1951,7 +1965,7 @@ components:
       properties:
         t: { const: pong }
         re: { $ref: '#/components/schemas/id' }
-        now: { $ref: '#/components/schemas/ms' }
+        now: { $ref: '#/components/schemas/ms', description: 'The server''s time.' }
     server.ok:
       type: object
       required: [t, re]
@@ -1968,7 +1982,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         code: { $ref: '#/components/schemas/code' }
         message: { type: string }
-        retry_ms: { $ref: '#/components/schemas/ms' }
+        retry_ms: { $ref: '#/components/schemas/ms', description: 'How long to wait before retrying. In response to `hello`, it is this client''s turn among those that are reconnecting.' }
     server.outage:
       type: object
       required: [t, convs]
@@ -1999,8 +2013,8 @@ components:
       description: Counts messages from other users between `read` and `head`. Omitted if the user is caught up.
       required: [messages]
       properties:
-        messages: { $ref: '#/components/schemas/count' }
-        mentions: { $ref: '#/components/schemas/count', description: The number of unread messages that mention the user or the room. }
+        messages: { $ref: '#/components/schemas/count', description: 'Deleted messages are not counted.' }
+        mentions: { $ref: '#/components/schemas/count', description: 'The number of unread messages that mention the user or the room. Edits do not change it.' }
         more: { type: boolean, description: There are more unread events. At most 200 are counted. }
         upto: { $ref: '#/components/schemas/cursor', description: The count ends at this cursor instead of at `head`. }
         in_threads: { $ref: '#/components/schemas/count', description: The part of `messages` that stays in threads. }
@@ -2014,10 +2028,10 @@ components:
       properties:
         conv: { $ref: '#/components/schemas/conv' }
         ref: { $ref: '#/components/schemas/eventId' }
-    markedUnread: { type: boolean, description: 'Whether `conv` is marked as unread, regardless of the read mark.' }
+    markedUnread: { type: boolean, description: 'Whether `conv` is marked as unread, regardless of the read mark. With `ref`, clients open the conversation at that message.' }
     newLevel: { type: string, enum: [all, mentions, none, default, ''], description: Which messages trigger a notification. `default` or an empty string resets the level. }
-    email: { type: string, maxLength: 254, pattern: '^$|^[^\s@]+@[^\s@]+$', description: The address for digests of unread messages. An empty string turns them off. }
-    emailCode: { type: string, pattern: '^[0-9]{6}$', description: The confirmation code that was emailed to the address. }
+    email: { type: string, maxLength: 254, pattern: '^$|^[^\s@]+@[^\s@]+$', description: 'The address for digests of unread messages. An empty string turns them off. Each request with an address emails a new code.' }
+    emailCode: { type: string, pattern: '^[0-9]{6}$', description: 'The confirmation code that was emailed to the address. It is valid for an hour.' }
     endpoint: { type: string, maxLength: 2048, pattern: '^https?://', description: The URL of a push service. }
     pushSubscription:
       type: object

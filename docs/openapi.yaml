@@ -574,6 +574,11 @@ paths:
     post:
       operationId: postToHook
       summary: Post a message to a Slack-compatible incoming webhook
+      description: >-
+        Text beyond 16 KiB is truncated, and only the first 50 mentions notify. A body nested more than 32 levels deep is
+        rejected. A bare `@bob` or `@here` is a mention with `link_names`, or in a block's `mrkdwn` that isn't `verbatim`.
+        Only the entities `&amp;`, `&lt;` and `&gt;` are decoded. Unknown emoji codes stay as text. A `thread_ts` that is
+        not a message ID is ignored.
       tags: [bots]
       security: [{}]
       parameters:
@@ -1326,7 +1331,7 @@ paths:
     get:
       operationId: openFile
       summary: Get a file's download URL
-      description: Only members of the conversation can request the URL. It then works without a token for one to two weeks, and can be served through a CDN unless the room is pinned to a zone.
+      description: Only members of the conversation can request the URL. The URL changes weekly, works without a token for one to two weeks, and can be served through a CDN unless the room is pinned to a zone.
       tags: [files]
       parameters:
         - { name: redirect, in: query, description: Set to `false` to get the URL in the response body instead of a redirect, schema: { type: boolean, default: true } }
@@ -1355,7 +1360,7 @@ paths:
     post:
       operationId: createUpload
       summary: Start a file upload
-      description: 'Uploads use version 1.0 of the [tus protocol](https://tus.io/protocols/resumable-upload), which has clients in many languages. Every request must include `Tus-Resumable: 1.0.0`. `X-HTTP-Method-Override` replaces the method of any of them.'
+      description: 'Uploads use version 1.0 of the [tus protocol](https://tus.io/protocols/resumable-upload), which has clients in many languages. Every request must include `Tus-Resumable: 1.0.0`. `X-HTTP-Method-Override` replaces the method of any of them. Send chunks of at least 16 KiB: an upload is rejected once it takes 1,000 more requests than such chunks would need.'
       tags: [files]
       parameters:
         - { name: Upload-Length, in: header, required: true, description: The size of the file in bytes, schema: { type: integer, minimum: 1 } }
@@ -1939,7 +1944,7 @@ components:
       name: conv
       in: path
       required: true
-      description: A conversation ID, or `@` followed by a username in any case for a direct conversation
+      description: A conversation ID, or `@` followed by a username in any case for a direct conversation. The name is matched against the users with whom you have one, and an ambiguous name is `not_found`. For a first message, it is matched as when you create a conversation
       schema: { type: string }
       examples:
         room: { value: b0010203-0405-4607-8809-0a0b0c0d0e0f }
