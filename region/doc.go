@@ -13,6 +13,12 @@
 // The parts do not import this package. Each takes the parts that it needs, and declares the requests that it sends to
 // other regions in an interface of its own. The doc.go of each states its guarantees.
 //
+// # Compaction
+//
+// The Compactor keeps rows for at least an hour, and until the database has them. It keeps rows for an unreachable
+// region or export target only up to a maximum age and size. A reader whose next row is gone falls back to the shard's
+// state: another region reconciles, a node makes its clients resume, and the database or an export target gets a copy.
+//
 // # Left to others
 //
 // Package commitlog orders and stores events. Package link replicates those of other regions, and implements

@@ -1,7 +1,8 @@
 // Package encryption decides which key a region encrypts its storage with, and when an earlier key is no longer needed.
 //
 // Shard 0 stores the IDs of the keys in use, never the keys. Each node reads them every few seconds, and announces the
-// first key of its key file by gossip.
+// first key of its key file by gossip. Reading them renews the node's right to write with the primary key, a lease of
+// 30 s. The stores wait out that lease before they count the objects that still need an earlier key.
 //
 // # Guarantees
 //

@@ -1,18 +1,26 @@
 // Package presence tracks which users are online and on which nodes they have sessions. It also delivers signals,
 // such as typing and those that set up calls, to those sessions.
 //
-// Consistent hashing gives each user an owner among the nodes of their home region. Each node registers with the owners,
-// over a stream, the users who have sessions on it and the users whom its clients watch. The owner combines the
+// Consistent hashing gives each user an owner among the nodes of their home region. Each node registers with the
+// owners, over a stream, the users who have sessions on it and the users whom its clients watch. The owner combines the
 // registrations, and sends changes and signals back on the same streams. Other regions connect to any node here.
 //
 //	session -> Tracker -> publisher ==stream==> owner ==streams==> publishers -> sessions, watchers
 //
 // # Guarantees
 //
-//   - Watchers receive the user's status and every lasting change. A reconnect within 5 s, or a new owner, is no change.
+//   - Watchers receive the user's status and every lasting change. A reconnect within 5 s, or a new owner, is no
+//     change.
 //   - A user whose home region cannot be reached is shown as unreachable.
 //   - A session gets a signal once or not at all.
 //   - Registrations expire with their stream. Streams are renewed every few minutes and start with all registrations.
+//
+// # Calls
+//
+// The signals of a call travel like typing: from the sender's node to each user's owner, and on to the nodes that have
+// the user's sessions. The server keeps no state of a call, so a crash or a failover loses only signals, which clients
+// repeat. The commit log has just the start and the end of the call (edge/internal/request/calls.go), and package
+// notify rings when it reads the start.
 //
 // # Left to others
 //

@@ -20,6 +20,57 @@
 //     single sign-on gets that name.
 //   - Only a user's home region changes their credentials, and only the region that has issued a link redeems it.
 //
+// # Registration
+//
+// A name must belong to one person in all regions, so a registration is a two-phase commit (registration.go,
+// state/claims.go):
+//
+//  1. The registering region reserves the lowercase name in every shard of every linked region, starting with itself.
+//     Package signup may allow a majority of the regions instead. A shard refuses if it knows a user with that name, in
+//     any letter case.
+//  2. The region uses up the invitation or setup link, and creates the account in its own log. That entry decides the
+//     outcome.
+//  3. A claim replaces the reservations. From then on, the name accepts only tokens that identify one of the account's
+//     devices. A device's ID names the claim, so if this account is lost with its region, its tokens aren't valid for a
+//     later account with the same name.
+//  4. An invited user joins the room. This comes last, because the name of a failed registration may go to someone
+//     else.
+//
+// If a reservation is still open after 30 s, the shard's leader asks the registering region, which aborts the
+// registration unless it has committed. If that region was removed, the claim stands if any remaining region has the
+// account.
+//
+// Regions that were never linked may have given one name to two people. When they are linked, the earlier account wins,
+// and an account wins over a user who only has a token. The loser's credentials and role are dropped, but conversations
+// follow the name.
+//
+// # Credentials and devices
+//
+// Every region stores every built-in account, as fields that merge separately: the password's hash, passkeys, the
+// e-mail address, one-time links, devices and the administrator role (state/login_fields.go). Changes of credentials
+// and redemptions of links are compare-and-set.
+//
+// A sign-in is verified against the local copy, so its duration doesn't reveal which accounts exist. The region that
+// serves the user, which may be the standby, then adds the device, unless the credential has changed meanwhile. A new
+// password signs out the earlier devices in every region, including devices that a cut-off standby signs in with the
+// old password (state/sign_outs.go).
+//
+// A recovered region may have old credentials from a backup. It signs nobody in until the shard has the database's
+// accounts, and has reconciled with the regions that respond. It changes no credential and redeems no link until it has
+// reconciled with all regions (login_requests.go). An entry records that a shard has the database's accounts; at entry
+// version 4, only the leader's memory does.
+//
+// # Revocations
+//
+// Revocations and deactivations are written to every shard, so they end a user's sessions even while the user's own
+// shard is lost. That makes it safe to keep existing sessions open during such an outage. A new sign-in reads the
+// user's shard, and fails without it.
+//
+// # Conflicting bindings
+//
+// Every region stores all bindings. If two regions have bound one account differently, an operator's latest change
+// wins, or else the earliest sign-in, and the account's tokens are revoked.
+//
 // # Left to others
 //
 // Package signup decides which regions a registration needs, and whether anything else creates users.

@@ -19,6 +19,16 @@
 //   - Memory is bounded: a shard holds only its latest rows and entries, and sends about 1 MiB of entries at a time to
 //     each voter.
 //
+// # Where to read more
+//
+//   - write_behind.go explains how a commit gets by with one sync. Only a leader with other voters writes in the
+//     background. Followers, a single voter and changes of the voters write synchronously.
+//   - tick.go explains batching. A node becomes busy at 3,500 commands a second, and stays busy until the rate falls
+//     below 3,000.
+//   - tail.go caches the latest 4,096 rows of a shard, up to 8 MiB. Feeds that are further behind read from disk.
+//   - votes.go has the rules that elections need beyond those of the Raft library.
+//   - snapshots.go copies a shard to another voter, and sparse.go lets a voter hold only some shards.
+//
 // # Left to others
 //
 // The caller decides who is a voter, with Leader.AddVoter and Leader.RemoveVoter, and supplies the transport between

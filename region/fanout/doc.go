@@ -9,6 +9,12 @@
 //
 // Every request has a deadline, and no request outlives the call that started it.
 //
+// # Round trips
+//
+// A page of the room directory takes one round trip to the farthest region, and a search takes one to the farthest
+// history region. A first sign-in takes two: one to look for the user, and one to assign their home. Single sign-on
+// adds one for the binding. make check-round-trips counts them.
+//
 // # Left to others
 //
 // The function that asks a target must return when its context ends. Package link fails a request at once if its

@@ -1,10 +1,10 @@
-// Package files stores the files that users send, in a bucket of each region that keeps them: an S3-compatible store, or
-// a folder that all nodes of the region share. The log has only the description of a file.
+// Package files stores the files that users send, in a bucket of each region that keeps them: an S3-compatible store,
+// or a folder that all nodes of the region share. The log has only the description of a file.
 //
 // An upload consists of pieces. When all have arrived, the content is checked, and becomes a file. Once it is sent, the
-// regions of its owner keep it: their home, and their standby or next home (see keepers). Other regions fetch a file when
-// a user there opens it, or when they receive its message, and cache it for some time. A file that is larger than the
-// limit of the cache is read from another region for each request.
+// regions of its owner keep it: their home, and their standby or next home (see keepers). Other regions fetch a file
+// when a user there opens it, or when they receive its message, and cache it for some time. A file that is larger than
+// the limit of the cache is read from another region for each request.
 //
 // # Guarantees
 //
@@ -20,7 +20,8 @@
 //   - A region copies a file only if it may store a conversation with it. Otherwise it streams the file to its client.
 //   - A region that has no message with a file asks the others before it serves its cached copy.
 //   - A file that was not sent is removed after a day, or when its user is erased.
-//   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have in the bucket.
+//   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have
+//     in the bucket.
 //   - The bucket takes no content while the region has pinned rooms that it may not hold.
 //   - Decoding an image takes bounded memory and time. One that needs more gets no preview or thumbnail.
 //   - With a primary key, all content and descriptions are written encrypted, and tied to their names (see vault.go).
@@ -29,6 +30,16 @@
 //   - A rotation replaces one object at a time, and brings no removed file back (see rotate.go). A region never
 //     confirms a file that a rotation is about to remove.
 //   - Thumbnails are never stored. A node serves one only while it can open the file.
+//
+// # Which regions keep a file
+//
+// The keepers of a file are its owner's home and next home, if those may store one of the file's conversations.
+// Otherwise they are the regions with members of those conversations. The sweep works toward that rule, so moves and
+// recoveries need no steps for files. A file's description records its conversations, so that a missing message is
+// never mistaken for a deleted one.
+//
+// keep.go has the rule, give_up.go explains how a region safely gives up a file, and hold.go why a deleted file is held
+// for a while.
 //
 // # Left to others
 //

@@ -2,6 +2,9 @@
 // database, or, below a replica's history start, in another region. It serves pages, searches and users'
 // activity, and backfills replicas.
 //
+// A replica's history start is the cursor below which it has no events, and its history region is the region that has
+// them. If that region was removed, older pages come from all regions that have some of the events.
+//
 // # Guarantees
 //
 //   - A page has the same events in every region that has replicated them, wherever they are stored.

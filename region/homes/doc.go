@@ -14,6 +14,18 @@
 //   - A region drops a replica only when the user's new home has all of its events.
 //   - Only the standby of a region decides that the region is lost, and when it is back.
 //
+// # Choosing a home
+//
+// A user's home is the region that their token names, or else the region where they first sign in. Two regions may see
+// that first sign-in at the same time, so the first region by name assigns the home for all (sign_in.go). Nothing waits
+// for a region that has been silent for standby_after.
+//
+// # Moves and standbys
+//
+// A move copies the user's conversations to the new home, switches the home, tells all regions, and drops the replicas
+// that are no longer needed (move.go). To the commit log, a standby is the destination of a move that never completes
+// (standby.go). The standby tries all detours before it takes over (failover.go).
+//
 // # Left to others
 //
 // Package history backfills the replicas of a new home or a standby. Package edge disconnects the clients of users

@@ -1,8 +1,8 @@
 // Package link connects a region with the other regions. It replicates their logs, answers their requests, and relays
 // the frames of roaming clients.
 //
-// For each other region and shard, one reader follows the log there, from the position in this region's log. It writes the
-// rows for this region in one entry with the new position. Without a valid position, the regions reconcile first.
+// For each other region and shard, one reader follows the log there, from the position in this region's log. It writes
+// the rows for this region in one entry with the new position. Without a valid position, the regions reconcile first.
 //
 // All calls to a region go through its router (router.go), which probes the direct link. If that is broken or slow, the
 // router takes a detour: a third region copies the bytes of the connection (tunnel_service.go).
@@ -21,9 +21,36 @@
 //     returns when the link has been good for a while. With many links, several that break at once may take longer.
 //   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
+// # What a link carries
+//
+// A region sends its own events. It relays the events of other regions only to replicas that their sender didn't know
+// of, except for deletions and restrictions, which it always relays.
+//
+// Messages, edits, reactions and read marks wake only the links of regions that have the conversation. The other
+// regions learn the new position once a minute, so that the rows can be compacted. Every other row, such as a join, is
+// reported to all regions within a second, because decisions about access depend on how far a region has read. See
+// commitlog/tail.go.
+//
+// When the first member from a region joins a conversation, that region starts its replica from a snapshot, which has
+// no events. Package history reads the older ones from another region.
+//
+// A reader has no valid position in a new region, or after a bootstrap, a compaction or an upgrade. state/reconcile.go
+// explains how the regions then compare their states, and lost_regions.go why they also do so when a third region is
+// lost.
+//
+// # Detours and outages
+//
+// A node that carries a detour connects only to addresses in its own links setting. When the path changes, streams
+// resume on the new path, and other calls get a minute to finish on the old one.
+//
+// A region that goes down delays requests for about 3 s, or 5 s on a quiet link, until its connection is lost and none
+// of its addresses answers. Requests in progress then end, and new ones fail at once. A node that can't reach its own
+// leaders responds to another region's lookups within 40 ms, with what it has.
+//
 // # Left to others
 //
-// Events that another region has accepted are not checked for permissions again. Package transport encrypts connections.
+// Events that another region has accepted are not checked for permissions again. Package transport encrypts
+// connections.
 //
 // # Ownership
 //

@@ -13,6 +13,26 @@
 //     without knowing of it, or after 24 hours.
 //   - A deletion finishes, whichever node leads its shard next.
 //
+// # Which region lists a room
+//
+// A region without a member of a room gets no events, so its copy may be stale. A region therefore lists a room, and
+// admits users to it, only while it has a member there, or if the room is empty and its last member left in that
+// region.
+//
+// Registering a user also lists them as a newcomer (state/public_rooms.go). The leader of the user's shard adds
+// newcomers to the default rooms, and retries while a region is unreachable.
+//
+// # Deleting a room
+//
+//  1. The room is hidden, because another region may have withdrawn the authority of whoever deleted it, and would then
+//     restore it. Users see a deleted room, but its memberships, replicas and moves carry on (state/hidden_rooms.go).
+//  2. The deleting region makes the deletion final once all linked regions have confirmed it (finalizer.go). After 24
+//     hours, any region that has the room hidden stops waiting for confirmations. A recovery restarts those 24 hours,
+//     and a new leader first gives its links ten minutes to catch up.
+//  3. The final deletion leaves a tombstone, which goes to every region in the room's zone and to the database. The
+//     tombstone ends the memberships, and discards whatever arrives later. The events are then removed in steps
+//     (state/room_deletion.go).
+//
 // # Left to others
 //
 // Package state keeps the directory, decides who may join, and sends deletions to the other regions. Package

@@ -9,12 +9,22 @@
 //   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Bad data holds up neither that restore nor later rows. Backlog names it, and it is retried.
-//   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks, up
-//     to Config.MaxBacklogBytes.
+//   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks,
+//     up to Config.MaxBacklogBytes.
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
 //     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
 //   - After Migrate, the database no longer samples content for its statistics. CheckStatistics reports exceptions.
-//   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same way.
+//   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same
+//     way.
+//
+// # Writing and restoring
+//
+// The leader of each shard writes the shard's rows, the records that they have changed, and its new position in one
+// transaction (writer.go, records.go). The log then trims the content that is older than log.keep.
+//
+// A restore first brings back the records that end access, such as revocations. Each conversation follows, and then the
+// other records (restore.go). state/database.go explains what happens when the restored data is older than what the log
+// has received meanwhile.
 //
 // # Left to others
 //

@@ -2,7 +2,65 @@
 //
 // Draw turns a seed into a Scenario: regions, users, requests and faults. Run plays it on real nodes (see worldtest),
 // repairs the faults, and returns each Violation of a Promise. Shrink reduces a failing scenario to the steps that
-// matter. docs/internals/testing.md says how to run it, and how to read a scenario.
+// matter. docs/internals/testing.md says how to run it.
+//
+// # Promises
+//
+// A scenario has three to five regions with their users, owners and administrators, and requests of every kind that
+// changes state. Between the requests come faults: cut links, isolation in the middle of a request, crashes, wrong
+// clocks, standby takeovers, moves of users, and the loss of a region's disks. A run checks these promises:
+//
+//   - regions-agree: All users and operators see the same members, settings, history and accounts.
+//   - exactly-once: An acknowledged message exists once, with its file, unless only a destroyed disk had it.
+//   - in-order: No client has received an event twice, out of order or after a gap.
+//   - decisions-stand: An acknowledged change stands until a change that has seen it replaces it, unless its author's
+//     rights were withdrawn concurrently.
+//   - restrictions-win: Nobody holds a right that was withdrawn, unless a region that knew of the withdrawal granted it
+//     again. A replaced password signs nobody in. A bot's token or an invitation ends with any revocation or
+//     deactivation of its creator that its region hadn't seen.
+//   - deleted-for-good: Deleted and erased messages stay empty.
+//   - only-members-read: Nobody has received a message whose region knew that they were excluded, unless they were
+//     readmitted.
+//   - stays-in-zone: No disk outside the zone has a pinned room's name, topic, messages or files.
+//   - one-name: No two people have the same username, unless a destroyed disk made a region forget the name.
+//   - moves-are-invisible: A move or a failover in an otherwise healthy world changes nothing that a user sees,
+//     including unread counts, threads, activity and search.
+//   - work-finishes: Nodes start, links catch up, requests succeed, deleted rooms are restored or destroyed, and parley
+//     status lists no problem.
+//
+// excludedCommands in scenarios_test.go lists the commands that the simulation never causes, with the reason for each.
+//
+// # Read a scenario
+//
+// make simulate uses one core, and tries roughly 25 scenarios a minute. It shrinks each new violation, which can take a
+// few minutes, and saves the result in .tools/simulate. If a node panics, the scenario is in
+// .tools/simulate/latest.txt. This is a shrunk scenario:
+//
+//	# seed 282569410
+//	# "member room7 ben" is "", want "yes" after "ann@cc add room7 ben"
+//	breaks decisions-stand: member after a void decision
+//	regions aa cc
+//	delay 40ms
+//	user ann cc
+//	user ben cc
+//
+//	ann@cc create room7 private
+//	ann@cc add room7 ben
+//	settle
+//	isolate cc
+//	ann@cc remove room7 ben
+//	operator@aa deactivate ann
+//
+// The first lines name the broken promise and describe the world. Each step is then a fault, or a request with its
+// sender and the region where they connect. The step "settle" waits until all regions have everything, and "repair"
+// ends all faults. Here ann removes ben while an operator on the other side of a partition deactivates her, so the
+// removal must not count.
+//
+// # Known failures
+//
+// To record a bug that isn't fixed yet, put its scenario in testdata/known. Each file there must still break the
+// promises that it lists, so the gate fails once the bug is fixed. make simulate counts such violations without
+// failing, unless you pass BLIND=1. A known failure can hide another bug that causes the same kind of violation.
 //
 // # Add a request
 //

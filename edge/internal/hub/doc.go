@@ -13,6 +13,23 @@
 //   - A delivery never waits for a client. The events of a batch usually reach each client in one write.
 //   - A lost shard delays nothing of the other shards.
 //
+// # From replay to live delivery
+//
+// The hub's feeds carry only the conversations that have a member connected to this node (subscription.go). A new
+// session gets the heads of its conversations through those same feeds, so no event can fall between the replay and
+// live delivery. cluster/attach.go does that with one request to each node that leads shards.
+//
+// A session keeps a replay position for each conversation in which it differs from the hub (replay.go):
+//
+//   - A session is behind if its client resumed from an older cursor, or if its queue is full, at 256 messages or 1
+//     MiB. The hub stops queueing for the session, which reads the missing events from the state. If it has missed more
+//     than 1,000 events, the client gets a gap frame instead.
+//   - A session is ahead if its client came from a region that had more events. The hub skips those events when they
+//     arrive.
+//
+// The hub queues a whole batch of rows under its lock, releases the lock, and then writes once to each socket without
+// blocking.
+//
 // # Left to others
 //
 // Package commitlog checks permissions and orders events. Package presence knows the status of users. Package sendqueue

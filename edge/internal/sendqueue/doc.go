@@ -7,8 +7,12 @@
 //
 //   - Events and read marks wait for Group.Flush, which writes to ready sockets inline. A sent frame waits for its
 //     event, for maxSentDelay at most.
-//   - One pacer writes the events of large rooms, and another the statuses of watched users.
-//   - A worker writes everything else, and takes over if a client is not ready or is not an InlineClient.
+//   - One pacer writes the events of rooms with 256 or more members on this node, so that other rooms don't wait behind
+//     thousands of writes. Another writes the statuses of watched users. It rests for up to 250 ms between rounds, so
+//     that thousands of sign-ins cost each watcher only a few writes.
+//   - A worker writes everything else. It also takes over if a queue is long, or if a client is not ready or is not an
+//     InlineClient. Clients that are relayed or use HTTP always need a worker, as do all clients on systems other than
+//     Linux.
 //
 // # Guarantees
 //

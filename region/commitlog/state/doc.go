@@ -15,6 +15,75 @@
 //   - A replicated record goes only to its audience, within its zone. record_kinds.go declares each kind.
 //   - Invalid commands and invalid replicated items are refused. They never make Apply fail.
 //
+// # Finding your way
+//
+// apply.go applies an entry, commands.go registers the commands, and versions.go has the entry version that each
+// feature needs. Most features have a file whose header comment explains the design. The sections below connect the
+// features that span several files.
+//
+// # Replicated records
+//
+// Records, such as profiles and revocations, travel between regions beside the events, and merge in any order.
+// record_kinds.go declares each kind's key, merge rule, audience, zone and restore step. fields.go explains how
+// profiles and settings merge field by field, and the two cases in which that loses a concurrent change. Read marks
+// (read_mark.go) and thread marks (thread_mark.go) also merge in any order.
+//
+// # Conflicting decisions
+//
+// A decision is a grant or a restriction of rights: a join, leave, role, ban or setting in a room (decisions.go), or a
+// deactivation, reactivation, promotion or demotion of an account (account_decisions.go). Regions settle decisions that
+// they took during a partition like this:
+//
+//  1. Each decision carries its basis: its author's rank, and what its region had seen (basis.go).
+//  2. A region applies a replicated decision by its stamp, and compares it with the concurrent decisions that the
+//     region has. Usually there is no conflict.
+//  3. If there is one, package authority judges all decisions of the room again. The region writes undo events for
+//     whatever differs from the verdict, in the same entry (conflicts.go, undo.go).
+//  4. If a decision from a third region later changes the verdict, the region writes further undo events. Undo events
+//     themselves have no say in a verdict.
+//
+// A region that deactivates or demotes a user may not have that user's rooms, so it can't name the events that it has
+// seen there. Instead it records how far it had read each region's log. The user's decisions in later rows count as
+// concurrent.
+//
+// A snapshot has only the latest 2,000 decisions of a room, so a new replica leaves older conflicts to the other
+// regions. grants.go has the narrower rule of entry version 4.
+//
+// Some grants are records instead of events: one-time links, retention policies, bots and invitations. Each carries a
+// warrant, which names the role or token that it rests on (warrants.go). A void grant of this kind ends for good, even
+// if the withdrawal of that role or token later turns out to be void itself.
+//
+// # How access ends
+//
+// Other kinds of access need no verdict, because they end together with whatever they rest on:
+//
+//   - Revoking a token ends the sessions, push subscriptions and digest address that were set up with the token
+//     (deliveries.go).
+//   - Signing out all of a user's devices starts a new epoch. That ends the devices, one-time links, bots' tokens,
+//     invitations, push subscriptions and digest address of earlier epochs (epochs.go, sign_outs.go).
+//   - Deactivating an account ends its tokens, bots, invitations and one-time links, even if the deactivation is void
+//     (account.go).
+//   - Leaving a room ends the member's invitations to that room, even if the leave is void (invitation.go).
+//
+// spent_invitations.go explains why restoring a backup doesn't revive an invitation.
+//
+// # End-to-end encryption
+//
+// Clients do all cryptography. The state keeps plain text out of encrypted conversations (end_to_end.go), and stores
+// the clients' signed records without verifying them. signed_records.go explains their quotas,
+// signed_records_reserve.go what protects a user whose quota a thief has filled, and replicate_record_sets.go which
+// regions get them. The server checks signatures in one place only: package accounts does so to choose the records that
+// outlast an erasure.
+//
+// # Storage and deletion
+//
+//   - compact.go drops old rows, and trim.go drops content that the database has.
+//   - database_records.go defines the records that the database keeps, and database.go restores a recovered log from
+//     it.
+//   - purge.go explains why rows refer to content instead of copying it.
+//   - retention.go and expire.go delete old messages, and guard against wrong clocks.
+//   - hidden_rooms.go and room_deletion.go are the two stages of deleting a room.
+//
 // # Left to others
 //
 // Writes do not wait for the disk. After a crash the state may be older than Raft's log, which applies the rest again;

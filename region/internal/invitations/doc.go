@@ -1,7 +1,11 @@
 // Package invitations creates, redeems, revokes and moves invitations to rooms.
 //
-// The token of an invitation names the region that created it. The invitation moves with its creator, and the former
-// region forwards requests. If that region was removed or is unreachable, the other regions are asked who has it.
+// The home region of an invitation's creator counts its uses. The token of an invitation names the region that created
+// it. The invitation moves with its creator, and the former region forwards requests. If that region was removed or is
+// unreachable, the other regions are asked who has it.
+//
+// An invitation is stored in its room's shard, but ends with its creator's epoch (state/epochs.go), which is in the
+// creator's shard. So a join first reads that epoch, and fails while the creator's shard is unavailable.
 //
 // # Guarantees
 //
