@@ -17,6 +17,10 @@
 //
 // The stores count and rewrite their objects through keyring.Rotation.
 //
+// # Edge cases and reasons
+//
+//   - Stores count their objects by key again whenever the keys change, and once a day.
+//
 // # Ownership
 //
 // Run is the only goroutine. Changes to the keys in use are compare-and-set, so any node may make them.

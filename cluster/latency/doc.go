@@ -26,6 +26,11 @@
 // Nothing waits for this package. If the log cannot be written for an hour, older measurements of requests are dropped.
 // A node that crashes loses its latest minute of them.
 //
+// # Edge cases and reasons
+//
+//   - Catch-ups leave out time that a client spent in the background, asleep or offline, and backlogs of over 1,000
+//     events in a conversation. They have the same limits as waits.
+//
 // # Ownership
 //
 // A Recorder belongs to one node and is safe for concurrent use. Close writes what is left and ends its goroutines.

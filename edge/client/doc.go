@@ -19,6 +19,12 @@
 // event of each origin before that. Use History for earlier events. Requests other than messages are not repeated. Two
 // events with the same From and Key are one message that two regions have accepted; the application must merge them.
 //
+// # Edge cases and reasons
+//
+//   - If a room has a member named here or channel, the web client treats the typed name as a mention of that member,
+//     and the terminal client as a mention of the room. Both clients resolve display names in mentions only in rooms of
+//     up to 200 members, because the server doesn't resolve them.
+//
 // # Ownership
 //
 // One goroutine connects, reads, and calls all handlers. It owns the conversations. Another one writes, and a third probes.

@@ -35,6 +35,11 @@
 // voters, Peers. The package does not know clients, nodes or links. After the loss of most voters, an operator runs
 // Recover with the data of the surviving voters or a backup.
 //
+// # Edge cases and reasons
+//
+//   - If the disk is full at shutdown, the node exits within 5 s without flushing its state, and replays the commit log
+//     at its next start.
+//
 // # Ownership
 //
 // A Log owns its folder. Each shard has goroutines that watch the leadership and the voters, one that writes the

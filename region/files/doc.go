@@ -46,6 +46,12 @@
 // The log knows which messages use a file, and which files were deleted. Package edge checks whether a user may send or
 // open a file.
 //
+// # Edge cases and reasons
+//
+//   - File storage that is declared outside a pinned room's zone rejects uploads for every room, because a file is
+//     uploaded before the message that names its room is sent. Nodes that need a remote file at the same time each
+//     fetch it.
+//
 // # Ownership
 //
 // The leader of a shard removes the files of its messages. The leader of shard 0 also sweeps the bucket, rotates its

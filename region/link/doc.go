@@ -52,6 +52,10 @@
 // Events that another region has accepted are not checked for permissions again. Package transport encrypts
 // connections.
 //
+// # Edge cases and reasons
+//
+//   - A one-way cut stalls TCP, so it is recorded as an incident in both directions.
+//
 // # Ownership
 //
 // Links owns its connections and readers. Close ends them. A Service only counts its tunnels. Links.mu is locked

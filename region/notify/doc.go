@@ -33,6 +33,15 @@
 //
 // The log stores the settings of users and the notices. Package presence knows who is active. Package edge changes settings.
 //
+// # Edge cases and reasons
+//
+//   - If a home region and its standby can't reach each other, the standby sends the notifications for the messages
+//     that both have. The home region sends them instead if the standby is isolated, and an isolated region holds its
+//     notifications until it reconnects. Both regions may send what was due in the first 3 s and, with only two
+//     regions, what is due after 10 minutes.
+//   - A read conversation is not dismissed by a push, because browsers penalize pushes that show nothing.
+//   - After a recovery without a standby, a user may miss a pending notification or get one twice.
+//
 // # Ownership
 //
 // A worker has one goroutine that reads the log of a shard, one that decides, and up to twice maxSends that send. They end with

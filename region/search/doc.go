@@ -22,6 +22,11 @@
 // ends when no other one can have later matches. The lists have the places of the words in the messages, for phrases
 // and ranks.
 //
+// # Edge cases and reasons
+//
+//   - Parley has its own index because bleve was too slow. On two AMD EPYC cores, bleve took 0.2 ms to index a message,
+//     and 0.4 to 1.1 s to find a common word among 300,000 messages.
+//
 // # Ownership
 //
 // Indexes has a goroutine for each shard, which alone writes its index. Close ends them. Any goroutine may search.

@@ -30,6 +30,13 @@
 //
 // The log decides about conversations. Callers check who may read them.
 //
+// # Edge cases and reasons
+//
+//   - A new leader that can't reach the database may overcount the backlog by a minute of rows.
+//   - In the events table, the bits of ts above the low 42 are the epoch, which is usually 0. In the speed table, the
+//     column "what" is "delivery", its parts "commit" and "hand", the requests "connect" and "send", the clients'
+//     "wait", or a region's "probe" of the source. A key rotation keeps one connection busy for a third of the time.
+//
 // # Ownership
 //
 // A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy

@@ -19,6 +19,10 @@
 //   - A web page cannot call the API: requests need a JSON content type, and DNS rebinding is detected by host name.
 //     The SLO report is the only page for browsers, and the only path that accepts a credential as a Basic password.
 //
+// # Edge cases and reasons
+//
+//   - In an /undo entry of the audit log, the request has "pinned":true instead of a pinned room's ID.
+//
 // # Ownership
 //
 // The node owns everything in a Backend, and closes it after the admin listener. The only state that outlives a

@@ -16,6 +16,12 @@
 //
 // The latencies have an error of at most 1 %, which the sketches of package slo cause.
 //
+// # Edge cases and reasons
+//
+//   - If the objectives file has no availability objective, reports add one of 99.9%. Late messages are attributed to
+//     causes by the second only if they exceeded the node's own admin.objectives_file. With stricter objectives, or
+//     records of an earlier release, attribution is by the minute.
+//
 // # Ownership
 //
 // A Builder is not safe for concurrent use. A Report does not refer to its Builder.

@@ -21,6 +21,12 @@
 // sets.go keeps the records in step with the server, trust.go has what a device has decided about root keys, and
 // store.go keeps both on disk. The other files are the API.
 //
+// # Edge cases and reasons
+//
+//   - Regions share no order of changes, so the protocol has no group keys or sessions. A stolen token can upload a
+//     root record, and a stolen device can sign any other, so no rule may let a record's time, number or list lock the
+//     user out or hide a message.
+//
 // # Ownership
 //
 // Methods may wait for the server, so a client's handlers must not call them: use an [Inbox]. One goroutine follows the

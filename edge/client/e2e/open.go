@@ -38,8 +38,8 @@ func (d *Device) Open(ctx context.Context, e *event.Event) (*Message, error) {
 	return d.openEvent(ctx, e, false)
 }
 
-// OpenSummary is Open for the places where the server gives a message the data of its latest edit: pins, activity, and
-// a conversation's last event.
+// OpenSummary is Open for the places where the server gives a message the data of its latest edit: pins, activity, a
+// conversation's last event, and wire.History with Message.
 func (d *Device) OpenSummary(ctx context.Context, e *event.Event) (*Message, error) {
 	return d.openEvent(ctx, e, true)
 }

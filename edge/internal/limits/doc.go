@@ -15,6 +15,11 @@
 //
 // The package only counts and decides. Packages request and edge send the errors and close the connections.
 //
+// # Edge cases and reasons
+//
+//   - A roaming client's rates are counted at the node that serves it in its home region. Frames posted to streams have
+//     their own allowance under limits.connections_per_address, apart from the streams themselves.
+//
 // # Ownership
 //
 // BadFrames and FloodDetector belong to the goroutine that reads from a client. All other types are safe for concurrent

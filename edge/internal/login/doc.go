@@ -19,6 +19,12 @@
 //
 // Package accounts stores accounts, claims their names, redeems one-time links and forwards changes to the user's home.
 //
+// # Edge cases and reasons
+//
+//   - Signing out a browser leaves the terminals that it approved signed in, unless the region that handles the sign-
+//     out doesn't know of a terminal yet. That terminal, and any that it approved, is signed out when the regions
+//     reconnect.
+//
 // # Ownership
 //
 // A Handler is safe for concurrent use. The throttle's lock is the only one, and is not held during I/O. Run sends the

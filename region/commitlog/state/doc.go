@@ -89,6 +89,12 @@
 // Writes do not wait for the disk. After a crash the state may be older than Raft's log, which applies the rest again;
 // Flush makes the state durable. The package does not elect leaders and sends nothing.
 //
+// # Edge cases and reasons
+//
+//   - A member whom an undo adds back keeps their read mark and seniority, unless a void join had already added them
+//     back and marked the room as read. An undo can add back a bot that was deleted meanwhile. Its token stays invalid,
+//     and a new bot with the same name starts without its rooms.
+//
 // # Ownership
 //
 // Apply and Restore belong to the goroutine that applies Raft's log. Any number of goroutines may read at any time.

@@ -157,7 +157,7 @@ export interface Sealed {
 export interface OpenOptions {
   /** The conversation, if the event doesn't name it. */
   conv?: string;
-  /** The event is from `last`, `pins` or `activity`, where a message carries its latest edit. */
+  /** The event is from `last`, `pins`, `activity` or `history` with `message`, where a message carries its latest edit. */
   summary?: boolean;
   /** The event that `ref` names, if you have it. */
   target?: Pick<Event, 'from' | 'key'>;
