@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"net"
 	"slices"
@@ -80,11 +81,23 @@ func Start(cfg Config) (*Manager, error) {
 	close(ready)
 	var ctx context.Context
 	ctx, m.cancel = context.WithCancel(context.Background())
-	if err := m.magic.ManageAsync(ctx, []string{cfg.Name}); err != nil {
+	if err := m.manage(ctx); err != nil {
 		m.Close()
 		return nil, fmt.Errorf("%w: if the stored certificate is damaged, remove %s", err, cfg.Storage)
 	}
 	return m, nil
+}
+
+// manage loads the stored certificate before it returns. ManageAsync would leave a restarted node without one at first.
+func (m *Manager) manage(ctx context.Context) error {
+	_, err := m.magic.CacheManagedCertificate(ctx, m.cfg.Name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return m.magic.ManageAsync(ctx, []string{m.cfg.Name})
+	}
+	if err == nil { // it may have expired while the node was down
+		go m.cache.RenewManagedCertificates(ctx) //nolint:errcheck // it logs, and the library's timer repeats it
+	}
+	return err
 }
 
 // libraryLogger returns a logger that passes the library's errors on. Its warnings need no operator.

@@ -73,6 +73,7 @@ func TestCertificateIsRenewedAndOutlastsTheAuthority(t *testing.T) {
 
 	l, address = listen(t)
 	restarted := serve(t, l, a, Config{Storage: dir})
+	require.NotNil(t, restarted.Certificate(), "before the first client")
 	stored, err := a.Handshake(t, address)
 	require.NoError(t, err)
 	require.Equal(t, stored, restarted.Certificate())
