@@ -47,7 +47,7 @@ export class Actions {
   // with calls f with a message that can be acted on.
   with(id, f) {
     const item = this.view.items.find((i) => i.id === id);
-    if (item && !item.deleted && this.view.conversation.isActive) f(item);
+    if (item && !item.deleted && this.view.conversation?.isActive) f(item);
   }
 
   reply(id) {
