@@ -245,6 +245,7 @@ step('an encrypted direct conversation stands beside the plain one, and takes fo
   await alice.send('secret direct');
   await alice.choose('Plans');
   await alice.act('secret files', 'Forward…');
+  await alice.page.locator('.targets li').first().waitFor();
   assert.equal(await alice.page.locator('.targets li').count(), 2, 'only the encrypted ones');
   await alice.page.getByRole('button', { name: /^Send to bob, encrypted/i }).click();
   await alice.page.getByRole('button', { name: /^Sent to bob/i }).waitFor();

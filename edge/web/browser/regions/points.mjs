@@ -92,7 +92,7 @@ async function scripts() {
   await alice.page.getByText('This message is too long. Shorten it by 808 characters.').waitFor();
   await alice.send('שלום לכולם');
   await all((p) => p.receives('שלום לכולם'));
-  assert.equal(await carol.conv('שלום').locator('.side .conv-title').evaluate((title) => getComputedStyle(title).direction), 'rtl');
+  assert.equal(await carol.conv('שלום').locator('.conv-title').evaluate((title) => getComputedStyle(title).direction), 'rtl');
   const message = await bob.message('שלום לכולם').getAttribute('data-id');
   for (const [name, text] of [['bob', '❤'], ['carol', '❤️'], ['carol', 'w'.repeat(16_000)]]) await post(name, `${idOf(alice)}/messages/${message}/reactions`, { text });
   await all((p) => eventually(async () => assert.deepEqual((await p.reactions('שלום לכולם')).map(([text, n]) => [text, n]), [['❤️', 2], [`${'w'.repeat(24)}…`, 1]])));

@@ -19,6 +19,7 @@ const browseUntil = (person, locator) => eventually(async () => {
   if (await person.page.locator('dialog').count() > 0) await button(person, 'Close').click();
   await noDialog(person);
   await button(person, 'Browse rooms').click();
+  await person.page.getByRole('dialog').waitFor();
   await person.page.getByRole('dialog').getByText('Loading…').waitFor({ state: 'detached' });
   assert.ok(await locator.isVisible());
 });
