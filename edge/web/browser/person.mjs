@@ -162,3 +162,10 @@ export async function eventually(f) {
     await new Promise((resolve) => { setTimeout(resolve, 50); });
   }
 }
+
+/** Lists the notifications of a page's origin. It takes the lock that the client takes, or Chromium could lose one. */
+export const notificationsOf = (page) => page.evaluate(async () => {
+  const worker = await navigator.serviceWorker.ready;
+  const shown = await navigator.locks.request('notifications', () => worker.getNotifications());
+  return shown.map(({ title, body, requireInteraction }) => ({ title, body, requireInteraction }));
+});

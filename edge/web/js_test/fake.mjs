@@ -48,6 +48,19 @@ export async function settle() {
   for (let i = 0; i < 20; i++) await null;
 }
 
+/** Gives the modules a navigator whose Web Locks all share one queue, and returns it. */
+export function withLocks() {
+  let last = Promise.resolve();
+  const request = (...args) => {
+    const done = last.then(args.at(-1));
+    last = done.catch(() => {});
+    return done;
+  };
+  const value = { locks: { request } };
+  Object.defineProperty(globalThis, 'navigator', { value, configurable: true });
+  return value;
+}
+
 // sockets returns a WebSocket class that notes every socket made.
 export function sockets() {
   const all = [];

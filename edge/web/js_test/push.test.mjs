@@ -1,23 +1,30 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
-import { closeRead } from '../static/js/state/push.mjs';
-import { CONV, conversation, settle, Tab, US } from './fake.mjs';
+import { closeRead, listShown } from '../static/js/state/push.mjs';
+import { CONV, conversation, settle, Tab, US, withLocks } from './fake.mjs';
 
+const navigator = withLocks();
 const ALICE = { user: 'alice', key: 'BPk', secret: 'of-alice' };
 const BOB = { user: 'bob', key: 'BPk', secret: 'of-bob' };
 
-/** Stands in for a ServiceWorkerRegistration. */
+/** Stands in for a ServiceWorkerRegistration. Like Chromium, it forgets what is being shown while it is listed. */
 class Registration {
   shown = new Map(); // by tag
+  #showing = new Set();
   pushManager = { subscribe: async ({ applicationServerKey }) => ({ endpoint: `for ${applicationServerKey}` }) };
 
   async showNotification(_title, { tag, ...options }) {
+    this.#showing.add(tag);
+    await setImmediate();
+    if (!this.#showing.delete(tag)) return;
     this.shown.set(tag, { tag, ...options, close: () => this.shown.delete(tag) });
   }
 
   async getNotifications({ tag } = {}) {
+    this.#showing.clear();
     return [...this.shown.values()].filter((notification) => !tag || notification.tag === tag);
   }
 }
@@ -29,6 +36,7 @@ function startWorker(subscribers, respond, setTimeout = (f) => f()) {
   runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
     AbortSignal,
     URLSearchParams,
+    navigator,
     registration,
     addEventListener: (type, listener) => listeners.set(type, listener),
     caches: { open: async () => cache },
@@ -55,6 +63,14 @@ test('a push closes the other notifications that were read elsewhere', async () 
   assert.deepEqual(worker.shown(), ['cake', 'milk']);
 });
 
+test('no notification is lost if pushes arrive together, or while a page lists them', async () => {
+  const worker = startWorker([], () => {});
+  const pushes = [worker.push('tea', 'us/1'), worker.push('cake', 'us/2')];
+  await settle();
+  await Promise.all([...pushes, listShown(worker.registration)]);
+  assert.deepEqual(worker.shown(), ['tea', 'cake']);
+});
+
 test('a push is shown even if the server is unreachable', async () => {
   const worker = startWorker([ALICE], () => { throw new TypeError('offline'); });
   await worker.push('tea', 'us/1');
@@ -68,7 +84,7 @@ test('a ringing push stays on screen until it is over, or a missed call replaces
   const push = (content) => worker.fire('push', { data: { json: () => content } });
   const pushes = ['tea', 'cake'].map((conv) => push({ conv, event: 'us/1', call: 'ringing' }));
   const shown = () => [...worker.registration.shown.values()].map((n) => [n.body, Boolean(n.requireInteraction)]);
-  await settle();
+  while (timers.length < 2) await setImmediate();
   assert.deepEqual(shown(), [['Incoming call', true], ['Incoming call', true]]);
   await push({ conv: 'tea', event: 'us/2', count: 1, call: 'missed' });
   for (const timer of timers) timer();

@@ -7,8 +7,9 @@ import { itemsOf, unsentEvent } from '../static/js/state/items.mjs';
 import { closeRead } from '../static/js/state/push.mjs';
 import { Thread } from '../static/js/state/replies.mjs';
 import { roomItems } from '../static/js/state/summaries.mjs';
-import { CONV, conversation, EU, event, Tab, US } from './fake.mjs';
+import { CONV, conversation, EU, event, Tab, US, withLocks } from './fake.mjs';
 
+const navigator = withLocks();
 const ROOT = `${US}/3`;
 const root = () => event(US, 3, 30);
 const reply = (origin, seq, ts, more) => event(origin, seq, ts, { ref: ROOT, in_thread: true, ...more });
@@ -293,6 +294,8 @@ test('a click on the push of a reply opens its thread, with or without an open p
   const [listeners, windows, opened] = [{}, [], []];
   let notification;
   runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
+    AbortSignal,
+    navigator,
     addEventListener: (type, f) => { listeners[type] = f; },
     caches: { open: async () => ({ keys: async () => [] }) },
     clients: { matchAll: async () => windows, openWindow: (url) => opened.push(url) },

@@ -9,7 +9,7 @@ const RING_FOR = 45_000; // ms
 const MAX_SHOWN = 50; // messages in a request to /v1/push/read
 const FILES = /\/s\/[0-9a-f]{20}\/[\w./-]+/g;
 const FIXED = ['/reload.js', '/manifest.webmanifest'];
-const PATIENCE = 4000; // ms for which the network may delay a page that is kept
+const PATIENCE = 4000; // ms for which the network may delay a page that is kept, or a page a notification
 
 addEventListener('install', (event) => event.waitUntil(fetch('/').then(keep).then(() => skipWaiting())));
 addEventListener('activate', (event) => event.waitUntil(clients.claim()));
@@ -61,6 +61,18 @@ addEventListener('push', (event) => {
   event.waitUntil(content.call === 'ringing' ? ring(content) : show(content).then(() => closeRead(content.conv)));
 });
 
+/**
+ * Runs f while no page or other push shows or lists notifications. Chromium forgets a notification that is listed while
+ * it is being shown, and then nothing can close or open it. A page that hangs delays a push only briefly.
+ * @template T
+ * @param {() => Promise<T>} f
+ * @returns {Promise<T>}
+ */
+const inTurn = (f) => navigator.locks.request('notifications', { signal: AbortSignal.timeout(PATIENCE) }, f)
+  .catch((error) => (error.name === 'TimeoutError' ? f() : Promise.reject(error)));
+const listShown = (filter) => inTurn(() => registration.getNotifications(filter));
+const display = (title, options) => inTurn(() => registration.showNotification(title, options));
+
 async function iconUrl() {
   const kept = await (await caches.open(CACHE)).keys();
   return kept.find(({ url }) => url.endsWith('/icon-192.png'))?.url;
@@ -75,15 +87,15 @@ async function ring({ conv, event, title = 'Parley', text = 'Incoming call' }) {
   const options = { icon: await iconUrl(), tag: conv };
   const ringsUntil = Date.now() + RING_FOR;
   const urgent = { renotify: true, requireInteraction: true, vibrate: [400, 200, 400] };
-  await registration.showNotification(title, { ...options, ...urgent, body: text, data: { conv, event, ringsUntil } });
+  await display(title, { ...options, ...urgent, body: text, data: { conv, event, ringsUntil } });
   await new Promise((resolve) => { setTimeout(resolve, RING_FOR); });
-  const [shown] = await registration.getNotifications({ tag: conv });
+  const [shown] = await listShown({ tag: conv });
   if (shown?.data.ringsUntil !== ringsUntil) return;
-  await registration.showNotification(title, { ...options, body: 'Called you', silent: true, data: { conv, event } });
+  await display(title, { ...options, body: 'Called you', silent: true, data: { conv, event } });
 }
 
 async function show({ conv, read, title, from, text, event, thread, count, call }) {
-  const shown = await registration.getNotifications({ tag: conv });
+  const shown = await listShown({ tag: conv });
   if (read) {
     for (const notification of shown) notification.close();
     return;
@@ -95,7 +107,7 @@ async function show({ conv, read, title, from, text, event, thread, count, call 
   const icon = await iconUrl();
   const isRepeat = event !== undefined && shown.some(({ data }) => data.event === event); // a page has shown it, or the server repeats it
   const data = { conv, event, ...(thread && { thread }) };
-  await registration.showNotification(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data });
+  await display(title || 'Parley', { body, icon, tag: conv, renotify: !isRepeat, data });
 }
 
 /** @typedef {{user: string, key: string, secret: string}} Subscriber */
@@ -125,7 +137,7 @@ function ask({ user, secret }, name, { query = [], ...options }) {
  * @param {string} latest the conversation of that push
  */
 async function closeRead(latest) {
-  const shown = async () => (await registration.getNotifications())
+  const shown = async () => (await listShown())
     .filter(({ data }) => data?.event && !data.ringsUntil && data.conv !== latest);
   const nameOf = ({ data }) => `${data.conv}/${data.event}`;
   const query = (await shown()).slice(0, MAX_SHOWN).map((notification) => ['message', nameOf(notification)]);

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { check } from '../accessible.mjs';
-import { eventually } from '../person.mjs';
+import { eventually, notificationsOf } from '../person.mjs';
 import { Caller, launchForCalls, LINKS } from './calling.mjs';
 
 const DENIED = 'Parley can’t access your microphone. Allow it for this site in your browser settings, and try again.';
@@ -21,26 +21,8 @@ let bob = await Caller.enter(browser, 'bob', { context });
 /** A page of bob's browser that isn't the client. */
 const blank = await context.newPage();
 await blank.goto(`${origin}/manifest.webmanifest`);
-const notifications = () => blank.evaluate(async () => (await (await navigator.serviceWorker.ready).getNotifications())
-  .map(({ title, body, requireInteraction }) => [title, body, requireInteraction]));
+const notifications = async () => (await notificationsOf(blank)).map(Object.values);
 const shows = (...all) => eventually(async () => assert.deepEqual(await notifications(), all));
-
-/**
- * Returns a function that waits until a page or worker has shown n notifications. Chromium can lose track of one that
- * is listed while it is being shown.
- */
-async function countShown(target) {
-  await target.evaluate(() => {
-    const { prototype } = ServiceWorkerRegistration;
-    const { showNotification } = prototype;
-    self.shownCount = 0;
-    prototype.showNotification = async function count(...args) {
-      await showNotification.apply(this, args);
-      self.shownCount++;
-    };
-  });
-  return (n) => eventually(async () => assert.ok(await target.evaluate(() => self.shownCount) >= n));
-}
 
 test('a caller whose microphone is blocked learns what to do', async () => {
   await alice.press('Start voice call');
@@ -56,12 +38,9 @@ test('a page in the background notifies of the call, and then that it was missed
     localStorage.setItem('parley.notify', 'on');
     document.hasFocus = () => false;
   });
-  const hasShown = await countShown(bob.page);
   await alice.press('Start voice call');
-  await hasShown(1);
   await shows(['alice', 'Incoming voice call', true]);
   await alice.press('End call');
-  await hasShown(2);
   await shows(['alice', 'Missed voice call', false]);
   await bob.leave();
 });
@@ -74,9 +53,7 @@ test('a push rings, and so does the page that is opened from it', async () => {
   await devTools.send('ServiceWorker.enable');
   const [{ registrationId }] = (await updated).registrations;
   const data = JSON.stringify({ conv, title: 'alice', text: 'Incoming voice call', event: 'x/1', call: 'ringing' });
-  const hasShown = await countShown(context.serviceWorkers()[0]);
   await devTools.send('ServiceWorker.deliverPushMessage', { origin, registrationId, data });
-  await hasShown(1);
   await shows(['alice', 'Incoming voice call', true]);
 
   bob = await Caller.enter(browser, 'bob', { context, url: `${origin}/#conv=${conv}`, enter() {} });

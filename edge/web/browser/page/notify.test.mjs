@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { check } from '../accessible.mjs';
-import { eventually, launch } from '../person.mjs';
+import { eventually, launch, notificationsOf } from '../person.mjs';
 import { CODE, Scripted } from '../scripted.mjs';
 import { enter, PAGE } from '../world.mjs';
 
@@ -102,7 +102,7 @@ test('a pushed notification replaces the former one of its conversation, and clo
   await devtools.send('ServiceWorker.enable');
   const registrationId = await registered;
   const push = (data) => devtools.send('ServiceWorker.deliverPushMessage', { origin: PAGE, registrationId, data: JSON.stringify(data) });
-  const shown = () => page.evaluate(async () => (await (await navigator.serviceWorker.ready).getNotifications()).map(({ title, body }) => `${title}: ${body}`));
+  const shown = async () => (await notificationsOf(page)).map(({ title, body }) => `${title}: ${body}`);
   const conv = rooms[1];
   await push({ conv, title: 'Loud', from: 'Bob', text: 'are you there?', event: 'eu-west.k3f9ab/1', count: 1 });
   await eventually(async () => assert.deepEqual(await shown(), ['Loud: Bob: are you there?']));

@@ -1,6 +1,7 @@
 // An incoming call: its dialog, its ringtone and its notification.
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
+import { listShown } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { allowed, notify } from '../views/alerts.mjs';
 import { callIcon, portrait } from './parts.mjs';
@@ -68,7 +69,7 @@ export class IncomingView {
     this.#el.close();
     this.#el.remove();
     const worker = await navigator.serviceWorker?.getRegistration();
-    for (const shown of await worker?.getNotifications({ tag: this.#call.c.id }) ?? []) {
+    for (const shown of await listShown(worker, this.#call.c.id)) {
       if (shown.data?.ringsUntil) shown.close(); // this page's, or a pushed one
     }
   }

@@ -63,12 +63,21 @@ export async function unsubscribe(client) {
 }
 
 /**
+ * Runs f while nothing else shows or lists notifications, like its namesake in worker.js.
+ * @type {<T>(f: () => T) => Promise<Awaited<T>>}
+ */
+export const inTurn = (f) => navigator.locks.request('notifications', f);
+
+/** @type {(worker?: Pick<ServiceWorkerRegistration, 'getNotifications'>, tag?: string) => Promise<Notification[]>} */
+export const listShown = async (worker, tag) => (worker ? inTurn(() => worker.getNotifications({ tag })) : []);
+
+/**
  * Closes the notifications of messages that the user has read, on any device. No push tells the browser that.
  * @param {import('./client.mjs').Client} client
  * @param {Pick<ServiceWorkerRegistration, 'getNotifications'> | undefined} worker
  */
 export async function closeRead(client, worker) {
-  for (const notification of await worker?.getNotifications() ?? []) {
+  for (const notification of await listShown(worker)) {
     const { conv, event, thread, ringsUntil } = notification.data ?? {};
     if (ringsUntil > Date.now()) continue; // a call, which the page that rings closes
     const c = conv && await client.directory.find(conv); // null for that of another user of this browser

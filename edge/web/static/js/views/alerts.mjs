@@ -9,7 +9,7 @@ import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { calls, withNames } from '../shared/mentions.mjs';
-import { closeRead, subscribe } from '../state/push.mjs';
+import { closeRead, inTurn, listShown, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { rootOf } from '../state/summaries.mjs';
 import { teamName } from './view_brand.mjs';
@@ -157,7 +157,7 @@ export async function allow(client) {
 
 async function closeAll(tag) {
   const worker = await navigator.serviceWorker?.getRegistration();
-  for (const shown of await worker?.getNotifications({ tag }) ?? []) shown.close();
+  for (const shown of await listShown(worker, tag)) shown.close();
 }
 
 // notify shows a notification. onclick is for a page without a service worker.
@@ -165,7 +165,7 @@ export async function notify(title, content, onclick) {
   const options = { ...content, icon: icon() };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
-    await worker.showNotification(title, options); // the only way on phones
+    await inTurn(() => worker.showNotification(title, options)); // the only way on phones
     return;
   }
   const shown = new Notification(title, options);
