@@ -207,3 +207,28 @@ test('with one region, nothing mentions regions; and the page has the team’s n
   assert.equal(await bob.page.getByRole('tab', { name: 'Network' }).count(), 0);
   await bob.leave();
 });
+
+test('the team’s name and logo are requested again after a reconnect', async () => {
+  const failing = new Set(['team', 'logo']);
+  const routes = async (on) => {
+    const respond = (name, response) => (route) => (failing.has(name) ? route.abort() : route.fulfill(response));
+    await on.route('**/v1/team', respond('team', { json: { name: 'Tea Club', logo: '/v1/logo' } }));
+    await on.route('**/v1/logo', respond('logo', { path: '../../static/icon-192.png' }));
+  };
+  const bob = await open('bob', { context: null, routes });
+  const brand = bob.page.locator('.side .brand');
+  const reconnect = async (recovered) => {
+    await bob.page.locator('.shell[data-state="online"]').waitFor();
+    failing.delete(recovered);
+    bob.cut();
+    bob.mend();
+  };
+  const logoFailed = bob.page.waitForEvent('requestfailed', (request) => request.url().endsWith('/v1/logo'));
+  await reconnect('team');
+  await brand.getByText('Tea Club').waitFor();
+  await logoFailed;
+  await brand.locator('img').waitFor({ state: 'detached' });
+  await reconnect('logo');
+  await brand.locator('img + bdi').waitFor();
+  await bob.leave();
+});

@@ -102,10 +102,13 @@ export function avatar(id, kind = 'person', there = '', { name = id, picture = '
 }
 
 /** @param {{target: HTMLImageElement}} event of a picture that has failed to load */
-function hideUntilReconnect({ target }) {
-  const { parentNode, src } = target;
+export function hideUntilReconnect({ target }) {
+  const { parentNode, nextSibling, src } = target;
   target.remove();
-  retryOnReconnect(() => parentNode?.isConnected && parentNode.append(Object.assign(target, { src })));
+  retryOnReconnect(() => {
+    const isWanted = parentNode?.isConnected && (!nextSibling || nextSibling.parentNode === parentNode);
+    if (isWanted) parentNode.insertBefore(Object.assign(target, { src }), nextSibling);
+  });
 }
 
 /**

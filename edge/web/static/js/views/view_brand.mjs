@@ -1,6 +1,7 @@
-// The team's name and logo, which an administrator sets. The page asks once, and shows the last known ones meanwhile.
+// The team's name and logo, which an administrator sets. The page asks at its start, and shows the last known ones meanwhile.
 
-import { h } from '../shared/dom.mjs';
+import { h, hideUntilReconnect } from '../shared/dom.mjs';
+import { retryOnReconnect } from '../shared/retry.mjs';
 
 /** @import { Store } from '../state/store.mjs' */
 
@@ -10,7 +11,7 @@ let team = {};
 export const teamName = () => team.name || 'Parley';
 
 const face = () => [
-  team.logo && h('img', { src: team.logo, alt: '', onerror: (/** @type {any} */ { target }) => target.remove() }),
+  team.logo && h('img', { src: team.logo, alt: '', onerror: hideUntilReconnect }),
   h('bdi', {}, teamName()),
 ].filter(Boolean);
 
@@ -22,13 +23,14 @@ const face = () => [
 export const brand = (tag) => h(tag, { class: 'brand team' }, face());
 
 /**
- * Requests the name and logo, and updates the page. If that fails, it keeps what it has.
+ * Requests the name and logo, and updates the page. If that fails, it keeps what it has until it reconnects.
  * @param {Store} store
  */
 export async function loadTeam(store) {
   team = store.get('team') ?? team;
-  const latest = await fetch('/v1/team').then((response) => (response.ok ? response.json() : team)).catch(() => team);
-  if (latest.name === team.name && latest.logo === team.logo) return team;
+  const latest = await fetch('/v1/team').then((response) => response.ok && response.json()).catch(() => false);
+  if (!latest) retryOnReconnect(() => loadTeam(store));
+  if (!latest || (latest.name === team.name && latest.logo === team.logo)) return team;
   const before = teamName();
   team = { name: latest.name, logo: latest.logo };
   store.set('team', team);
