@@ -25,6 +25,8 @@ export async function enter(browser, world, name, options = {}) {
       socket.onMessage((data) => session.receive(JSON.parse(data)));
       socket.onClose(() => session.gone());
     });
+    const regions = [...new Set(Object.values(world.homes))].map((region) => ({ name: region, url: PAGE }));
+    await page.route('**/v1/locate', (route) => route.fulfill({ json: { region: world.homes[name], regions } }));
     await options.routes?.(page);
   };
   const person = await Person.open(browser, name, options.url ?? `${PAGE}/#token=${tokenOf(name)}`, { ...options, routes });

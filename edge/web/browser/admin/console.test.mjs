@@ -22,14 +22,15 @@ after(() => browser.close());
 /**
  * Signs a user in. Only alice is an administrator. responses can be changed later, and requests has [route, body].
  * @param {object} [changed] responses
- * @param {object} [options] of the browser
+ * @param {object} [options] of the browser, and the regions that /v1/locate lists
  */
-async function open(changed = {}, { name = 'alice', ...options } = {}) {
+async function open(changed = {}, { name = 'alice', regions, ...options } = {}) {
   const responses = { ...RESPONSES, ...changed };
   const requests = [];
   const downloads = [];
   const routes = async (page) => {
     page.on('request', (request) => downloads.push(request.url()));
+    if (regions) await page.route('**/v1/locate', async (route) => route.fulfill({ json: { regions: await regions } }));
     await page.route('**/v1/account', (route) => route.fulfill({ json: { admin: name === 'alice' } }));
     await page.route('**/v1/admin/**', async (route, request) => {
       assert.equal(request.headers().authorization, `Bearer ${tokenOf(name)}`);
@@ -85,6 +86,20 @@ for (const [where, options] of Object.entries({ desk: WIDE, phone: PHONE })) {
     await alice.person.leave();
   });
 }
+
+test('the console mentions regions only once it knows of several', async () => {
+  let tell;
+  const regions = new Promise((resolve) => { tell = resolve; });
+  const status = { nodes: [{ node: 'chat-1', role: 'voter', ready: true }], links: null };
+  const alice = await open({ regions: { regions: [{ region: 'us-east', problems: [], status }] } }, { regions });
+  await alice.go('Status');
+  await alice.sees('Parley is healthy');
+  assert.doesNotMatch(await alice.page.locator('.console').innerText(), /region|us-east/i);
+  tell([{ name: 'us-east' }, { name: 'eu-west' }]);
+  await alice.page.getByRole('heading', { name: 'us-east' }).waitFor();
+  await alice.page.getByRole('link', { name: 'Regions' }).waitFor();
+  await alice.person.leave();
+});
 
 test('others see no console and download none of it, and its address tells them why', async () => {
   const refusal = { status: 403, code: 'forbidden', detail: 'Only administrators can do this.' };

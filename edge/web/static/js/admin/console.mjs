@@ -2,6 +2,7 @@
 
 import { consoleAddress, consoleIn } from '../shared/address.mjs';
 import { h, icon, loadStyles } from '../shared/dom.mjs';
+import { hasRegions } from '../state/settings.mjs';
 import { isControl } from '../views/view_keys.mjs';
 import { Admin } from './api.mjs';
 import { auditSection } from './audit.mjs';
@@ -38,7 +39,9 @@ export class Console {
   #address = '';
   #admin;
   #chat;
-  #links = SECTIONS.map(({ id, title, icon: name }) => h('a', { href: consoleAddress(id) }, icon(name), title));
+  /** What the section was drawn for. On a first visit, the page learns of other regions only once it is connected. */
+  #hadRegions = hasRegions();
+  #links = SECTIONS.map(({ id }) => h('a', { href: consoleAddress(id) }));
   #content = h('main', {});
 
   /**
@@ -63,8 +66,8 @@ export class Console {
   update() {
     const place = consoleIn(location.hash);
     const address = place ? location.hash : '';
-    if (address === this.#address) return;
-    this.#address = address;
+    if (address === this.#address && (!place || hasRegions() === this.#hadRegions)) return;
+    [this.#address, this.#hadRegions] = [address, hasRegions()];
     for (const box of document.querySelectorAll('dialog')) box.close();
     this.#chat.hidden = Boolean(place);
     if (place) {
@@ -105,7 +108,10 @@ export class Console {
       h('header', {}, heading, h('p', {}, section.about)),
       section.render(this.#admin, { query, onSearch }));
     if (!this.el.isConnected) this.#chat.after(this.el);
-    for (const [i, link] of this.#links.entries()) link.ariaCurrent = SECTIONS[i] === section ? 'page' : null;
+    for (const [i, link] of this.#links.entries()) {
+      link.replaceChildren(icon(SECTIONS[i].icon), SECTIONS[i].title);
+      link.ariaCurrent = SECTIONS[i] === section ? 'page' : null;
+    }
     this.#links[SECTIONS.indexOf(section)].scrollIntoView({ block: 'nearest', inline: 'center' });
     heading.focus();
   }

@@ -29,12 +29,14 @@ const PERIODS = { '1h': 'Last hour', '24h': 'Last 24 hours', '7d': 'Last 7 days'
 /** @type {Section} */
 export const regionsSection = {
   id: 'regions',
-  title: hasRegions() ? 'Regions' : 'Status',
+  get title() { return hasRegions() ? 'Regions' : 'Status'; },
   icon: 'globe',
-  about: `The ${hasRegions() ? 'nodes, links and standby of each region' : 'servers'}, updated every 15 seconds.`,
+  get about() {
+    return `The ${hasRegions() ? 'nodes, links and standby of each region' : 'servers'}, updated every 15 seconds.`;
+  },
   render(admin) {
     const summary = h('p', { class: 'figure', role: 'status' }, 'Loading…');
-    const cards = h('ul', { class: 'cards tiles', 'aria-label': 'Regions' });
+    const cards = h('ul', { class: 'cards tiles', 'aria-label': regionsSection.title });
     const rows = new Rows(cards, { face: (/** @type {Region} */ r) => ({ ...r, key: r.region }), make: card });
     const refresh = async () => {
       try {
@@ -62,10 +64,10 @@ export const regionsSection = {
 /** @param {Region} region */
 function card({ region, error, problems, status }) {
   const health = problems.length > 0 ? tag('Needs attention', 'warn') : tag('Healthy', 'good');
+  const heading = hasRegions() ? h('h2', { class: regionClass(region) }, region) : h('h2', {}, 'Servers');
   return h('li', { class: 'card' },
-    h('div', { class: 'card-head' }, h('h2', { class: regionClass(region) }, region),
-      status ? health : tag('Unreachable', 'bad')),
-    error && h('p', { class: 'banner' }, `This region didn’t respond. (${error})`),
+    h('div', { class: 'card-head' }, heading, status ? health : tag('Unreachable', 'bad')),
+    error && h('p', { class: 'banner' }, `${hasRegions() ? 'This region' : 'Parley'} didn’t respond. (${error})`),
     problems.length > 0 && h('ul', { class: 'banner' },
       problems.map(({ where, what }) => h('li', {}, h('strong', {}, where), `: ${what}`))),
     status && details(status));
@@ -122,6 +124,6 @@ function sloCard(admin) {
   };
   return h('section', { class: 'card', 'aria-label': 'SLO report' },
     h('div', {}, h('h2', {}, 'SLO report'),
-      h('p', { class: 'hint' }, 'Availability, delivery latency, error budgets and incidents across all regions.')),
+      h('p', { class: 'hint' }, 'Availability, delivery latency, error budgets and incidents.')),
     h('div', { class: 'together' }, Object.entries(PERIODS).map(open)));
 }

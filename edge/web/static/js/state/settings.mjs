@@ -7,7 +7,7 @@ const VALUES = {
   theme: ['system', 'light', 'dark'],
   layout: ['compact', 'bubbles'], // of messages and the sidebar
   view: ['calm', 'network'], // network shows regions, delivery times and links that are cut
-  regions: ['several', 'one'], // what the server last said; with one, nothing mentions regions or delivery times
+  regions: ['one', 'several'], // what the server last said; with one, nothing mentions regions or delivery times
   notify: ['ask', 'off', 'on'], // desktop notifications
   sound: ['off', 'on'],
   alerts: ['all', 'mentions'], // messages in rooms that notify
