@@ -38,9 +38,9 @@ test('#name is completed and becomes a link, which offers to join a public room'
   await page.getByRole('option', { name: '#dev ops' }).click();
   await field.pressSequentially('or #gar');
   await page.getByRole('option', { name: '#Gardening' }).click();
-  const typed = 'see #dev ops or #Gardening not `#Lobby` or #nothing';
+  const typed = 'see #dev ops or #Gardening not `#Gardening`, #Lobby or #nothing'; // Lobby is private
   await alice.send(typed);
-  await alice.receives('see #dev ops or #Gardening not #Lobby or #nothing');
+  await alice.receives('see #dev ops or #Gardening not #Gardening, #Lobby or #nothing');
   assert.deepEqual(await page.locator('.room-link').allTextContents(), ['#dev ops', '#Gardening']);
   assert.ok(lastSent(id).text.startsWith(`see [#dev ops](${PAGE}/#conv=${ops.id}) or `));
   await field.press('ArrowUp');

@@ -7,7 +7,7 @@ import { replaceInProse } from '../shared/markdown.mjs';
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
 
-/** @typedef {{id: string, name: string}} Room */
+/** @typedef {{id: string, name: string, isPublic?: boolean}} Room */
 
 const LISTED = 200; // public rooms in a request
 const FRESH_FOR = 60_000; // ms
@@ -55,20 +55,24 @@ export class RoomNames {
     if (!this.#directory || now() - this.#listedAt > FRESH_FOR) {
       [this.#directory, this.#listedAt] = [rooms.list('', LISTED), now()];
     }
-    const { results, next } = await this.#directory;
+    const { results, next } = await this.#directory.catch((error) => {
+      this.#directory = undefined;
+      throw error;
+    });
     this.#listed = results;
     return next && word.length > 1 ? (await rooms.list(word, LISTED)).results : results;
   }
 
   /**
-   * Returns a text with a link in place of each #name. Of the user's rooms with the same name, one must be picked.
+   * Returns a text with a link in place of each #name. A private room must have been picked, since its link tells
+   * the readers that it exists. So must one of the user's rooms with the same name.
    * @param {string} text
    */
   linked(text) {
     if (!text.includes('#')) return text;
     /** @type {Map<string, string>} */
     const ids = new Map();
-    for (const { id, name } of this.#own) ids.set(name, ids.has(name) ? '' : id);
+    for (const { id, name, isPublic } of this.#own) if (isPublic) ids.set(name, ids.has(name) ? '' : id);
     for (const { id, name } of this.#listed) if (!ids.has(name)) ids.set(name, id);
     for (const [name, id] of this.#picked) ids.set(name, id);
     const names = [...ids.keys()].filter((name) => ids.get(name) && isLinkable(name) && text.includes(`#${name}`))
