@@ -3,12 +3,14 @@
 
 /** @import { Client } from './client.mjs' */
 
+/** @typedef {{event?: any, isStale: boolean, isLoading?: boolean}} Entry a stale one is shown until it's replaced */
+
 const MOST = 1000; // messages that are remembered
 const RETRY_AFTER = 10_000; // ms
 
 export class Quotes {
   #client;
-  /** @type {Map<string, {event?: any}>} by conversation and ID */
+  /** @type {Map<string, Entry>} by conversation and ID */
   #known = new Map();
   /** Requests take turns, so that a page full of links doesn't use up the user's rate limit. */
   #turn = Promise.resolve();
@@ -17,10 +19,21 @@ export class Quotes {
   constructor(client) {
     this.#client = client;
     client.onFrame('event', (/** @type {{conv: string, kind: string, ref?: string}} */ { conv, kind, ref }) => {
-      if (kind === 'edit' || kind === 'delete') this.#known.delete(`${conv} ${ref}`);
+      if (kind === 'delete') this.#known.delete(`${conv} ${ref}`);
+      if (kind === 'edit' || kind === 'delete') this.#expire(conv); // ref may name another copy of a message
     });
     // After each of these, an edit or a deletion may have been skipped.
-    for (const type of ['welcome', 'gap', 'conversation']) client.onFrame(type, () => this.#known.clear());
+    client.onFrame('gap', (/** @type {{conv: string}} */ { conv }) => this.#expire(conv));
+    client.onFrame('conversation', (/** @type {{id: string}} */ { id }) => this.#expire(id));
+    client.onFrame('welcome', () => this.#expire(''));
+  }
+
+  /**
+   * Has the messages of a conversation requested again when they are next shown.
+   * @param {string} conv '' for all
+   */
+  #expire(conv) {
+    for (const [key, entry] of this.#known) entry.isStale ||= key.startsWith(conv);
   }
 
   /**
@@ -32,30 +45,33 @@ export class Quotes {
     const { connection, directory } = this.#client;
     const [c, key] = [this.#client.get(conv), `${conv} ${id}`];
     if (c ? !c.member : connection.welcome && !directory.more) return null;
-    if (!this.#known.has(key) && connection.state === 'online') {
-      if (this.#known.size >= MOST) this.#known.clear();
-      const entry = {};
-      this.#known.set(key, entry);
+    if (this.#known.size >= MOST) this.#known.clear();
+    const entry = this.#known.get(key) ?? { isStale: true };
+    this.#known.set(key, entry);
+    if (entry.isStale && !entry.isLoading && connection.state === 'online') {
+      entry.isLoading = true;
       this.#turn = this.#turn.then(() => this.#load(entry, conv, id));
     }
-    const event = this.#known.get(key)?.event;
+    const { event } = entry;
     return event && (!c || c.hasExpired(event)) ? null : event;
   }
 
-  /** @type {(entry: {event?: any}, conv: string, id: string) => Promise<void>} */
+  /** @type {(entry: Entry, conv: string, id: string) => Promise<void>} */
   async #load(entry, conv, id) {
+    entry.isStale = false;
     try {
       const { events } = await this.#client.request({ t: 'history', conv, message: id });
       await this.#client.directory.find(conv);
       entry.event = events.length === 1 && events[0].kind === 'message' ? events[0] : null; // an earlier server sends a page
     } catch (error) {
-      const forget = () => {
-        if (this.#known.get(`${conv} ${id}`) === entry) this.#known.delete(`${conv} ${id}`);
+      const retry = () => {
+        entry.isStale = true;
         this.#client.on.changed();
       };
       if (/** @type {{code: string}} */ (error).code === 'not_found') entry.event = null;
-      else this.#client.after(forget, RETRY_AFTER);
+      else this.#client.after(retry, RETRY_AFTER);
     }
+    entry.isLoading = false;
     this.#client.on.changed();
   }
 }

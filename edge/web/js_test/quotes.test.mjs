@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
+
+const COPY = `${EU}/1`; // a duplicate of US/2
+
+/** Returns a client that shows a link to COPY. */
+async function start() {
+  const t = await Tab.start();
+  const text = () => t.client.quotes.get(CONV, COPY)?.text;
+  const respond = async (...events) => {
+    text();
+    await settle();
+    await t.socket.answer('history', { t: 'page', conv: CONV, events });
+  };
+  await respond(event(US, 2, 20, { text: 'first' }));
+  return { t, text, respond };
+}
+
+test('a linked duplicate follows the edits and the deletion of its original', async () => {
+  const { t, text, respond } = await start();
+  await t.socket.frame(event(US, 4, 40, { kind: 'edit', ref: `${US}/2`, text: 'second' }));
+  await respond(event(US, 2, 20, { text: 'second' }));
+  assert.equal(text(), 'second');
+  await t.socket.frame(event(US, 5, 50, { kind: 'delete', ref: `${US}/2`, text: '' }));
+  await respond();
+  assert.equal(text(), undefined);
+});
+
+test('a linked message stays while it is requested again, and other conversations cause no request', async () => {
+  const { t, text, respond } = await start();
+  await t.socket.frame(conversation({ id: '00000000-0000-4000-8000-000000000002' }));
+  assert.equal(text(), 'first');
+  await settle();
+  assert.deepEqual(t.socket.take('history'), []);
+  await t.again();
+  assert.equal(text(), 'first');
+  await respond(event(US, 2, 20, { text: 'second' }));
+  assert.equal(text(), 'second');
+});
