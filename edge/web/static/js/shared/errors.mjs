@@ -118,11 +118,11 @@ const BY_ACTION = {
     conflict: RECOVERING,
   },
   pin: {
-    forbidden: 'Only room owners can pin messages. Ask an owner for help.',
+    forbidden: 'Only owners can pin messages in this room. Ask an owner for help.',
     not_found: MESSAGE_GONE,
     conflict: serverSentenceOr('Couldn’t pin this message. Try again in a few minutes.'),
   },
-  unpin: { forbidden: 'Only room owners can unpin messages. Ask an owner for help.', conflict: RECOVERING },
+  unpin: { forbidden: 'Only owners can unpin messages in this room. Ask an owner for help.', conflict: RECOVERING },
   invite: { conflict: 'This room has too many invite links. Revoke one and try again.' },
   uninvite: {
     forbidden: 'Only the link’s creator or a room owner can revoke it. Ask an owner for help.',
