@@ -46,7 +46,7 @@ export class SearchView {
   reveal() {
     this.isAside = false;
     this.client.on.changed();
-    this.el.hidden = this.again.hidden && this.el.hidden;
+    if (!this.again.hidden) this.el.hidden = false; // before the next frame, so that a result can take the focus
     (this.opened?.isConnected ? this.opened : this.list.querySelector('.result'))?.focus();
   }
 
