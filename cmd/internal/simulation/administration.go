@@ -84,6 +84,11 @@ var adminVerbs = []verb{
 		room := c.moderates()
 		return c.asAdministrator("/default-rooms/set", object{"room": room, "default": c.arg(1) == "on"}, nil)
 	}},
+	{"name-team", topicModeration, 1, byAdministrator, args(argWord), func(c *call) error {
+		c.scope = everywhere
+		c.sets(c.arg(0), fact{kind: teamName}) // like all names, it stands even if its author was demoted
+		return c.asAdministrator("/team/set", object{"name": c.arg(0)}, nil)
+	}},
 	{"arrive", topicModeration, 1, byNewcomer, nil, func(c *call) error {
 		c.users = append(c.users, User{Name: c.actor(), Home: c.step.Region})
 		return c.asUser(func(*client.Client) error { return nil })

@@ -74,7 +74,7 @@ var messageVerbs = []verb{
 		f := wire.Send{Conv: p.frame.Conv, Kind: event.KindDelete, Ref: p.id, Thread: p.root()}
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Send(c.ctx, f)) })
 	}},
-	{"pin", topicMessages, 1, byOwner, args(argMessage, argOnOff), func(c *call) error {
+	{"pin", topicMessages, 1, byMember, args(argMessage, argOnOff), func(c *call) error {
 		p := c.posts[c.arg(0)]
 		return c.asUser(func(u *client.Client) error {
 			return onOff(c.arg(1), u.Pin, u.Unpin)(c.ctx, c.in(p.room).id, p.id)

@@ -54,9 +54,12 @@ func (r *run) observeAsOperator(ctx context.Context, o observations, region *wor
 	users, usersErr := api.Users(ctx, admin.PageRequest{})
 	admins, adminsErr := api.Administrators(ctx)
 	rooms, roomsErr := api.Rooms(ctx, admin.PageRequest{})
-	if err := errors.Join(usersErr, adminsErr, roomsErr); err != nil {
+	var team struct{ Name string }
+	teamErr := r.request(ctx, http.MethodGet, region.URL()+"/v1/team", nil, nil, &team)
+	if err := errors.Join(usersErr, adminsErr, roomsErr, teamErr); err != nil {
 		return err
 	}
+	w.sees(fact{kind: teamName}, team.Name)
 	if unreachable := slices.Concat(users.Unreachable, rooms.Unreachable); len(unreachable) > 0 {
 		return fmt.Errorf("unreachable: %v", unreachable)
 	}
@@ -219,7 +222,7 @@ func (r *run) observePrivate(ctx context.Context, u reader) error {
 	if threads.Incomplete || activity.Incomplete || found.Incomplete {
 		return errors.New("threads, activity or search are incomplete")
 	}
-	lists := map[factKind][]string{"favorites": nil, "threads": nil, "activity": nil, "search": nil}
+	lists := map[factKind][]string{"favorites": nil, "bookmarks": nil, "threads": nil, "activity": nil, "search": nil}
 	add := func(list factKind, conv event.Conv, item ...any) {
 		if !u.hides(conv) {
 			lists[list] = append(lists[list], strings.TrimSpace(r.convName(conv)+" "+fmt.Sprintln(item...)))
@@ -227,6 +230,12 @@ func (r *run) observePrivate(ctx context.Context, u reader) error {
 	}
 	for _, conv := range settings.Favourites {
 		add("favorites", conv)
+	}
+	for _, b := range settings.Saved {
+		add("bookmarks", b.Conv, b.Ref, "saved")
+	}
+	for _, b := range settings.UnreadFrom {
+		add("bookmarks", b.Conv, b.Ref, "unread")
 	}
 	for _, t := range threads.Threads {
 		add("threads", t.Conv, t.Root, "replies", t.Replies, "unread", t.Unread)

@@ -15,6 +15,7 @@ const (
 	userStatus        factKind = "status"
 	notificationLevel factKind = "notification-level"
 	hasBlocked        factKind = "blocked"
+	teamName          factKind = "team-name"
 )
 
 // personalVerbs change what belongs to one user.
@@ -59,6 +60,16 @@ var personalVerbs = []verb{
 	}},
 	{"favorite", topicPersonal, 1, byMember, args(argConv, argOnOff), func(c *call) error {
 		f := wire.Notify{Conv: c.convs[c.arg(0)].id, Favourite: new(c.arg(1) == "on")}
+		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
+	}},
+	{"save", topicPersonal, 1, byMember, args(argMessage, argOnOff), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		f := wire.Notify{Conv: p.frame.Conv, Ref: p.id, Saved: new(c.arg(1) == "on")}
+		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
+	}},
+	{"unread-from", topicPersonal, 1, byMember, args(argMessage), func(c *call) error {
+		p := c.posts[c.arg(0)]
+		f := wire.Notify{Conv: p.frame.Conv, Ref: p.id, MarkedUnread: new(true)}
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
 	}},
 	{"add-record", topicPersonal, 1, byUser, args(argWord), func(c *call) error {
