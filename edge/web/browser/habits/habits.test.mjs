@@ -51,6 +51,25 @@ test('#name is completed and becomes a link, which offers to join a public room'
   await page.locator('.conversation-title h2', { hasText: 'Gardening' }).waitFor();
 });
 
+test('a private room is linked only in the draft in which it was picked', async () => {
+  const [layoffs, chat] = [room('layoffs'), room('Chat')];
+  world.create('bob', { kind: 'room', name: 'layoffs', public: true });
+  await alice.choose('Chat');
+  await field.pressSequentially('see #lay');
+  await page.getByRole('option', { name: '#layoffs' }).first().click();
+  await alice.choose('layoffs');
+  await alice.send('not #layoffs');
+  await alice.receives('not #layoffs');
+  assert.equal(lastSent(layoffs.id).text, 'not #layoffs');
+  await alice.choose('Chat');
+  await field.press('Enter');
+  await alice.receives('see #layoffs');
+  assert.equal(lastSent(chat.id).text, `see [#layoffs](${PAGE}/#conv=${layoffs.id})`);
+  await alice.send('again #layoffs');
+  await alice.receives('again #layoffs');
+  assert.equal(lastSent(chat.id).text, 'again #layoffs');
+});
+
 test('a link to a message has a preview for those who may read it, which follows edits and deletions', async () => {
   const secret = world.create('alice', { kind: 'room', name: 'Secret', members: ['bob'] });
   const original = world.send('bob', secret.id, { text: 'the code is 1234' });

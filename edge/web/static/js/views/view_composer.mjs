@@ -219,12 +219,15 @@ export class ComposerView {
   }
 
   #restore() {
-    this.#set(this.#drafts.get(this.#draft()) ?? { text: '', about: null });
+    const draft = this.#drafts.get(this.#draft()) ?? { text: '', about: null };
+    this.rooms.picked = new Map(draft.rooms);
+    this.#set(draft);
   }
 
   #keep() {
     if (this.about?.kind === 'edit') return;
-    this.#drafts.set(this.#draft(), this.field.value || this.about ? { text: this.field.value, about: this.about } : null);
+    const rooms = this.rooms.picked.size > 0 ? [...this.rooms.picked] : undefined;
+    this.#drafts.set(this.#draft(), this.field.value || this.about ? { text: this.field.value, about: this.about, rooms } : null);
   }
 
   #set({ text, about }) {

@@ -15,8 +15,8 @@ const PATIENCE = 500; // ms for which the user's own rooms wait for the public o
 
 export class RoomNames {
   #client;
-  /** @type {Map<string, string>} the ID for each name that was picked, or that an edited message had */
-  #picked = new Map();
+  /** @type {Map<string, string>} the ID for each name that was picked in this draft, or that an edited message had */
+  picked = new Map();
   /** @type {Promise<{results: Room[], next?: string}> | undefined} */
   #directory;
   /** @type {Room[]} the first page of the directory */
@@ -46,7 +46,7 @@ export class RoomNames {
     const begun = fold(word);
     const fits = (/** @type {string} */ name) => [name, ...name.split(/[\s_-]+/)].some((part) => part.startsWith(begun));
     return rooms.filter(({ name }) => isLinkable(name) && fits(fold(name)))
-      .map(({ id, name }) => ({ text: `#${name} `, label: `#${name}`, onPick: () => this.#picked.set(name, id) }));
+      .map(({ id, name }) => ({ text: `#${name} `, label: `#${name}`, onPick: () => this.picked.set(name, id) }));
   }
 
   /** @param {string} word */
@@ -72,14 +72,17 @@ export class RoomNames {
     if (!text.includes('#')) return text;
     /** @type {Map<string, string>} */
     const ids = new Map();
-    for (const { id, name, isPublic } of this.#own) if (isPublic) ids.set(name, ids.has(name) ? '' : id);
+    for (const { id, name, isPublic } of this.#own) ids.set(name, isPublic && !ids.has(name) ? id : '');
     for (const { id, name } of this.#listed) if (!ids.has(name)) ids.set(name, id);
-    for (const [name, id] of this.#picked) ids.set(name, id);
-    const names = [...ids.keys()].filter((name) => ids.get(name) && isLinkable(name) && text.includes(`#${name}`))
+    for (const [name, id] of this.picked) ids.set(name, id);
+    const names = [...ids.keys()].filter((name) => isLinkable(name) && text.includes(`#${name}`))
       .sort((a, b) => b.length - a.length).map((name) => name.replace(/[$()*+.?^{|}]/g, '\\$&'));
     if (names.length === 0) return text;
     const pattern = new RegExp(`(?<![^\\s(])#(?:${names.join('|')})(?![-_]?[\\p{L}\\p{N}])`, 'gu');
-    return replaceInProse(text, pattern, (tag) => `[${tag}](${location.origin}/${addressOf(ids.get(tag.slice(1)))})`);
+    return replaceInProse(text, pattern, (tag) => {
+      const id = ids.get(tag.slice(1));
+      return id ? `[${tag}](${location.origin}/${addressOf(id)})` : tag;
+    });
   }
 
   /**
@@ -87,13 +90,13 @@ export class RoomNames {
    * @param {string} text
    */
   unlinked(text) {
-    const picked = new Map(this.#picked);
+    const picked = new Map(this.picked);
     const short = text.replace(/\[#([^\]]+)\]\([^\s)]+#conv=([\da-f-]{36})\)/g, (_, name, id) => {
-      this.#picked.set(name, id);
+      this.picked.set(name, id);
       return `#${name}`;
     });
     if (this.linked(short) === text) return short;
-    this.#picked = picked; // some link is of another kind
+    this.picked = picked; // some link is of another kind
     return text;
   }
 }
