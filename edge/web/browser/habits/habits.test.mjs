@@ -205,8 +205,11 @@ test('text stands above its files, and a toast leaves the newest message free', 
 });
 
 test('with one region, nothing mentions regions; and the page has the team’s name', async () => {
+  const failures = [{ status: 503 }];
   const routes = async (on) => {
-    await on.route('**/v1/locate', (route) => route.fulfill({ json: { region: 'eu-west', regions: [{ name: 'eu-west', url: PAGE }] } }));
+    await on.addInitScript(() => localStorage.setItem('parley.regions', 'several')); // the others were removed since
+    const json = { region: 'eu-west', regions: [{ name: 'eu-west', url: PAGE }] };
+    await on.route('**/v1/locate', (route) => route.fulfill(failures.pop() ?? { json }));
     await on.route('**/v1/team', (route) => route.fulfill({ json: { name: 'Tea <b>Club' } }));
   };
   const bob = await open('bob', { context: null, routes });

@@ -328,8 +328,9 @@ export class Shell {
       if (name === SIGNED_OUT && former === userOf(token)) signedOut('');
       else this.#changed();
     }, signal);
-    // The network view shows which regions can be reached by now.
-    const links = setInterval(() => settings.get('view') === 'network' && isShown() && connection.locate(), LINKS_EVERY);
+    // The network view shows which regions can be reached by now. Others only repeat a first request that has failed.
+    const needsRegions = () => settings.get('view') === 'network' || connection.places.count === 0;
+    const links = setInterval(() => needsRegions() && isShown() && connection.locate(), LINKS_EVERY);
     signal.addEventListener('abort', () => clearInterval(links));
   }
 
