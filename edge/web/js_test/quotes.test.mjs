@@ -23,7 +23,15 @@ test('a linked duplicate follows the edits and the deletion of its original', as
   await respond(event(US, 2, 20, { text: 'second' }));
   assert.equal(text(), 'second');
   await t.socket.frame(event(US, 5, 50, { kind: 'delete', ref: `${US}/2`, text: '' }));
-  await respond();
+  assert.equal(text(), undefined);
+});
+
+test('a linked message is hidden if the server can’t say whether it was deleted meanwhile', async () => {
+  const { t, text } = await start();
+  await t.again();
+  text();
+  await settle();
+  await t.socket.answer('history', { t: 'error', code: 'unavailable', message: 'busy' });
   assert.equal(text(), undefined);
 });
 

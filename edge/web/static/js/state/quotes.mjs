@@ -1,6 +1,8 @@
 // Single messages of any conversation, for the previews of links and for saved messages. The server gives a message
 // only to members of its conversation.
 
+import { idOf } from './log.mjs';
+
 /** @import { Client } from './client.mjs' */
 
 /** @typedef {{event?: any, isStale: boolean, isLoading?: boolean}} Entry a stale one is shown until it's replaced */
@@ -19,7 +21,9 @@ export class Quotes {
   constructor(client) {
     this.#client = client;
     client.onFrame('event', (/** @type {{conv: string, kind: string, ref?: string}} */ { conv, kind, ref }) => {
-      if (kind === 'delete') this.#known.delete(`${conv} ${ref}`);
+      for (const [key, { event }] of kind === 'delete' ? this.#known : []) {
+        if (key === `${conv} ${ref}` || (event && key.startsWith(conv) && idOf(event) === ref)) this.#known.delete(key);
+      }
       if (kind === 'edit' || kind === 'delete') this.#expire(conv); // ref may name another copy of a message
     });
     // After each of these, an edit or a deletion may have been skipped.
@@ -68,8 +72,8 @@ export class Quotes {
         entry.isStale = true;
         this.#client.on.changed();
       };
-      if (/** @type {{code: string}} */ (error).code === 'not_found') entry.event = null;
-      else this.#client.after(retry, RETRY_AFTER);
+      entry.event = /** @type {{code: string}} */ (error).code === 'not_found' ? null : undefined; // it may be deleted
+      if (entry.event === undefined) this.#client.after(retry, RETRY_AFTER);
     }
     entry.isLoading = false;
     this.#client.on.changed();
