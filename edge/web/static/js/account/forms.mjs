@@ -2,7 +2,8 @@
 
 import { h } from '../shared/dom.mjs';
 import { AccountError, call } from '../state/accounts.mjs';
-import { field, form } from '../views/view_dialog.mjs';
+import { form } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 import { canUsePasskeys, createPasskey, discardPasskey } from './passkeys.mjs';
 
 /**

@@ -5,7 +5,8 @@ import { h } from '../shared/dom.mjs';
 import { count, when } from '../shared/format.mjs';
 import { uuid } from '../shared/random.mjs';
 import { call } from '../state/accounts.mjs';
-import { dialog, field, form, select } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { field, select } from '../dialogs/controls.mjs';
 import { button } from './forms.mjs';
 
 /** @import { Client } from '../state/client.mjs' */

@@ -4,7 +4,7 @@ import { COOKIE } from '../../../../client/js/cookie.mjs';
 import { format as addressOf } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
 import { call } from '../state/accounts.mjs';
-import { field } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 import { invitedBy } from '../dialogs/invitations.mjs';
 import { accountForm, button, newCredential, usernameField } from './forms.mjs';
 

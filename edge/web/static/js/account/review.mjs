@@ -6,7 +6,8 @@ import { ownBots } from '../panel/bots.mjs';
 import { describeAccess, renewToken } from '../panel/integrations.mjs';
 import { confirm } from '../panel/parts.mjs';
 import { call } from '../state/accounts.mjs';
-import { actionRow, dialog } from '../views/view_dialog.mjs';
+import { dialog } from '../views/view_dialog.mjs';
+import { actionRow } from '../dialogs/controls.mjs';
 
 /** @import { Bot } from '../panel/bots.mjs' */
 /** @import { Client } from '../state/client.mjs' */

@@ -3,7 +3,8 @@
 import { h } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { call } from '../state/accounts.mjs';
-import { dialog, field, twice } from '../views/view_dialog.mjs';
+import { dialog } from '../views/view_dialog.mjs';
+import { field, twice } from '../dialogs/controls.mjs';
 import { accountForm, button, knownUsername, newPasswordField, passwordField } from './forms.mjs';
 import { canUsePasskeys, createPasskey, discardPasskey } from './passkeys.mjs';
 import { Proof } from './proof.mjs';

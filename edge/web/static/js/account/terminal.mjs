@@ -5,7 +5,8 @@ import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
 import { call } from '../state/accounts.mjs';
 import { userOf } from '../state/token.mjs';
-import { dialog, field, form } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 
 const TITLE = 'Sign in to your terminal';
 

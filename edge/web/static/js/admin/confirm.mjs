@@ -1,7 +1,8 @@
 // The dialog that asks before a command is sent, and the report of its result.
 
 import { h } from '../shared/dom.mjs';
-import { dialog, field, form } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 import { button } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */

@@ -2,7 +2,7 @@
 
 import { h, icon } from '../shared/dom.mjs';
 import { bytes, exactTime } from '../shared/format.mjs';
-import { toggle } from '../views/view_dialog.mjs';
+import { toggle } from '../dialogs/controls.mjs';
 import { revokeBot } from './bots.mjs';
 import { confirm } from './confirm.mjs';
 import { Listing } from './listing.mjs';

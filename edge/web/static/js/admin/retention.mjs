@@ -2,7 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { exactTime } from '../shared/format.mjs';
-import { field, select } from '../views/view_dialog.mjs';
+import { field, select } from '../dialogs/controls.mjs';
 import { confirm } from './confirm.mjs';
 import { Listing, table } from './listing.mjs';
 import { button, counted, reporting, rowButton } from './parts.mjs';

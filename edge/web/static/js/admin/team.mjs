@@ -3,7 +3,8 @@
 import { pictureField } from '../settings/picture.mjs';
 import { h } from '../shared/dom.mjs';
 import { loadTeam } from '../views/view_brand.mjs';
-import { field, form } from '../views/view_dialog.mjs';
+import { form } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 
 /** @type {import('./console.mjs').Section} */
 export const teamSection = {

@@ -4,7 +4,7 @@ import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
 import { bytes, exactTime, regionClass } from '../shared/format.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { field, select } from '../views/view_dialog.mjs';
+import { field, select } from '../dialogs/controls.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { confirm } from './confirm.mjs';
 import { exportUser } from './export.mjs';

@@ -2,7 +2,7 @@
 
 import { ALWAYS_RELAY } from '../peer/ice.mjs';
 import { h } from '../shared/dom.mjs';
-import { select, toggle } from '../views/view_dialog.mjs';
+import { select, toggle } from '../dialogs/controls.mjs';
 import { choiceOf } from './devices.mjs';
 
 /** @import { Store } from '../state/store.mjs' */

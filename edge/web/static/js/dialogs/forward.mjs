@@ -5,7 +5,8 @@ import { fold } from '../shared/fold.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
-import { dialog, field } from '../views/view_dialog.mjs';
+import { dialog } from '../views/view_dialog.mjs';
+import { field } from './controls.mjs';
 import { remarks } from '../views/view_text.mjs';
 
 const MOST = 50; // conversations and people listed

@@ -1,7 +1,8 @@
 // The dialog that starts a conversation.
 
 import { uuid } from '../shared/random.mjs';
-import { dialog, field, form, select, toggle } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { field, select, toggle } from './controls.mjs';
 import { groupOf } from './group.mjs';
 import { people } from './people_field.mjs';
 import { accessToggles, entered } from './room_access.mjs';

@@ -1,7 +1,7 @@
 // A field in which users are found by their names.
 
 import { Completion } from '../views/view_complete.mjs';
-import { field } from '../views/view_dialog.mjs';
+import { field } from './controls.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 

@@ -1,7 +1,7 @@
 // The fields with which a room is created and edited.
 
 import { tooLong } from '../views/view_composer.mjs';
-import { toggle } from '../views/view_dialog.mjs';
+import { toggle } from './controls.mjs';
 
 /** In bytes. */
 const LIMITS = { name: 256, topic: 1024 };

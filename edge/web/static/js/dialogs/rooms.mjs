@@ -3,7 +3,8 @@
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
-import { arrows, dialog, field, form } from '../views/view_dialog.mjs';
+import { arrows, dialog, form } from '../views/view_dialog.mjs';
+import { field } from './controls.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Room } from '../state/rooms.mjs' */

@@ -1,7 +1,8 @@
 // Who can read an encrypted conversation: the Encryption tab, admitting members, and safety numbers.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
-import { dialog, form, toggle } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { toggle } from '../dialogs/controls.mjs';
 import { ACCESS } from './advice.mjs';
 import { betaNote, button, codeBlock } from './parts.mjs';
 

@@ -1,7 +1,8 @@
 // Ways out of trouble with the user's own keys, outside the steps of the setup.
 
 import { h } from '../shared/dom.mjs';
-import { dialog, field, form } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Keyring } from './keyring.mjs' */

@@ -3,7 +3,8 @@
 
 import { copy } from '../shared/clipboard.mjs';
 import { h, setText } from '../shared/dom.mjs';
-import { actionRow, dialog, form } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { actionRow } from '../dialogs/controls.mjs';
 import { hasNote, setNote } from './notes.mjs';
 import { betaNote, button, codeBlock } from './parts.mjs';
 import { codeField, signOutForm } from './rescue.mjs';

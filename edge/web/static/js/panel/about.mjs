@@ -5,7 +5,7 @@ import { count, regionClass } from '../shared/format.mjs';
 import { peerOf } from '../state/calls.mjs';
 import { listed } from '../state/items.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { actionRow } from '../views/view_dialog.mjs';
+import { actionRow } from '../dialogs/controls.mjs';
 import { confirm, PRESENCE } from './parts.mjs';
 import { confirmDelete, editRoom } from './room_settings.mjs';
 

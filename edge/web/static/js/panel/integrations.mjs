@@ -4,7 +4,8 @@ import { copy } from '../shared/clipboard.mjs';
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { Lookup } from '../state/lookup.mjs';
-import { actionRow, dialog, field, form, select } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { actionRow, field, select } from '../dialogs/controls.mjs';
 import { createBot, creatorOf, listBots, revokeBot } from './bots.mjs';
 import { confirm, listEnd, placeholder } from './parts.mjs';
 

@@ -4,7 +4,7 @@ import { copy } from '../shared/clipboard.mjs';
 import { h, setText } from '../shared/dom.mjs';
 import { count, when } from '../shared/format.mjs';
 import { listed } from '../state/items.mjs';
-import { twice } from '../views/view_dialog.mjs';
+import { twice } from '../dialogs/controls.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */

@@ -1,7 +1,8 @@
 // The dialogs in which owners edit and delete a room.
 
 import { h } from '../shared/dom.mjs';
-import { dialog, field, form } from '../views/view_dialog.mjs';
+import { dialog, form } from '../views/view_dialog.mjs';
+import { field } from '../dialogs/controls.mjs';
 import { accessToggles, entered } from '../dialogs/room_access.mjs';
 
 /** @import { Client } from '../state/client.mjs' */

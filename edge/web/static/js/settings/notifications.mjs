@@ -1,7 +1,8 @@
 // When and how the user is notified, in all conversations.
 
 import { h } from '../shared/dom.mjs';
-import { field, form, toggle } from '../views/view_dialog.mjs';
+import { form } from '../views/view_dialog.mjs';
+import { field, toggle } from '../dialogs/controls.mjs';
 import { LEVELS } from '../views/view_notify.mjs';
 
 /** @import { Client } from '../state/client.mjs' */

@@ -4,7 +4,8 @@ import { h } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { dayAt, ownZone, until } from '../shared/format.mjs';
 import { Completion } from '../views/view_complete.mjs';
-import { field, form, select, toggle } from '../views/view_dialog.mjs';
+import { form } from '../views/view_dialog.mjs';
+import { field, select, toggle } from '../dialogs/controls.mjs';
 import { emojiCodes } from '../views/view_emoji.mjs';
 import { pictureField } from './picture.mjs';
 
