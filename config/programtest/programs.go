@@ -82,14 +82,16 @@ var Programs = []Program{
 	{Name: "strace", Debian: "strace", Only: "check-incidents"},
 	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},
 
-	{Name: "aws", Conda: "awscli=2", Only: "check-aws"},
+	// These two aren't taken from PATH, where pip may have put another version, or one without its optional modules.
+	{Name: "awscli", Glob: ".tools/conda/bin/aws", Conda: "awscli=2", Only: "check-aws"},
+	{Name: "moto", Glob: ".tools/conda/bin/moto_server", Conda: "moto=5.1.22 cbor2 flask flask-cors", Only: "check-aws"},
+
 	{Name: "etcd", Conda: "etcd", Only: "check-kubernetes"},
 	{Name: "helm", Conda: "kubernetes-helm=4", Only: "check-kubernetes"},
 	{Name: "kube-apiserver", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "kube-controller-manager", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "kubectl", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "mailpit", Conda: "mailpit", Only: "check-notifications"},
-	{Name: "moto_server", Conda: "moto=5.1.22 cbor2 flask flask-cors", Only: "check-aws"},
 	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-aws check-terraform"}, // the oldest that the modules allow
 	{
 		Name:  "terraform-provider-aws",

@@ -32,7 +32,7 @@ func enterSandbox(t *testing.T) bool {
 	if os.Getenv(sandboxVariable) != "" {
 		return true
 	}
-	programtest.Need(t, "aws", "git", "ip", "jq", "moto_server", "openssl", "ssh-keygen", "terraform", "tofu")
+	programtest.Need(t, "awscli", "git", "ip", "jq", "moto", "openssl", "ssh-keygen", "terraform", "tofu")
 	require.Zero(t, os.Geteuid(), "creating namespaces requires root")
 	parley, err := parleytest.Build(t.TempDir())
 	require.NoError(t, err)
@@ -78,7 +78,7 @@ func startCloud(t *testing.T) *cloud {
 	c.write(t, "hosts", "127.0.0.1 localhost 123456789012.127.0.0.1\n") // S3 Control puts the account before the host
 	c.must(t, "mount --bind ~/hosts /etc/hosts")
 
-	python := filepath.Join(filepath.Dir(programtest.Path(t, "moto_server")), "python")
+	python := filepath.Join(filepath.Dir(programtest.Path(t, "moto")), "python")
 	emulator := c.command(t, "exec "+python+" awstest/testdata/emulator.py -H 127.0.0.1 -p 5000 >~/emulator.log 2>&1")
 	require.NoError(t, emulator.Start())
 	t.Cleanup(func() {
