@@ -158,7 +158,7 @@ FAULTS ?=
 SAVE   ?=
 
 .PHONY: check-reports
-check-reports: ## compare SLO reports with what clients see during each fault of the drill (11 minutes, as root on Linux)
+check-reports: ## compare SLO reports with what clients see during each fault of the drill (15 minutes, as root on Linux)
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
 # The commits that count as released: everything written for them, and by them, keeps working.
