@@ -35,8 +35,9 @@ test('a linked message is hidden if the server can’t say whether it was delete
   assert.equal(text(), undefined);
 });
 
-test('a linked message stays while it is requested again, and other conversations cause no request', async () => {
+test('a linked message stays while it is requested again, and other messages cause no request', async () => {
   const { t, text, respond } = await start();
+  await t.socket.frame(event(US, 4, 40, { kind: 'edit', ref: `${US}/3` }));
   await t.socket.frame(conversation({ id: '00000000-0000-4000-8000-000000000002' }));
   assert.equal(text(), 'first');
   await settle();

@@ -21,10 +21,13 @@ export class Quotes {
   constructor(client) {
     this.#client = client;
     client.onFrame('event', (/** @type {{conv: string, kind: string, ref?: string}} */ { conv, kind, ref }) => {
-      for (const [key, { event }] of kind === 'delete' ? this.#known : []) {
-        if (key === `${conv} ${ref}` || (event && key.startsWith(conv) && idOf(event) === ref)) this.#known.delete(key);
+      if (kind !== 'edit' && kind !== 'delete') return;
+      for (const [key, entry] of this.#known) {
+        if (key !== `${conv} ${ref}` && !(key.startsWith(conv) && entry.event && idOf(entry.event) === ref)) continue;
+        if (kind === 'delete') this.#known.delete(key);
+        else entry.isStale = true;
       }
-      if (kind === 'edit' || kind === 'delete') this.#expire(conv); // ref may name another copy of a message
+      if (kind === 'delete') this.#expire(conv); // ref may name a copy that is unknown here
     });
     // After each of these, an edit or a deletion may have been skipped.
     client.onFrame('gap', (/** @type {{conv: string}} */ { conv }) => this.#expire(conv));
