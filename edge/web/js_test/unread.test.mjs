@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Unread } from '../static/js/state/unread.mjs';
 import { CONV, conversation, EU, event, Tab, US } from './fake.mjs';
 
 const news = (t) => {
@@ -48,4 +49,10 @@ test('many messages are known by their number', async () => {
   assert.deepEqual([news(t), t.conv.counter.news.size < 300], [[500, 0, false], true]);
   await read(t, `${US}:503`);
   assert.deepEqual(news(t), [0, 0, false]);
+});
+
+test('a conversation that is never read remembers at most 200 mentions by @here', () => {
+  const unread = new Unread();
+  for (let seq = 1; seq <= 300; seq++) unread.hail({ origin: 'us', seq, isHailed: true }, new Map());
+  assert.equal(unread.total.mentions, 200);
 });

@@ -68,7 +68,8 @@ export class Unread {
   /** Counts a message as a mention if its @here has reached the user. */
   hail(event, read) {
     const { origin, seq, isHailed, in_thread: isInThread } = event;
-    if (isHailed && !isInThread && !Cursor.has(read, event)) this.hails.set(idOf(event), { origin, seq });
+    if (!isHailed || isInThread || Cursor.has(read, event)) return;
+    if (this.hails.size < MOST) this.hails.set(idOf(event), { origin, seq }); // a badge shows fewer
   }
 
   // readTo records that the user has read up to a cursor.
