@@ -22,5 +22,5 @@
 // # Ownership
 //
 // A WAN owns the connections between regions; Close ends them. No mutex of the package is held while another one is
-// locked, or during network operations.
+// locked, or while waiting for the network.
 package wan

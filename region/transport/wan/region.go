@@ -25,6 +25,8 @@ func (r *region) Listen(ctx context.Context, addr string) (net.Listener, error) 
 	if err := r.wan.checkRegion(r.name); err != nil {
 		return nil, err
 	}
+	r.wan.mu.Lock() // whoever reaches the listener must then find its region
+	defer r.wan.mu.Unlock()
 	l, err := r.wan.base.Listen(ctx, addr)
 	if err != nil {
 		return nil, err
@@ -36,8 +38,6 @@ func (r *region) Listen(ctx context.Context, addr string) (net.Listener, error) 
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		host = ""
 	}
-	r.wan.mu.Lock()
-	defer r.wan.mu.Unlock()
 	// The entry remains after the listener is closed, so that dialling a stopped node is delayed too.
 	r.wan.regionByAddress[net.JoinHostPort(host, port)] = r.name
 	return l, nil
@@ -51,7 +51,11 @@ func (r *region) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	}
 	destination := w.regionOf(addr)
 	if destination == "" || destination == r.name {
-		return w.base.Dial(ctx, addr)
+		c, err := w.base.Dial(ctx, addr)
+		if destination = w.regionOf(addr); err != nil || destination == "" || destination == r.name {
+			return c, err
+		}
+		_ = c.Close() // another region has just begun to listen there, and this connection would escape delays and cuts
 	}
 	c, err := w.dial(ctx, addr, w.routes[routeKey{r.name, destination}], w.routes[routeKey{destination, r.name}])
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"sync"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -326,4 +327,51 @@ func TestErrorsSayWhatIsThere(t *testing.T) {
 		require.EqualError(t, w.SetDelay(us, eu, time.Minute), "one-way delay 1m0s: want 0 to 4s")
 		require.EqualError(t, w.SetDelay(us, eu, -1), "one-way delay -1ns: want 0 to 4s")
 	})
+}
+
+// hookedNetwork is a network on which something happens just before each dial.
+type hookedNetwork struct {
+	transport.Network
+
+	beforeDial func()
+}
+
+func (n hookedNetwork) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	n.beforeDial()
+	return n.Network.Dial(ctx, addr)
+}
+
+func TestARegionThatStartsDuringADialIsStillFarAway(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		const addr = "127.0.0.1:7000"
+		var w *wan.WAN
+		var l net.Listener
+		w = wan.New(hookedNetwork{transporttest.NewMemory(), sync.OnceFunc(func() {
+			var err error
+			l, err = w.Region(eu).Listen(t.Context(), addr)
+			require.NoError(t, err)
+			go echoAll(l)
+		})}, load(t, "50ms"), wan.Config{})
+		defer func() { require.NoError(t, w.Close()) }()
+
+		c, err := w.Region(us).Dial(t.Context(), addr)
+		require.NoError(t, err)
+		defer c.Close()
+		defer l.Close()
+		require.Equal(t, 100*time.Millisecond, roundTrip(t, c))
+	})
+}
+
+// echoAll sends back what each connection of a listener sends, until the listener is closed.
+func echoAll(l net.Listener) {
+	for {
+		c, err := l.Accept()
+		if err != nil {
+			return
+		}
+		go func() {
+			_, _ = io.Copy(c, c) // ends with the connection
+			_ = c.Close()
+		}()
+	}
 }
