@@ -50,12 +50,12 @@ build: ## build the binary, ./parley
 	$(BUILD) -o parley ./cmd/parley
 
 .PHONY: test
-test: ## run the tests (RACE=1 with the race detector; TESTFLAGS=-v passes flags to go test)
+test: ## run the tests (RACE=1 adds the race detector for the core; TESTFLAGS=-v passes flags to go test)
 	@$(SUITE) install test
 	@GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' .ci/in-memory .ci/test $(if $(RACE),--race) $(TESTFLAGS)
 
 .PHONY: gate
-gate: ## run what every change must pass: the stages below, and the tests with the race detector
+gate: ## run what every change must pass: the stages below, and make test RACE=1
 	@.ci/run
 
 .PHONY: fmt
@@ -132,10 +132,15 @@ simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=
 	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
 	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database) $(if $(BLIND),-blind)
 
+# The tests of these packages only compute, or wait for other programs.
+SEQUENTIAL := e2e|wire|state|slorules|suite|processtest|browser/.*
+
 .PHONY: check-races
-check-races: ## run the scenarios and the simulation's fixed cases with the race detector
-	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' GOGC=400 .ci/in-memory go test -race -vet=off -count=1 -timeout 30m \
-	  ./cmd/internal/scenarios ./cmd/internal/simulation
+check-races: ## use the race detector for all packages whose tests start goroutines, not only for those of the gate
+	@$(SUITE) install test
+	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' GOGC=400 REQUIRE_PROGRAMS=1 .ci/in-memory \
+	  go test -race -vet=off -count=1 -timeout 30m -p $(PARALLEL) -parallel $(TESTS) \
+	  $$(go list ./cluster/... ./cmd/... ./edge/... ./region/... | grep -vE '/($(SEQUENTIAL))$$')
 
 .PHONY: check-round-trips
 check-round-trips: ## count the round trips of a first sign-in, a directory page and a search with 32 regions
@@ -146,7 +151,7 @@ check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a 
 	$(SLOW) check-simulation
 
 .PHONY: check-slo
-check-slo: ## test the alerts against a real Prometheus and real nodes (2 minutes)
+check-slo: ## test the alerts with promtool, and against a real Prometheus and real nodes (3 minutes)
 	$(SLOW) check-slo
 
 .PHONY: check-pages
