@@ -123,3 +123,14 @@ test('a page closes the notifications that were read, also of conversations that
   await closing;
   assert.deepEqual([...registration.shown.keys()], ['unread']);
 });
+
+test('a page lists notifications although another one hangs while it has the turn', async (t) => {
+  const deadline = new AbortController();
+  t.mock.method(AbortSignal, 'timeout', () => deadline.signal);
+  t.mock.method(navigator.locks, 'request', (name, { signal }) => new Promise((resolve, reject) => {
+    signal.onabort = () => reject(signal.reason);
+  }));
+  const listing = listShown({ getNotifications: async () => ['one'] });
+  deadline.abort(new DOMException('', 'TimeoutError'));
+  assert.deepEqual(await listing, ['one']);
+});

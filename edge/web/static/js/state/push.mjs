@@ -4,7 +4,7 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { uuid } from '../shared/random.mjs';
 
 const SUBSCRIBERS = 'parley-push'; // the cache for the service worker, which can't read localStorage
-const PATIENCE = 2000; // ms for which the server may delay a sign-out
+const PATIENCE = 2000; // ms for which the server may delay a sign-out, or another page a notification
 
 // The endpoint that each client has sent. A subscription ends with the token that sent it, so each sign-in sends it again.
 const sent = new WeakMap();
@@ -66,7 +66,8 @@ export async function unsubscribe(client) {
  * Runs f while nothing else shows or lists notifications, like its namesake in worker.js.
  * @type {<T>(f: () => T) => Promise<Awaited<T>>}
  */
-export const inTurn = (f) => navigator.locks.request('notifications', f);
+export const inTurn = (f) => navigator.locks.request('notifications', { signal: AbortSignal.timeout(PATIENCE) }, f)
+  .catch((error) => (error.name === 'TimeoutError' ? f() : Promise.reject(error)));
 
 /** @type {(worker?: Pick<ServiceWorkerRegistration, 'getNotifications'>, tag?: string) => Promise<Notification[]>} */
 export const listShown = async (worker, tag) => (worker ? inTurn(() => worker.getNotifications({ tag })) : []);
