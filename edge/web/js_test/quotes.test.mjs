@@ -4,10 +4,10 @@ import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
 
 const COPY = `${EU}/1`; // a duplicate of US/2
 
-/** Returns a client that shows a link to COPY. */
-async function start() {
+/** Returns a client that shows a link to US/2 or its duplicate. */
+async function start(link = COPY) {
   const t = await Tab.start();
-  const text = () => t.client.quotes.get(CONV, COPY)?.text;
+  const text = () => t.client.quotes.get(CONV, link)?.text;
   const respond = async (...events) => {
     text();
     await settle();
@@ -26,6 +26,13 @@ test('a linked duplicate follows the edits and the deletion of its original', as
   assert.equal(text(), undefined);
 });
 
+test('a linked original follows an edit that names its duplicate', async () => {
+  const { t, text, respond } = await start(`${US}/2`);
+  await t.socket.frame(event(EU, 2, 40, { kind: 'edit', ref: COPY, text: 'second' }));
+  await respond(event(US, 2, 20, { text: 'second' }));
+  assert.equal(text(), 'second');
+});
+
 test('a linked message is hidden if the server can’t say whether it was deleted meanwhile', async () => {
   const { t, text } = await start();
   await t.again();
@@ -38,6 +45,7 @@ test('a linked message is hidden if the server can’t say whether it was delete
 test('a linked message stays while it is requested again, and other messages cause no request', async () => {
   const { t, text, respond } = await start();
   await t.socket.frame(event(US, 4, 40, { kind: 'edit', ref: `${US}/3` }));
+  await t.socket.frame(event(EU, 3, 50, { kind: 'edit', ref: `${EU}/2`, from: 'alice' }));
   await t.socket.frame(conversation({ id: '00000000-0000-4000-8000-000000000002' }));
   assert.equal(text(), 'first');
   await settle();

@@ -20,12 +20,17 @@ export class Quotes {
   /** @param {Client} client */
   constructor(client) {
     this.#client = client;
-    client.onFrame('event', (/** @type {{conv: string, kind: string, ref?: string}} */ { conv, kind, ref }) => {
+    client.onFrame('event', (/** @type {{conv: string, kind: string, from: string, ref: string}} */ change) => {
+      const { conv, kind, from, ref } = change;
       if (kind !== 'edit' && kind !== 'delete') return;
       for (const [key, entry] of this.#known) {
-        if (key !== `${conv} ${ref}` && !(key.startsWith(conv) && entry.event && idOf(entry.event) === ref)) continue;
-        if (kind === 'delete') this.#known.delete(key);
-        else entry.isStale = true;
+        if (!key.startsWith(conv)) continue;
+        const { event } = entry;
+        const isNamed = key === `${conv} ${ref}` || (event && idOf(event) === ref);
+        // A duplicate has the sender of its original, and another origin.
+        const mayBeNamed = event?.from === from && !ref.startsWith(`${event.origin}/`);
+        if (isNamed && kind === 'delete') this.#known.delete(key);
+        else entry.isStale ||= isNamed || mayBeNamed;
       }
       if (kind === 'delete') this.#expire(conv); // ref may name a copy that is unknown here
     });
