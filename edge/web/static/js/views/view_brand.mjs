@@ -1,4 +1,5 @@
-// The team's name and logo, which an administrator sets. The page asks at its start, and shows the last known ones meanwhile.
+// The team's name and logo, which an administrator sets. The page asks at its start, and shows the last known
+// ones meanwhile.
 
 import { h, hideUntilReconnect } from '../shared/dom.mjs';
 import { retryOnReconnect } from '../shared/retry.mjs';
