@@ -14,6 +14,7 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/programtest"
+	"github.com/parley-chat/parley/config/slowtest"
 )
 
 var update = flag.Bool("update", false, "write the golden files again")
@@ -29,11 +30,12 @@ func TestRulesMatchGoldenFiles(t *testing.T) {
 	}
 	want, err := os.ReadFile("testdata/rules.yml")
 	require.NoError(t, err)
-	require.True(t, bytes.Equal(want, got.Bytes()), "rules.yml has changed: run the test with -update, and look at the difference")
+	require.True(t, bytes.Equal(want, got.Bytes()), "rules.yml has changed: run the test with -update, look at the difference, and run make check-slo")
 }
 
 // Prometheus's own tool tries them on series that are made up.
 func TestPromtoolAcceptsTheRules(t *testing.T) {
+	slowtest.Mark(t, "check-slo")
 	programtest.Need(t, "promtool")
 	out, err := exec.Command("promtool", "test", "rules", "testdata/tests.yml", "testdata/slow.yml").CombinedOutput()
 	require.NoError(t, err, "%s", out)

@@ -25,7 +25,7 @@ func TestRevokedDeviceCannotApproveThroughAReceipt(t *testing.T) {
 }
 
 func TestRevokeKeepsOnlyTheDevicesThatWereShown(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		thief := s.adversary
 		stolen := thief.steal(s.bob)
 		require.Len(t, must(s.bob.Devices(t.Context())), 2)
@@ -39,7 +39,7 @@ func TestRevokeKeepsOnlyTheDevicesThatWereShown(t *testing.T) {
 func TestDeviceThatRevokesItselfCannotKeepAWithheldApproval(t *testing.T) {
 	for name, isHelper := range map[string]bool{"the stolen one": false, "one that it has approved": true} {
 		t.Run(name, func(t *testing.T) {
-			playVariant(t, func(t *testing.T, s *stage) {
+			play(t, func(t *testing.T, s *stage) {
 				thief := s.adversary
 				stolen := thief.steal(s.bob)
 				quitter := stolen
@@ -76,7 +76,7 @@ func TestBackdatedRevokeHidesNoMessage(t *testing.T) {
 }
 
 func TestRevokedDeviceCannotWriteWithoutAWarning(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		stolen := s.adversary.steal(s.bob)
 		s.bob.revoke(stolen)
 		s.alice.sees(s.adversary.forge(stolen, s.room, s.now().UnixMilli()), "forged", "revoked_device")
@@ -84,7 +84,7 @@ func TestRevokedDeviceCannotWriteWithoutAWarning(t *testing.T) {
 }
 
 func TestStolenDeviceCannotUseUpGenerationNumbers(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		thief := s.adversary
 		stolen := thief.steal(s.bob)
 		thief.upload(thief.sign(stolen, typeGeneration, record{N: event.MaxSeq, Recipient: thief.newRecipient()}))
@@ -100,7 +100,7 @@ func TestStolenDeviceCannotUseUpGenerationNumbers(t *testing.T) {
 }
 
 func TestGenerationCopiedToAnotherRootIsNotPassedToARevokedDevice(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		server, tablet := s.adversary, s.bob.newSibling()
 		s.bob.revoke(server.steal(s.bob))
 		e, g := s.alice.say(s.direct, "secret"), s.latest(typeGeneration, "bob")
@@ -118,7 +118,7 @@ func TestGenerationCopiedToAnotherRootIsNotPassedToARevokedDevice(t *testing.T) 
 // The threat model names these limits. If a test fails because one is gone, remove it there too.
 
 func TestLimitServerCanBackdateTheMessageOfARevokedDevice(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		stolen, before := s.adversary.steal(s.bob), s.now().UnixMilli()
 		s.bob.revoke(stolen)
 		s.alice.sees(s.adversary.forge(stolen, s.room, before), "forged", "")
@@ -126,7 +126,7 @@ func TestLimitServerCanBackdateTheMessageOfARevokedDevice(t *testing.T) {
 }
 
 func TestLimitStolenDeviceCanDivertMessagesUntilItIsRevoked(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		thief := s.adversary
 		stolen := thief.steal(s.bob)
 		thief.upload(thief.sign(stolen, typeGeneration, record{N: 9, Recipient: thief.newRecipient()}))
@@ -137,7 +137,7 @@ func TestLimitStolenDeviceCanDivertMessagesUntilItIsRevoked(t *testing.T) {
 }
 
 func TestLimitRevokedDeviceCanDeliverAnAdditionThatItHadAnnounced(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		thief := s.adversary
 		stolen := thief.steal(s.bob)
 		addition := thief.addition(stolen, thief.newAccount("mallory").principal)

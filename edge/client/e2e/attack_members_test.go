@@ -50,7 +50,7 @@ func TestRemovalDoesNotKeepAnAdditionThatWasSlippedIn(t *testing.T) {
 }
 
 func TestRemovalDoesNotKeepAMemberWhomTheServerHid(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		c := s.conspire()
 		c.upload(c.addition(c.mallory, c.eve.principal))
 		require.Equal(t, []string{"alice", "bob", "mallory"}, s.alice.admitted())
@@ -60,7 +60,7 @@ func TestRemovalDoesNotKeepAMemberWhomTheServerHid(t *testing.T) {
 }
 
 func TestRemovalDoesNotKeepAMadeUpKeyOfAShownMember(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		c := s.conspire()
 		fake := c.plantRoot("bob", 0).device
 		c.upload(c.addition(c.mallory, fake.principal))
@@ -72,7 +72,7 @@ func TestRemovalDoesNotKeepAMadeUpKeyOfAShownMember(t *testing.T) {
 }
 
 func TestMembersCannotAddEachOtherBackBetweenTheirRemovals(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		c := s.conspire()
 		require.NoError(t, s.alice.Add(t.Context(), s.room, "eve"))
 		s.alice.admitted()
@@ -84,7 +84,7 @@ func TestMembersCannotAddEachOtherBackBetweenTheirRemovals(t *testing.T) {
 }
 
 func TestMemberWhoLeavesFirstCannotKeepAWithheldAddition(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		c := s.conspire()
 		withheld := c.addition(c.mallory, c.eve.principal)
 		c.upload(c.removal(c.mallory, c.mallory.principal, withheld))
@@ -95,7 +95,7 @@ func TestMemberWhoLeavesFirstCannotKeepAWithheldAddition(t *testing.T) {
 }
 
 func TestAccompliceWhoLeavesCannotKeepAWithheldAddition(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		c := s.conspire()
 		c.upload(c.addition(c.mallory, c.eve.principal))
 		withheld := c.addition(c.eve, c.trudy.principal)
@@ -108,7 +108,7 @@ func TestAccompliceWhoLeavesCannotKeepAWithheldAddition(t *testing.T) {
 }
 
 func TestMemberCannotEscapeByRemovingTheRemoverFirst(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		c := s.conspire()
 		s.alice.admitted()
 		c.upload(c.removal(c.mallory, s.alice.principal(), s.latest(typeAdd, "alice")))
@@ -121,7 +121,7 @@ func TestMemberCannotEscapeByRemovingTheRemoverFirst(t *testing.T) {
 
 // An addition survives the removals that it names, so their IDs must not follow from the time alone.
 func TestRemovalHasAnIDThatNobodyCanPredict(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		s.alice.remove("bob")
 		require.GreaterOrEqual(t, len(s.latest(typeRemove, "alice").Nonce), len(encode(make([]byte, 16))))
 	})
@@ -130,7 +130,7 @@ func TestRemovalHasAnIDThatNobodyCanPredict(t *testing.T) {
 func TestRemovalKeepsOnlyTheShownMembersOfAnAddition(t *testing.T) {
 	for name, n := range map[string]int64{"an earlier key of dave": 0, "a current key of dave": 2} {
 		t.Run(name, func(t *testing.T) {
-			playVariant(t, func(t *testing.T, s *stage) {
+			play(t, func(t *testing.T, s *stage) {
 				c, carol := s.conspire(), s.newUser("carol")
 				s.newUser("dave")
 				require.NoError(t, s.alice.Add(t.Context(), s.room, "dave"))
@@ -175,7 +175,7 @@ func TestAdditionOutlivesItsSignerWhateverBecomesOfOneMember(t *testing.T) {
 		"all of them unlisted": func(s *stage, _ *actor) { unlist(s, "alice", "carol", "dave") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			playVariant(t, func(t *testing.T, s *stage) {
+			play(t, func(t *testing.T, s *stage) {
 				carol, dave := s.newUser("carol"), s.newUser("dave")
 				s.newUser("erin")
 				require.NoError(t, s.alice.Add(t.Context(), s.room, "carol", "dave"))

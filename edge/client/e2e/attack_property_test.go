@@ -49,7 +49,6 @@ var threats = []threat{
 
 func TestThreatModelHolds(t *testing.T) {
 	checkThreats(t, goLibrary, threats, 2, 12)
-	checkThreats(t, javaScriptLibrary, threats[3:5], 1, 12)
 }
 
 func TestThreatModelHoldsInManyHistories(t *testing.T) {

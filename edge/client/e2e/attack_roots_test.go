@@ -105,7 +105,7 @@ func TestFormerRecoveryCodeUnlocksTheHistory(t *testing.T) {
 }
 
 func TestLeakedCodeCannotBringItsRootBack(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		thief := s.adversary
 		key := thief.stealCode(s.bob)
 		s.bob.reset()
@@ -117,7 +117,7 @@ func TestLeakedCodeCannotBringItsRootBack(t *testing.T) {
 }
 
 func TestThiefCannotUndoAResetByMovingTheirRoot(t *testing.T) {
-	playVariant(t, func(_ *testing.T, s *stage) {
+	play(t, func(_ *testing.T, s *stage) {
 		thief := s.adversary
 		stolen, fake := thief.steal(s.bob), thief.plantRoot("bob", 2)
 		s.bob.reset()
@@ -145,7 +145,7 @@ func (s *stage) isSafeAfterReset(device *keyPair, approval *record) {
 }
 
 func TestNewCodeIsNotPassedToTheDevicesOfAFormerRoot(t *testing.T) {
-	playVariant(t, func(t *testing.T, s *stage) {
+	play(t, func(t *testing.T, s *stage) {
 		server, tablet := s.adversary, s.bob.newSibling()
 		tablet.accept("bob")
 		server.steal(s.bob)

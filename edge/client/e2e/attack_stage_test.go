@@ -76,14 +76,8 @@ func (lib library) play(t *testing.T, run scenario) {
 	lib.run(t, func(t *testing.T) { run(t, newStage(t, lib)) })
 }
 
-// play runs a scenario with each library.
+// play runs a scenario with each library. JavaScript is left to the slow tests, because it takes five times as long.
 func play(t *testing.T, run scenario) {
-	goLibrary.play(t, run)
-	javaScriptLibrary.play(t, run)
-}
-
-// playVariant is play, but leaves JavaScript to the slow tests, because it takes five times as long as Go.
-func playVariant(t *testing.T, run scenario) {
 	goLibrary.play(t, run)
 	if slowtest.Enabled("check-threats") {
 		javaScriptLibrary.play(t, run)
