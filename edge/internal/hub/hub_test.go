@@ -127,7 +127,9 @@ func TestLargeRoomIsPaced(t *testing.T) {
 				for seq := range uint64(events) {
 					e := &event.Event{Conv: conv, Origin: "x.1", Seq: seq + 1, Kind: event.KindMessage}
 					h.Apply(0, commitlog.Batch{Rows: []*state.Row{{Change: &state.EventAdded{Event: e}}}})
-					time.Sleep(100 * time.Microsecond) // virtual time
+					// The pause is longer than a write. Otherwise one client could keep a writer busy
+					// until the pacer takes that writer for blocked, and starts others.
+					time.Sleep(170 * time.Microsecond) // virtual time
 				}
 				time.Sleep(400 * time.Millisecond) // virtual time; four of the pacer's longest rests
 				allWrites := 0
