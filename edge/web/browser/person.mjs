@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 
-const PATIENCE = 120_000; // ms; nothing is asserted to be fast, and others may keep the machine busy
+export const PATIENCE = 120_000; // ms; nothing is asserted to be fast, and others may keep the machine busy
 
 // A service worker would answer in place of the routes of a test.
 export const DESK = { viewport: { width: 1000, height: 700 }, serviceWorkers: 'block' };

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../person.mjs';
+import { eventually, PATIENCE } from '../person.mjs';
 import { idOf, room, stay, world } from '../shared.mjs';
 import { PAGE } from '../world.mjs';
 
@@ -86,7 +86,7 @@ test('scrolling back loads earlier messages without moving visible ones', async 
   await stays('message 270', before, 'as the page of the past arrived');
   world.gate = null;
 
-  const { seen, rows, moved } = await page.evaluate(scrollBack);
+  const { seen, rows, moved } = await page.evaluate(scrollBack, PATIENCE);
   assert.ok(seen.length > 290, `${seen.length} messages`);
   assert.deepEqual(seen, seen.map((_, i) => i + 1), 'each is there');
   assert.ok(rows < 200, `${rows} messages were in the page at once`);
@@ -103,11 +103,13 @@ test('scrolling back loads earlier messages without moving visible ones', async 
 
 // scrollBack runs in the page. It goes to the beginning of the conversation, and returns the numbers of
 // the messages that were there on the way, how many at most at once, and which were moved or out of order.
-async function scrollBack() {
+async function scrollBack(patience) {
   const scroller = document.querySelector('.scroller');
   const seen = new Set();
   const moved = [];
   let rows = 0;
+  let frames = 0;
+  const late = new Promise((resolve) => { setTimeout(resolve, patience, true); });
   while (scroller.scrollTop > 0 || document.querySelector('.edge').textContent === 'Loading…') {
     const all = [...document.querySelectorAll('[data-id]')];
     const numbers = all.map((row) => Number(row.querySelector('.bubble > p').textContent.split(/\s/)[1]));
@@ -119,7 +121,12 @@ async function scrollBack() {
     const from = scroller.scrollTop;
     scroller.scrollTop -= 1000;
     const by = from - scroller.scrollTop;
-    await new Promise((resolve) => { requestAnimationFrame(() => setTimeout(resolve)); });
+    const frame = new Promise((resolve) => { requestAnimationFrame(() => setTimeout(resolve)); });
+    if (await Promise.race([late, frame])) {
+      throw new Error(`stuck at ${from} px after ${frames} frames, with messages ${numbers[0]} to ${numbers.at(-1)}, `
+        + `"${document.querySelector('.edge').textContent}", ${document.querySelector('[data-state]')?.dataset.state}`);
+    }
+    frames++;
     const now = first.getBoundingClientRect().top;
     if (first.isConnected && Math.abs(now - top - by) > 1) moved.push(`${first.textContent}: by ${now - top}, scrolled by ${by}`);
   }
