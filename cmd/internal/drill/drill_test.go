@@ -20,10 +20,10 @@ import (
 // A drill finds nothing in a service that keeps its promises, and names the messages that a region has lost with its log.
 func TestDrillFindsWhatARegionHasLost(t *testing.T) {
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	defer cancel()
 	program, err := parleytest.Build(t.TempDir())
 	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
 	w, err := newWorld(ctx, Config{Program: program, Regions: 2, Nodes: 1, Faults: []string{"kill"}}, t.TempDir())
 	require.NoError(t, err)
 	defer func() { require.NoError(t, w.close()) }()
