@@ -132,15 +132,10 @@ simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=
 	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
 	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database) $(if $(BLIND),-blind)
 
-# The tests of these packages only compute, or wait for other programs.
-SEQUENTIAL := e2e|wire|state|slorules|suite|processtest|browser/.*
-
 .PHONY: check-races
-check-races: ## use the race detector for all packages whose tests start goroutines, not only for those of the gate
+check-races: ## use the race detector for the packages that the gate tests without it
 	@$(SUITE) install test
-	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' GOGC=400 REQUIRE_PROGRAMS=1 .ci/in-memory \
-	  go test -race -vet=off -count=1 -timeout 30m -p $(PARALLEL) -parallel $(TESTS) \
-	  $$(go list ./cluster/... ./cmd/... ./edge/... ./region/... | grep -vE '/($(SEQUENTIAL))$$')
+	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' REQUIRE_PROGRAMS=1 .ci/in-memory .ci/test --race-others -timeout 30m
 
 .PHONY: check-round-trips
 check-round-trips: ## count the round trips of a first sign-in, a directory page and a search with 32 regions
