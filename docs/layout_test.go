@@ -19,7 +19,7 @@ import (
 // layers lists directories from the top of the import graph to the bottom. A package belongs to the longest entry that
 // contains it, and may import its own layer and those below.
 var layers = [][]string{
-	{"cmd", "packaging", "terraform"},
+	{"cmd", "internal", "packaging", "terraform"},
 	{"edge"},
 	{"cluster"},
 	{
@@ -113,7 +113,7 @@ func TestPackagesAreInternalWhereGoAllowsIt(t *testing.T) {
 	all := packages(t)
 	for _, p := range all {
 		top, _, _ := strings.Cut(p.ImportPath, "/")
-		if strings.Contains(p.ImportPath, "/internal/") || slices.Contains(exempt, p.ImportPath) ||
+		if strings.Contains("/"+p.ImportPath, "/internal/") || slices.Contains(exempt, p.ImportPath) ||
 			p.Name == "main" || len(p.GoFiles) == 0 {
 			continue
 		}

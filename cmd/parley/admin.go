@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 func newAdmin() *cobra.Command {

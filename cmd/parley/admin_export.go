@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/archive"
 	"github.com/parley-chat/parley/cmd/internal/escape"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/archive"
 )
 
 func newExport(api *admin.Client) *cobra.Command {

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/escape"
-	"github.com/parley-chat/parley/cmd/internal/slackimport"
 	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/slackimport"
 )
 
 func newImport(api *admin.Client) *cobra.Command {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/status"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/status"
 )
 
 func newRegions(api *admin.Client) *cobra.Command {

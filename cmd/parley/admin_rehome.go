@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/homes"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 func newRooms(api *admin.Client) *cobra.Command {

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parley-chat/parley/cluster/inventory"
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/status"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/region/store"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/node"
 )
 
 func newConfig() *cobra.Command {

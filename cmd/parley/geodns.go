@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/geodns"
+	"github.com/parley-chat/parley/edge/geodns"
 )
 
 func newGeoDNS() *cobra.Command {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/setup"
+	"github.com/parley-chat/parley/internal/server/setup"
 	"github.com/parley-chat/parley/region/transport"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/store"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/node"
+	"github.com/parley-chat/parley/internal/server/node"
 )
 
 func newVersion() *cobra.Command {

@@ -9,9 +9,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/wan"
 )

@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/region/files"
 )
 

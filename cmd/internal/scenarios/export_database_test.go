@@ -11,12 +11,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/archive"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/store/storetest"

@@ -14,17 +14,17 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/slackimport"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/slackimport"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
-const slackExport = "../slackimport/testdata/export"
+const slackExport = "../../../internal/transfer/slackimport/testdata/export"
 
 // tryImport imports an export in this region. Unless the options name another file, ben lives in bb.
 func (s *site) tryImport(o slackimport.Options) (*slackimport.Report, error) {

@@ -11,11 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/homes"
 )
 

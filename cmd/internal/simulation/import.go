@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/status"
 	"github.com/parley-chat/parley/cmd/internal/worldtest"
+	"github.com/parley-chat/parley/internal/server/status"
 )
 
 // checkPromises checks a world whose faults are repaired.

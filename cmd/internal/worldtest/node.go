@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
-	"github.com/parley-chat/parley/cmd/internal/node"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/files"

@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 // api sends a request to the HTTP API of a region, and returns the status and the answer.

@@ -18,9 +18,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/slackimport"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transfer/slackimport"
 	"github.com/parley-chat/parley/region/event"
 )
 

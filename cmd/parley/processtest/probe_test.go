@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 // A probe sends a message from each region to every other one, in the same rooms each time, and names those that do

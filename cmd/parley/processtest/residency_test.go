@@ -22,10 +22,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/inventory"
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/purge/purgetest"
 	"github.com/parley-chat/parley/region/store/storetest"

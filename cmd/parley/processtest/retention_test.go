@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/event"
 )
 

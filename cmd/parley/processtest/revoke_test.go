@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 // A revocation in one region ends the sessions of a user whose home is a second one and who is connected to a third.

@@ -22,8 +22,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster"
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 // serveProcesses has up to three regions with three parley serve processes each: nodes 0 to 2 are in us-east, 3 to 5 in

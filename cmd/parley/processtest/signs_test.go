@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/status"
+	"github.com/parley-chat/parley/internal/server/status"
 )
 
 // sign is an indication of a fault that an operator can see.

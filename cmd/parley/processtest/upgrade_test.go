@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/admin"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )

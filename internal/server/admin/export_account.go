@@ -1,0 +1,145 @@
+package admin
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+var accountCall = newRegionCall("export/account", (*Backend).accountHere)
+
+// exportedAccount is what a region has about a user.
+type exportedAccount struct {
+	Account     archive.Account `json:"account"`
+	Picture     []byte          `json:"picture,omitempty"`
+	PictureType string          `json:"picture_type,omitempty"`
+	Authors     []string        `json:"authors"` // the user, and then all bots that they have ever had
+	// Levels, Favorites and Saved are as in logpb.NotificationSettings. They are exported only with their
+	// conversation, because the ID of a direct conversation reveals who is in it.
+	Levels    map[string][]byte `json:"levels,omitempty"`
+	Favorites []byte            `json:"favorites,omitempty"`
+	Saved     []*logpb.Bookmark `json:"saved,omitempty"`
+}
+
+// readAccount reads a user's account from their home, or else this region's copy.
+func (x *export) readAccount(ctx context.Context, user string) error {
+	home, err := x.homeOf(ctx, user)
+	if err != nil {
+		return err
+	}
+	remote, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	if x.account, err = accountCall.in(remote, x.Backend, home, userRequest{user}); err != nil {
+		x.manifest.Missf("%s didn't respond, so the account data may be incomplete or out of date.", home)
+		if x.account, err = x.accountHere(ctx, userRequest{user}); err != nil {
+			return err
+		}
+	}
+	x.account.Account.Home, x.authors = home, x.account.Authors
+	records, err := x.Region.Directory.SignedRecords(ctx, user) // every region has them
+	for _, record := range records {
+		x.account.Account.SignedRecords = append(x.account.Account.SignedRecords, record.GetText())
+	}
+	return err
+}
+
+// addSettings adds the user's settings to one of their conversations.
+func (a *exportedAccount) addSettings(c *archive.Conversation) {
+	conv, _ := event.ParseConv(c.ID) // a region has printed it
+	isIn := func(convs []byte) bool {
+		return slices.ContainsFunc(slices.Collect(slices.Chunk(convs, len(conv))), func(id []byte) bool {
+			return bytes.Equal(id, conv[:])
+		})
+	}
+	for level, convs := range a.Levels {
+		if isIn(convs) {
+			c.Notifications = level
+		}
+	}
+	c.Favorite = isIn(a.Favorites)
+	for _, b := range a.Saved {
+		if isIn(b.GetConv()) {
+			c.Saved = append(c.Saved, event.ID{Origin: b.GetMessage().GetOrigin(), Seq: b.GetMessage().GetSeq()}.String())
+		}
+	}
+}
+
+func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAccount, error) {
+	user := req.User
+	profile, profileErr := b.Region.Directory.Profile(ctx, user)
+	status, statusErr := b.Region.UserShard(user).Account(ctx, user)
+	binding, bindingErr := b.Region.Bindings.Binding(ctx, user)
+	isAdministrator, roleErr := b.Region.Logins.IsAdministrator(ctx, user)
+	bots, botsErr := b.Region.Accounts.Bots(ctx, user)
+	settings, settingsErr := b.Region.Accounts.Notifications(ctx, []string{user})
+	login, loginErr := b.Region.Logins.Get(ctx, user)
+	if errors.Is(loginErr, accounts.ErrNoAccount) {
+		loginErr = nil
+	}
+	if err := cmp.Or(profileErr, statusErr, bindingErr, roleErr, botsErr, settingsErr, loginErr); err != nil {
+		return nil, fmt.Errorf("read the account of %s: %w", user, err)
+	}
+	s := settings[user]
+	a := &exportedAccount{
+		Account: archive.Account{
+			User:          user,
+			Name:          profile.GetName(),
+			Status:        profile.GetStatus().GetText(),
+			TimeZone:      profile.GetTimeZone(),
+			HidesTime:     profile.GetHidesTime(),
+			Administrator: isAdministrator,
+			Deactivated:   state.IsDeactivated(status),
+			Issuer:        binding.GetIssuer(),
+			Notifications: exportNotifications(s),
+		},
+		Picture:     profile.GetPicture(),
+		PictureType: profile.GetPictureType(),
+		Authors:     []string{user},
+		Levels:      map[string][]byte{"all": s.GetAll(), "mentions": s.GetMentions(), "none": s.GetNone()},
+		Favorites:   s.GetFavourites(),
+		Saved:       s.GetBookmarks().GetSaved(),
+	}
+	if until := profile.GetStatus().GetUntil(); until != 0 {
+		a.Account.StatusUntil = time.UnixMilli(until).UTC()
+	}
+	if login != nil && login.User == user { // Get ignores case, which users of tokens may differ in
+		addLogin(&a.Account, login)
+	}
+	for _, bot := range bots {
+		if a.Authors = append(a.Authors, bot.GetUser()); !bot.GetRemoved() {
+			created := time.UnixMilli(bot.GetCreated()).UTC()
+			a.Account.Bots = append(a.Account.Bots, archive.Item{Name: bot.GetUser(), Created: created})
+		}
+	}
+	return a, nil
+}
+
+func addLogin(a *archive.Account, l *accounts.Login) {
+	a.Created, a.Email, a.PendingEmail, a.HasPassword = l.Created.UTC(), l.Email, l.PendingEmail, l.PasswordHash != ""
+	for _, p := range l.Passkeys {
+		passkey := archive.Item{Name: p.Name, Created: p.Created.UTC(), LastUsed: p.LastUsed.UTC()}
+		a.Passkeys = append(a.Passkeys, passkey)
+	}
+	for _, d := range l.Devices {
+		a.Devices = append(a.Devices, archive.Item{Name: d.Name, Created: d.Created.UTC(), Address: d.Address})
+	}
+}
+
+func exportNotifications(s *logpb.NotificationSettings) archive.Notifications {
+	n := archive.Notifications{Level: s.GetLevel(), Email: s.GetEmail(), PushSubscriptions: len(s.GetSubscriptions())}
+	if q := s.GetQuiet(); q.GetZone() != "" {
+		from, to := q.GetFrom(), q.GetTo() // in minutes
+		n.QuietHours = fmt.Sprintf("%02d:%02d-%02d:%02d %s", from/60, from%60, to/60, to%60, q.GetZone())
+	}
+	return n
+}

@@ -1,0 +1,159 @@
+package admin
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"iter"
+	"time"
+
+	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	// exportPageTimeout is how long a region may take for a page, which it may have to fetch from a third.
+	exportPageTimeout = 20 * time.Second
+	// exportBuffer is how much of an archive is sent at once, in bytes.
+	exportBuffer = 64 << 10
+)
+
+// write writes the archive that was planned.
+func (x *export) write(ctx context.Context, out io.Writer) error {
+	buffered := bufio.NewWriterSize(out, exportBuffer)
+	w := archive.NewWriter(buffered, x.manifest, x)
+	if a := x.account; a != nil {
+		if err := w.AddAccount(a.Account, a.Picture, a.PictureType); err != nil {
+			return err
+		}
+	}
+	for _, replicas := range x.conversations {
+		c := replicas[0].Conversation
+		if x.account != nil {
+			x.account.addSettings(&c)
+		} else if err := x.addMembers(ctx, &c, replicas[0]); err != nil {
+			w.Missf("The list of members couldn't be read from %s.", replicas[0].region)
+		}
+		if err := w.AddConversation(ctx, c, x.events(ctx, replicas, &w.Omissions)); err != nil {
+			return err
+		}
+	}
+	if err := w.Close(); err != nil {
+		return err
+	}
+	return buffered.Flush()
+}
+
+// addMembers adds the members of a room.
+func (x *export) addMembers(ctx context.Context, c *archive.Conversation, from replica) error {
+	req := MembersRequest{Room: c.ID, Limit: MaxPageSize}
+	for {
+		call, cancel := context.WithTimeout(ctx, exportPageTimeout)
+		page, err := membersCall.in(call, x.Backend, from.region, req)
+		cancel()
+		if page == nil || err != nil {
+			return err
+		}
+		for _, m := range page.Members {
+			c.Members = append(c.Members, archive.Member{User: m.User, Role: m.Role})
+		}
+		if req.After = page.Next; req.After == "" {
+			return nil
+		}
+	}
+}
+
+// events returns the events that any replica of a conversation had when the export was planned. If a replica lags or
+// fails, the next one continues. What remains unread is added to omissions.
+func (x *export) events(ctx context.Context, replicas []replica, omissions *archive.Omissions) iter.Seq[archive.Event] {
+	return func(yield func(archive.Event) bool) {
+		var upto event.Cursor
+		for _, r := range replicas {
+			head, _ := event.ParseCursor(r.Head) // a region has printed it
+			upto = upto.Max(head)
+		}
+		req, lost := eventsRequest{Conv: replicas[0].ID, Upto: upto.String(), Authors: x.authors}, 0
+		isDone := func() bool {
+			after, err := event.ParseCursor(req.After)
+			return err == nil && after.Covers(upto)
+		}
+		for _, r := range replicas {
+			for more := true; more && !isDone(); {
+				page, err := x.readEvents(ctx, r.region, req)
+				if err != nil {
+					x.Logger.Info("an export cannot read a conversation", "conv", r.ID, "from", r.region, "err", err)
+					break
+				}
+				for _, e := range page.Events {
+					if !yield(e) {
+						return
+					}
+				}
+				more, req.After, lost = page.More && page.After != req.After, page.After, lost+page.Lost
+			}
+		}
+		if title := replicas[0].Title(); !isDone() {
+			omissions.Missf("Some messages in “%s” couldn't be read from any region.", title)
+		} else if lost > 0 {
+			omissions.LeaveOutf("Some messages in “%s” were lost when a region failed, and no region has them.", title)
+		}
+	}
+}
+
+func (x *export) readEvents(ctx context.Context, region string, req eventsRequest) (eventPage, error) {
+	ctx, cancel := context.WithTimeout(ctx, exportPageTimeout)
+	defer cancel()
+	return eventsCall.in(ctx, x.Backend, region, req)
+}
+
+// DisplayNames implements archive.Source.
+func (x *export) DisplayNames(ctx context.Context, users []string) map[string]string {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	profiles, _ := x.Region.Directory.Profiles(ctx, users) // the pages have the usernames in any case
+	names := make(map[string]string, len(profiles))
+	for _, p := range profiles {
+		names[p.GetUser()] = p.GetName()
+	}
+	delete(names, accounts.Team)
+	return names
+}
+
+// OpenFile implements archive.Source. The file may come from any region.
+func (x *export) OpenFile(ctx context.Context, id string) (io.ReadCloser, error) {
+	if x.Files == nil {
+		return nil, errors.New("this region has no file storage")
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	stall := time.AfterFunc(exportStall, cancel)
+	defer stall.Stop()
+	_, content, err := x.Files.Open(ctx, id)
+	if err != nil {
+		cancel()
+		x.Logger.Info("an export cannot read a file", "file", id, "err", err)
+		return nil, err
+	}
+	return &impatientReader{content, stall, cancel}, nil
+}
+
+// impatientReader gives up on a read after exportStall.
+type impatientReader struct {
+	content io.ReadCloser
+	stall   *time.Timer // calls cancel
+	cancel  func()      // ends the context of content
+}
+
+// Read implements io.Reader.
+func (r *impatientReader) Read(p []byte) (int, error) {
+	r.stall.Reset(exportStall)
+	defer r.stall.Stop()
+	return r.content.Read(p)
+}
+
+// Close implements io.Closer.
+func (r *impatientReader) Close() error {
+	defer r.cancel()
+	return r.content.Close()
+}

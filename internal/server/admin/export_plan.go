@@ -1,0 +1,181 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/storage"
+)
+
+// planTimeout is how long the regions may take to find the conversations of an export.
+const planTimeout = 20 * time.Second
+
+// recipient is who gets an archive: an operator, an administrator, or else the user whom it is about.
+type recipient struct {
+	user            string // "" for an operator
+	isAdministrator bool
+
+	home  string        // of the user
+	place storage.Place // where the operator stores the archive
+}
+
+// export is the plan of an archive.
+type export struct {
+	*Backend
+	to            recipient
+	manifest      archive.Manifest
+	fileName      string
+	account       *exportedAccount // nil for a room
+	authors       []string         // the user and their bots; nil for a room
+	conversations [][]replica      // the replicas of each, the best first
+}
+
+// planExport finds the conversations of an archive in all regions, and selects those that its recipient may have.
+func (b *Backend) planExport(ctx context.Context, req ExportRequest, to recipient) (x *export, err error) {
+	if (req.User == "") == (req.Room == "") {
+		return nil, errors.New("want either user or room")
+	}
+	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout+listTimeout+planTimeout)
+	defer cancel()
+	switch {
+	case to.user == "":
+		to.place, err = b.Storage.BackupPlace(req.Zone)
+	case req.Zone != "":
+		err = errors.New("zone: only for operators; an administrator's home region counts")
+	default:
+		to.home, err = b.homeOf(ctx, to.user)
+	}
+	if err != nil {
+		return nil, err
+	}
+	x = &export{Backend: b, to: to}
+	x.manifest = archive.Manifest{Created: b.Now().UTC().Truncate(time.Second), Region: b.RegionName}
+	if req.User != "" {
+		err = x.planUser(ctx, req.User)
+	} else {
+		err = x.planRoom(ctx, req.Room)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+func (x *export) planUser(ctx context.Context, user string) error {
+	if err := x.readAccount(ctx, user); err != nil {
+		return err
+	}
+	x.manifest.User, x.fileName = user, archive.FileName(user, x.manifest.Created)
+	if x.to.isAdministrator { // whether there are any or not, which is private too
+		x.manifest.LeaveOutf("Direct messages, and private rooms that %s isn't a member of, are left out, "+
+			"because administrators can't read them. The user or an operator can export them.", x.to.user)
+	}
+	found, _ := x.findReplicas(ctx, replicasRequest{Authors: x.authors})
+	for _, replicas := range found {
+		if !x.to.mayRead(replicas) {
+			if best := replicas[0]; best.IsOpen && !best.IsCurrent {
+				x.manifest.LeaveOutf("Rooms that no longer have members are left out. An operator can export them.")
+			}
+			continue
+		}
+		if refusal := x.checkZone(replicas[0].zone()); refusal != nil {
+			x.manifest.LeaveOutf("%s", refusal)
+			continue
+		}
+		x.conversations = append(x.conversations, replicas)
+	}
+	return nil
+}
+
+func (x *export) planRoom(ctx context.Context, room string) error {
+	conv, err := parseRoom(room)
+	if err != nil {
+		return err
+	}
+	found, unreachable := x.findReplicas(ctx, replicasRequest{Room: conv.String()})
+	switch {
+	case len(found) == 0 && len(unreachable) > 0:
+		return refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", unreachable[0])
+	case len(found) == 0:
+		return x.errNoRoom()
+	case !x.to.mayRead(found[0]):
+		return refusef(wire.CodeForbidden,
+			"Administrators can export only public rooms and rooms that they're a member of. Ask an operator.")
+	}
+	best := found[0][0]
+	x.conversations, x.manifest.Room = found, best.ID
+	x.fileName = archive.FileName(best.Title(), x.manifest.Created)
+	return x.checkZone(best.zone())
+}
+
+// findReplicas returns the replicas of each conversation, by title, and the regions that didn't respond.
+func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [][]replica, unreachable []string) {
+	req.Recipient = x.to.user
+	byID := make(map[string][]replica)
+	for _, a := range replicasCall.everywhere(ctx, planTimeout, x.Backend, req) {
+		if a.Err != nil {
+			unreachable = append(unreachable, a.From)
+			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.From)
+		}
+		if a.Value.HasPinned && req.Room == "" {
+			x.manifest.LeaveOutf("Rooms that are pinned to a zone outside %s are left out. To get them, "+
+				"export through %s.", x.RegionName, a.From)
+		}
+		for _, r := range a.Value.Replicas {
+			r.region = a.From
+			byID[r.ID] = append(byID[r.ID], r)
+		}
+	}
+	maps.DeleteFunc(byID, func(_ string, replicas []replica) bool {
+		return slices.ContainsFunc(replicas, func(r replica) bool { return r.IsDeleted })
+	})
+	for _, replicas := range byID {
+		slices.SortStableFunc(replicas, func(a, b replica) int { return x.rank(a) - x.rank(b) })
+		found = append(found, replicas)
+	}
+	slices.SortFunc(found, func(a, b []replica) int {
+		return cmp.Or(strings.Compare(a[0].Title(), b[0].Title()), strings.Compare(a[0].ID, b[0].ID))
+	})
+	return found, unreachable
+}
+
+// rank is lowest for the replica that is best to read.
+func (x *export) rank(r replica) int {
+	switch {
+	case !r.IsCurrent:
+		return 2
+	case r.region != x.RegionName:
+		return 1
+	}
+	return 0
+}
+
+// mayRead reports whether the recipient may have a conversation. For an administrator, all current replicas must
+// agree: one that lags or has no members may not know that the room has become private.
+func (to recipient) mayRead(replicas []replica) bool {
+	refuses := func(r replica) bool { return r.IsCurrent && !r.IsOpen }
+	return !to.isAdministrator ||
+		replicas[0].Kind == event.ConvRoom && replicas[0].IsCurrent && !slices.ContainsFunc(replicas, refuses)
+}
+
+// checkZone refuses a pinned room whose zone the recipient is not in.
+func (x *export) checkZone(zone *logpb.Zone) error {
+	switch {
+	case x.to.user == "" && !x.to.place.MayHold(zone):
+		return refusef(wire.CodeForbidden, "Rooms that are pinned to the %s zone are exported only if --zone declares "+
+			"that the archive is stored within %s.", zone.GetName(), strings.Join(zone.GetRegions(), ", "))
+	case x.to.user != "" && !x.Region.Zones.MayHold(x.to.home, zone):
+		return refusef(wire.CodeForbidden, "Rooms that are pinned to the %s zone can't be exported by users of %s.",
+			zone.GetName(), x.to.home)
+	}
+	return nil
+}

@@ -1,0 +1,44 @@
+package admin
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestAdministratorReadsOnlyWhatAllCurrentReplicasAllow(t *testing.T) {
+	room := archive.Conversation{Kind: event.ConvRoom}
+	open := replica{Conversation: room, IsCurrent: true, IsOpen: true}
+	private := replica{Conversation: room, IsCurrent: true}
+	wasOpen, wasPrivate := replica{Conversation: room, IsOpen: true}, replica{Conversation: room}
+	direct := replica{Conversation: archive.Conversation{Kind: event.ConvDM}, IsCurrent: true, IsOpen: true}
+	ann := recipient{user: "ann", isAdministrator: true}
+	require.True(t, ann.mayRead([]replica{open, open, wasPrivate}))
+	for _, replicas := range [][]replica{{private}, {open, private}, {private, wasOpen}, {wasOpen}, {direct}} {
+		require.False(t, ann.mayRead(replicas), "%+v", replicas)
+		require.True(t, recipient{}.mayRead(replicas))
+	}
+}
+
+func TestExpiredMessagesAreNotExportedBeforeTheyAreDeleted(t *testing.T) {
+	at := func(kind string, ms int64) *event.Event { return &event.Event{Kind: kind, Stamp: event.Stamp{TS: ms}} }
+	require.False(t, isExported(at(event.KindMessage, 99), nil, 100))
+	require.True(t, isExported(at(event.KindMessage, 100), nil, 100))
+	require.False(t, isExported(at(event.KindEdit, 200), at(event.KindMessage, 99), 100))
+	require.True(t, isExported(at(event.KindEdit, 200), at(event.KindMessage, 100), 100))
+	require.True(t, isExported(at(event.KindJoin, 99), nil, 100))
+}
+
+func TestEachPersonHasOneExportAtATime(t *testing.T) {
+	b := &Backend{}
+	b.Start()
+	require.NoError(t, b.ownExports.TryAcquire("bob"))
+	w := httptest.NewRecorder()
+	b.ServeOwnExport(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/export", http.NoBody), "bob")
+	require.Equal(t, http.StatusTooManyRequests, w.Code)
+}

@@ -1,0 +1,82 @@
+package node
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/status"
+)
+
+// adminPart runs the commands of operators and administrators, and the parts of them that other regions ask for.
+func adminPart(n *Node) part {
+	var service *admin.Service
+	return part{
+		open: func(context.Context) error {
+			service = admin.RegisterService(n.peerServer)
+			return nil
+		},
+		start: func(context.Context) error {
+			n.admin = n.adminBackend()
+			n.admin.Start()
+			return nil
+		},
+		run: func(ctx context.Context) {
+			service.SetBackend(n.admin)
+			n.admin.WritePendingAudits(ctx)
+		},
+	}
+}
+
+// serveAdministrator serves the administration API on the client port, which opens after all parts have started.
+func (n *Node) serveAdministrator(w http.ResponseWriter, r *http.Request, user, path string, body []byte) {
+	n.admin.ServeAdministrator(w, r, user, path, body)
+}
+
+// serveOwnExport is like serveAdministrator.
+func (n *Node) serveOwnExport(w http.ResponseWriter, r *http.Request, user string) {
+	n.admin.ServeOwnExport(w, r, user)
+}
+
+// adminBackend returns what the admin API uses of a started node.
+func (n *Node) adminBackend() *admin.Backend {
+	return &admin.Backend{
+		Node:             n.cfg.Node,
+		RegionName:       n.cfg.Region,
+		ConfiguredVoters: len(n.cfg.Log.Voters),
+		Objectives:       n.loaded.objectives,
+		Cluster:          n.cluster,
+		Region:           n.region,
+		Links:            n.links,
+		Presence:         n.presence,
+		Latency:          n.latency,
+		Report:           n.report,
+		Inventory:        n.inventory,
+		SignIn:           n.edge,
+		Storage:          zonedStorage{n},
+		Database:         n.database,
+		Files:            n.files,
+		Keys:             n.keyring,
+		WAN:              n.dev.WAN,
+		Logger:           n.log,
+		Problems:         problemsOf,
+		Now:              n.cluster.Time,
+	}
+}
+
+func problemsOf(s *admin.Status) (all []admin.Problem) {
+	for _, p := range status.Problems(s) {
+		all = append(all, admin.Problem(p))
+	}
+	return all
+}
+
+// reloadAdmin applies new credentials and host names.
+func (n *Node) reloadAdmin(r *reload) {
+	inUse, next := &r.inUse.Admin, r.next.Admin
+	inUse.CredentialsFile, inUse.ReadCredentialsFile = next.CredentialsFile, next.ReadCredentialsFile
+	inUse.Hosts = next.Hosts
+	// The rules depend on the address of the listener, which only inUse has for certain.
+	n.http.authorizer.SetRules(admin.NewRules(r.inUse, r.loaded.credentials, n.log))
+	r.claim("admin.credentials_file", "admin.read_credentials_file", "admin.hosts")
+}

@@ -1,0 +1,62 @@
+package node
+
+import (
+	"errors"
+
+	"github.com/parley-chat/parley/cluster"
+	"github.com/parley-chat/parley/cluster/inventory"
+	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/region/storage"
+)
+
+// publishStartingStatus makes parley status work while the node waits for each shard to have a leader.
+func (n *Node) publishStartingStatus(c *cluster.Cluster) {
+	n.report.SetSources(n.coreStatus(c))
+	backend := &admin.Backend{Node: n.cfg.Node, RegionName: n.cfg.Region, Report: n.report}
+	n.http.admin.set(admin.StartingHandler(backend, &lateHandler{metrics: n.metrics.handler()}))
+}
+
+// publishStatus sets what a started node reports for parley status and parley admin where.
+func (n *Node) publishStatus() {
+	sources := n.coreStatus(n.cluster)
+	for _, p := range n.parts {
+		if p.status != nil {
+			p.status(&sources)
+		}
+	}
+	n.report.SetSources(sources)
+	n.inventory.SetSources(inventory.Sources{
+		Region:   n.region,
+		Others:   n.links,
+		Database: n.database,
+		Files:    n.files,
+		Status:   n.report.Region,
+		Storage:  func() []storage.Place { return n.storage.Load().places },
+		Zones:    func() []string { return n.storage.Load().zoneNames() },
+	})
+}
+
+// coreStatus returns what a node reports before its parts have started.
+func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {
+	return report.Sources{
+		Self:               startingNode{},
+		Shards:             c.LocalShards,
+		Placement:          c.Placement,
+		Certificates:       n.loaded.certificateValidities,
+		CertificateProblem: n.loaded.acme.Problem,
+		Now:                n.now,
+		Conn:               c.Conn,
+	}
+}
+
+// startingNode is the report.Self of a node that has no edge yet.
+type startingNode struct{}
+
+// Ready implements report.Self.
+func (startingNode) Ready() error {
+	return errors.New("starting: waiting for the region's voters: all on its first start, a majority after that")
+}
+
+// Sessions implements report.Self.
+func (startingNode) Sessions() int { return 0 }

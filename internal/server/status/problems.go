@@ -1,0 +1,287 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/region/clock"
+)
+
+const (
+	// maxBacklogAge is how long rows may wait for the database or an export target before that is reported.
+	maxBacklogAge = time.Minute
+	// maxWidth is the maximum width of a line, in columns.
+	maxWidth = 120
+)
+
+// Problem is a condition that needs an operator's attention.
+type Problem struct{ Where, What string }
+
+type problemList []Problem
+
+func (l *problemList) add(where, format string, args ...any) {
+	*l = append(*l, Problem{where, fmt.Sprintf(format, args...)})
+}
+
+// Problems returns the problems of a region, with their remedies: nodes first, then the commit log, then the links.
+func Problems(s *admin.Status) []Problem {
+	var l problemList
+	for _, n := range s.Nodes {
+		if isCopying(s, n.Name) {
+			n.Search = nil
+		}
+		l.addNode(n)
+	}
+	for _, shard := range s.Shards {
+		l.addShard(shard, s.Placement != nil)
+	}
+	if s.Placement != nil {
+		l.addPlacement(s)
+	} else {
+		l.addVoters(s)
+	}
+	l.addStorage(s)
+	l.addEncryption(s.Encryption)
+	l.addLinks(s)
+	l.addHomes(s)
+	l.addSignUp(s.SignUp)
+	l.addUpgrade(s)
+	return l
+}
+
+func (l *problemList) addNode(n report.Node) {
+	if n.Search != nil && n.Search.Why != "" {
+		l.add(n.Name, "search index is out of date: %s", n.Search.Why)
+	}
+	if p := n.Purge; p.IsOverdue() {
+		l.add(n.Name, "deleted content has been on disk for %v, longer than log.purge_within (%v): %s",
+			time.Duration(p.PendingSeconds)*time.Second, time.Duration(p.WithinSeconds)*time.Second,
+			cmp.Or(p.Why, "the purge has not finished yet"))
+	}
+	if !n.Ready {
+		l.add(n.Name, "not ready: %s", n.Why)
+	}
+	if d := n.Disk; d != nil && d.Free < d.Reserve {
+		l.add(n.Name, "disk has %s free, less than the reserve of %s: free up space", size(d.Free), size(d.Reserve))
+	}
+	if d := n.Disk; d != nil && d.SlowPercent > 0 {
+		l.add(n.Name, "disk is slow: %d%% of recent writes took over 100 ms. "+
+			"Check its I/O limits and what else uses it", d.SlowPercent)
+	}
+	for _, c := range n.Certificates {
+		if !c.IsRenewalOverdue(time.Now()) {
+			continue
+		}
+		when := fmt.Sprintf("expires in %d days, on %s", c.Days, c.Ends.Format(time.DateOnly))
+		if c.Ends.Before(time.Now()) {
+			when = "expired on " + c.Ends.Format(time.DateOnly)
+		}
+		l.add(n.Name, "%s certificate %s: replace it and send SIGHUP to the node", c.Setting, when)
+	}
+	if n.CertificateProblem != "" {
+		l.add(n.Name, "edge.tls.acme certificate: %s", n.CertificateProblem)
+	}
+	if n.SignInProblem != "" {
+		l.add(n.Name, "users cannot sign in: %s", n.SignInProblem)
+	}
+	for _, channel := range slices.Sorted(maps.Keys(n.FailedNotifications)) {
+		l.add(n.Name, "cannot notify users by %s: %s", channel, n.FailedNotifications[channel])
+	}
+	if c := n.Clock; c != nil && math.Abs(c.AheadMS)-c.DoubtMS > float64(clock.MaxOffset.Milliseconds())/2 {
+		l.add(n.Name, "clock is off by %s from the majority; beyond %s the node stops serving: check NTP",
+			clockCell(c), clock.MaxOffset)
+	}
+}
+
+func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
+	const unavailable = "no leader: the shard is unavailable until a majority of its voters is up and connected"
+	where := shardName(shard)
+	switch {
+	case shard.Leader != "":
+	case shard.HasMajority():
+		l.add(where, "no leader: an election is in progress. If it takes more than a few seconds, "+
+			"check the voters' logs and the network between them")
+	case isPlaced: // a recovery combines the shards of all voters
+		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, recover the region")
+	case len(shard.MostComplete) > 0:
+		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, "+
+			"recover the region from %s, which has the most complete commit log",
+			strings.Join(shard.MostComplete, " or "))
+	default:
+		l.add(where, unavailable)
+	}
+	if b := shard.Backlog; isStuck(b) {
+		l.add(where, "%s (%s) waiting for the database for %s%s",
+			rowCount(b.Rows), size(b.Bytes), seconds(b.Seconds), because(b.Why))
+	}
+	if b := shard.Backlog; b != nil {
+		for _, why := range b.UnrestoredWhy {
+			l.add(where, "not restored from the database: %s", why)
+		}
+		if listed := uint64(len(b.UnrestoredWhy)); b.Unrestored > listed {
+			l.add(where, "not restored from the database: %d more, which the log of %s names",
+				b.Unrestored-listed, shard.Leader)
+		}
+	}
+}
+
+// isStuck reports whether a shard's rows are not reaching the database. b may be nil.
+func isStuck(b *report.Backlog) bool {
+	return b != nil && (b.Why != "" || b.Seconds > maxBacklogAge.Seconds())
+}
+
+// addVoters adds shards whose voters differ, and a region that depends on a single voter.
+func (l *problemList) addVoters(s *admin.Status) {
+	names := func(shard report.Shard) (names []string) {
+		for _, v := range shard.Voters {
+			names = append(names, v.Name)
+		}
+		return names
+	}
+	for _, shard := range s.Shards {
+		if first := names(s.Shards[0]); !slices.Equal(names(shard), first) {
+			l.add(shardName(shard), "voters differ from those of shard %d (%s): if no change is in progress, "+
+				"repeat the last parley admin voters --add or --remove", s.Shards[0].Number, strings.Join(first, ", "))
+		}
+	}
+	for _, shard := range s.Shards {
+		if only := onlyVoter(s, shard); only != "" {
+			l.add(only, "the only voter: if it stops, so does the region. Add more with parley admin voters --add")
+			return
+		}
+	}
+}
+
+// addStorage adds the problems with the database, zones, backups and export targets.
+func (l *problemList) addStorage(s *admin.Status) {
+	hasDatabase := slices.ContainsFunc(s.Shards, func(shard report.Shard) bool { return shard.Backlog != nil })
+	for _, shard := range s.Shards {
+		if hasDatabase && shard.Leader != "" && shard.Backlog == nil {
+			l.add(shardName(shard), "its leader, %s, is not writing to the database: "+
+				"if this persists, set store.url on that node too", shard.Leader)
+		}
+	}
+	for _, p := range s.Residency {
+		l.add("zone "+p.Zone, "%s. %s", p.Why, p.Effect)
+	}
+	if b := s.Backup; b != nil && b.Why != "" {
+		l.add("backup", "the latest backup failed and will be retried: %s", b.Why)
+	}
+	for _, x := range s.Exports {
+		switch {
+		case x.Why == "" && x.Seconds <= maxBacklogAge.Seconds():
+		case x.Rows > 0:
+			l.add(x.Target, "%s waiting for this export target for %s%s",
+				rowCount(x.Rows), seconds(x.Seconds), because(x.Why))
+		default:
+			l.add(x.Target, "its events are waiting in the commit log%s", because(x.Why))
+		}
+	}
+}
+
+func (l *problemList) addLinks(s *admin.Status) {
+	for _, link := range s.Links {
+		if link.Why != "" {
+			l.add(link.Region, "%s", link.Why)
+		} else if link.NotProbed != "" {
+			l.add(link.Region, "not probed: %s", link.NotProbed)
+		}
+		if link.Via != "" {
+			l.add(link.Region, "the direct link is down or slow, so traffic takes a detour via %s: check the network",
+				link.Via)
+		}
+	}
+}
+
+// addHomes adds regions whose users are served elsewhere.
+func (l *problemList) addHomes(s *admin.Status) {
+	if s.ServedBy != "" {
+		l.add(s.Name, "its users are served by %s until you run parley admin failover --back there", s.ServedBy)
+	}
+	if s.NewUsersHome != "" {
+		l.add(s.Name, "its new users are assigned to %s until you run parley admin rehome --from %s --to %[2]s",
+			s.NewUsersHome, s.Name)
+	}
+	for _, f := range s.Failovers {
+		if f.Active && f.Held {
+			l.add(f.Region, "its users are served here until you run parley admin failover --back")
+		} else if f.Active {
+			l.add(f.Region, "its users are served here because it is unreachable or has not caught up: "+
+				"start its nodes or repair the link")
+		}
+	}
+}
+
+// addUpgrade adds an upgrade that is not finalized, or only in some shards.
+func (l *problemList) addUpgrade(s *admin.Status) {
+	var oldest, newest, possible uint32
+	for _, shard := range s.Shards {
+		if f := shard.Format; f != nil {
+			oldest = min(cmp.Or(oldest, f.InUse), f.InUse)
+			newest, possible = max(newest, f.InUse), max(possible, f.Possible)
+		}
+	}
+	switch {
+	case oldest < newest:
+		l.add("upgrade", "some shards use entry version %d, so no voter can be rolled back. "+
+			"The others will follow once they have a leader and all voters run the new version", newest)
+	case possible > newest:
+		l.add("upgrade", "the commit log uses entry version %d and can use version %d: "+
+			"run parley admin finalize-upgrade once you no longer need to roll back", newest, possible)
+	}
+}
+
+func shardName(shard report.Shard) string { return fmt.Sprint("shard ", shard.Number) }
+
+func seconds(s float64) time.Duration {
+	return time.Duration(s * float64(time.Second)).Round(time.Second)
+}
+
+// because returns a reason as the end of a sentence, or "" if there is none.
+func because(why string) string {
+	if why == "" {
+		return ""
+	}
+	return ": " + why
+}
+
+// PrintProblems prints a paragraph for each problem.
+func PrintProblems(out io.Writer, all []Problem) error {
+	if len(all) == 0 {
+		return nil
+	}
+	indent := 0
+	for _, p := range all {
+		indent = max(indent, len(p.Where)+3)
+	}
+	var text strings.Builder
+	text.WriteString("\nATTENTION\n")
+	for _, p := range all {
+		fmt.Fprintf(&text, "%-*s", indent, p.Where)
+		column := indent
+		for i, word := range strings.Fields(p.What) {
+			switch {
+			case i == 0:
+			case column+1+len(word) > maxWidth:
+				text.WriteString("\n" + strings.Repeat(" ", indent))
+				column = indent
+			default:
+				text.WriteByte(' ')
+				column++
+			}
+			text.WriteString(word)
+			column += len(word)
+		}
+		text.WriteByte('\n')
+	}
+	_, err := io.WriteString(out, text.String())
+	return err
+}
