@@ -9,9 +9,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/fold"
 )

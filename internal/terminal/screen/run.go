@@ -11,8 +11,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/region/event"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/chate2e"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/region/event"
 )
 
