@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/clock"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 const (

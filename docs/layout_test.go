@@ -19,7 +19,7 @@ import (
 // layers lists directories from the top of the import graph to the bottom. A package belongs to the longest entry that
 // contains it, and may import its own layer and those below.
 var layers = [][]string{
-	{"cmd", "internal", "packaging", "terraform"},
+	{"cmd", "internal", "internal/slo/probe", "internal/slo/sloreport", "internal/slo/slorules", "packaging", "terraform"},
 	{"edge"},
 	{"cluster"},
 	{
@@ -29,7 +29,7 @@ var layers = [][]string{
 	{"region"},
 	{"region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
-	{"config", "docs", "region/keyring", "region/transport"},
+	{"config", "docs", "internal/slo", "region/keyring", "region/transport"},
 	{"region/commitlog/logpb", "region/picture", "region/storage"},
 	{"region/clock", "region/event", "region/fanout", "region/fold", "region/markdown", "region/retry"},
 }

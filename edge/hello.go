@@ -15,11 +15,11 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // helloTimeout bounds the time until a new client has sent its hello.

@@ -12,10 +12,10 @@ import (
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // session is a client's connection to its home region. Its state is in the parts that request.Session lists.

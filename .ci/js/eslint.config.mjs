@@ -4,7 +4,7 @@ import js from '@eslint/js';
 import globals from 'globals';
 
 /** The files that browsers load. All others run in Node.js. */
-export const browserFiles = ['edge/web/static/', 'edge/client/js/', 'cmd/internal/sloreport/page/'];
+export const browserFiles = ['edge/web/static/', 'edge/client/js/', 'internal/slo/sloreport/page/'];
 
 const inBrowser = browserFiles.map((folder) => `${folder}**`);
 

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/slo"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 

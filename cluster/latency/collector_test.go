@@ -10,10 +10,10 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // testCollector is a collector whose clock the test sets.

@@ -5,8 +5,8 @@ import (
 	"math/bits"
 	"time"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/clock"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 const (

@@ -5,11 +5,11 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 const (

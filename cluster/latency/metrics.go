@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/internal/slo"
 )
 
 // defaultBuckets are the bounds of all histograms, in seconds. Config.Bounds adds more.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // AddProbe counts a probe of another region under a kind for which slo.IsProbe is true. elapsed is 0 unless the probe

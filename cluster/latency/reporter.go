@@ -8,8 +8,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/clock"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // maxReportedRows bounds the rows in one report.

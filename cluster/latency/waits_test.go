@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
-	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/internal/slo"
 )
 
 // waitRecorder is a recorder whose clock the test sets.

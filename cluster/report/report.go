@@ -20,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/ring"
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -28,7 +29,6 @@ import (
 	"github.com/parley-chat/parley/region/purge"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/slo"
 	"github.com/parley-chat/parley/region/store"
 	"github.com/parley-chat/parley/region/transport"
 )

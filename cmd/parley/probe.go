@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/probe"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/retry"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/slorules"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/slo/slorules"
 )
 
 func newSLORules() *cobra.Command {

@@ -15,10 +15,10 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
-	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/slo/sloreport"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // adminWithRecord returns the URL of an admin listener with the measurements of two regions: messages between regions

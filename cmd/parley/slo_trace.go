@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/slo/sloreport"
 )
 
 // maxListedTraces bounds --limit of slo trace.

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -23,7 +24,6 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/slo"
 	"github.com/parley-chat/parley/region/transport"
 )
 

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -18,7 +19,6 @@ import (
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // peer is another region.

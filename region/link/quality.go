@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/internal/slo"
 )
 
 const (

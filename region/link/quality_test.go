@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/internal/slo"
 )
 
 func TestLinkIsJudgedByItsRoundTrips(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 const (

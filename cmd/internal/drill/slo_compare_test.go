@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/sloreport"
-	"github.com/parley-chat/parley/region/slo"
+	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/slo/sloreport"
 )
 
 // tolerance is by how much a report's figure may differ from the clients'.

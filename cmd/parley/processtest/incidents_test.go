@@ -16,12 +16,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/slorules"
-	"github.com/parley-chat/parley/cmd/internal/slorules/alertmanagertest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/slo/slorules"
+	"github.com/parley-chat/parley/internal/slo/slorules/alertmanagertest"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/store/storetest"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/slorules/alertmanagertest"
 	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/slo/slorules/alertmanagertest"
 )
 
 // A lost region or quorum sends one page within 90 s, and none for the symptoms, which outlast the repair. The rules

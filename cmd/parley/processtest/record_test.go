@@ -15,11 +15,11 @@ import (
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
-	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/slo/sloreport"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // missingRegion is a region whose measurements are incomplete.

@@ -24,8 +24,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/slo/sloreport"
 	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/transport/certs"
 )

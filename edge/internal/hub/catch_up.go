@@ -3,8 +3,8 @@ package hub
 import (
 	"time"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // interruption is the time before a session in which its client wanted to be connected, in Unix milliseconds. The zero

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 func TestInterruptionCoversOnlyMessagesThatAListeningClientMissed(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 var messageRecords = []declaration{

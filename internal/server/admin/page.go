@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/probe"
+	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/cmd/internal/probe"
+	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 )

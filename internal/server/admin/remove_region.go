@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/parley-chat/parley/cmd/internal/probe"
+	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/removal"
 )

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
-	"github.com/parley-chat/parley/cmd/internal/sloreport"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/slo/sloreport"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/fanout"
 )

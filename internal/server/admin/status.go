@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/signup"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 var statusRoute = route{"/status", readAccess, operatorsOnly, jsonHandler((*Backend).status)}

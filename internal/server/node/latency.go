@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/latency"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 // latencyPart measures delivery times, and records the incidents that may explain slow minutes.

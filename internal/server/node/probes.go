@@ -5,10 +5,10 @@ import (
 	"crypto/x509"
 	"fmt"
 
-	"github.com/parley-chat/parley/cmd/internal/probe"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge"
+	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/shard"
 )
 

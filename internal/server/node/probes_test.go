@@ -12,8 +12,8 @@ import (
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/status"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/slo"
 )
 
 func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
