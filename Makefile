@@ -269,7 +269,7 @@ bench: ## run short load tests (5 minutes), or the Go benchmarks that match BENC
 .PHONY: bench-peers
 bench-peers: ## compare Parley with Centrifugo and NATS JetStream (PEERS="-rates 500 -only parley,nats-3")
 	@command -v redis-server >/dev/null || { echo "missing: redis-server" >&2; exit 1; }
-	cd cmd/internal/bench/peers && GOBIN=$(TOOLS) go install . github.com/centrifugal/centrifugo/v6 github.com/nats-io/nats-server/v2
+	cd internal/tools/bench/peers && GOBIN=$(TOOLS) go install . github.com/centrifugal/centrifugo/v6 github.com/nats-io/nats-server/v2
 	$(BUILD) -o $(TOOLS)/parley ./cmd/parley
 	PATH="$(TOOLS):$$PATH" peers $(PEERS)
 

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/parley-chat/parley/cmd/internal/bench/workload"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/tools/bench/workload"
 )
 
 func newBench() *cobra.Command {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
+	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/transport/wan"
 )

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
-	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
+	"github.com/parley-chat/parley/internal/tools/dev"
+	"github.com/parley-chat/parley/internal/tools/dev/devtest"
 )
 
 func TestDevPrintsALinkToTheLiveReport(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/drill"
+	"github.com/parley-chat/parley/internal/tools/drill"
 )
 
 func newDrill() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 // Start runs the program for as long as the test runs. It returns the lines that the program has printed, up to the first one that

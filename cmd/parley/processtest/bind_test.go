@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/localnode"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/signin/issuertest"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 func TestOperatorRepairsBindings(t *testing.T) {

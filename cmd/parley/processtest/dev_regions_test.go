@@ -15,11 +15,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/region/event"
 )
 

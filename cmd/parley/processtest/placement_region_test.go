@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/tools/localnode/spread"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/purge/purgetest"
 )

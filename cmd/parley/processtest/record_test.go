@@ -13,12 +13,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
-	"github.com/parley-chat/parley/cmd/internal/dev"
-	"github.com/parley-chat/parley/cmd/internal/dev/devtest"
 	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
+	"github.com/parley-chat/parley/internal/tools/dev"
+	"github.com/parley-chat/parley/internal/tools/dev/devtest"
 	"github.com/parley-chat/parley/region/event"
 )
 

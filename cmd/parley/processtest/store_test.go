@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/store/storetest"
 )

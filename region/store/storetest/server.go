@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config/programtest"
-	"github.com/parley-chat/parley/region/store/pgserver"
+	"github.com/parley-chat/parley/internal/tools/pgserver"
 )
 
 // Server is a PostgreSQL server that a test can stop and start.

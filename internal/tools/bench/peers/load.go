@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/internal/tools/bench"
 )
 
 // payload is the size of each text in bytes.

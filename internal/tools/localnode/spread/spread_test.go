@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster"
-	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
+	"github.com/parley-chat/parley/internal/tools/localnode/spread"
 	"github.com/parley-chat/parley/region/commitlog"
 )
 

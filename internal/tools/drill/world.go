@@ -19,10 +19,10 @@ import (
 	"github.com/goccy/go-yaml"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/internal/tools/dev"
+	"github.com/parley-chat/parley/internal/tools/localnode"
+	"github.com/parley-chat/parley/internal/tools/pgserver"
 	"github.com/parley-chat/parley/region/store"
-	"github.com/parley-chat/parley/region/store/pgserver"
 	"github.com/parley-chat/parley/region/transport"
 	"github.com/parley-chat/parley/region/transport/wan"
 )

@@ -18,10 +18,10 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/tools/dev"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 // localNodes are nodes that a benchmark has started.

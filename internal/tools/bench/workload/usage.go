@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/internal/tools/bench"
 	"github.com/parley-chat/parley/region/retry"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/cmd/internal/dev"
+	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/region/retry"
 )
 

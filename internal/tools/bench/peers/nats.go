@@ -11,7 +11,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/internal/tools/bench"
 )
 
 // runNATS measures three servers of NATS JetStream that each write a message to the disk before it counts.

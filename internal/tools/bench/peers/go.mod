@@ -1,4 +1,4 @@
-module github.com/parley-chat/parley/cmd/internal/bench/peers
+module github.com/parley-chat/parley/internal/tools/bench/peers
 
 go 1.26.8
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/internal/tools/bench"
 )
 
 // centrifugo is one server. Its history is kept, in Redis or in its memory, before a message is delivered.

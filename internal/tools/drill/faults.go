@@ -10,8 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/parley-chat/parley/internal/tools/pgserver"
 	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/store/pgserver"
 	"github.com/parley-chat/parley/region/transport/wan"
 )
 

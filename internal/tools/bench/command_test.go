@@ -13,10 +13,10 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
 	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/tools/bench"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 // report is what the tests read of the JSON of parley bench.

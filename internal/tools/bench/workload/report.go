@@ -10,7 +10,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
+	"github.com/parley-chat/parley/internal/tools/bench"
 )
 
 // Report is the result of a benchmark, as it is written to JSON.

@@ -10,11 +10,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
-	"github.com/parley-chat/parley/cmd/internal/dev"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/tools/bench"
+	"github.com/parley-chat/parley/internal/tools/dev"
 )
 
 // Config configures a run. Each workload uses some of the fields.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster"
-	"github.com/parley-chat/parley/cmd/internal/localnode/spread"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/tools/localnode/spread"
 	"github.com/parley-chat/parley/region/retry"
 )
 

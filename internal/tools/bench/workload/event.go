@@ -10,8 +10,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/parley-chat/parley/cmd/internal/bench"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/internal/tools/bench"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 // The size of the room that an event must not disturb, and its messages per second.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 // servers are processes with their data in one folder.

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/cluster/report"
-	"github.com/parley-chat/parley/cmd/internal/localnode"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 	"github.com/parley-chat/parley/region/retry"
 )
 
