@@ -30,7 +30,7 @@ QUICK_BUILD := -tags=pebblegozstd -gcflags=github.com/parley-chat/parley/...=-l
 BUILD := CGO_ENABLED=0 go build -trimpath -pgo=cmd/parley/cpu.pgo
 
 # Installs what tests need, and selects and runs the slow tests.
-SUITE := go run ./cmd/internal/suite
+SUITE := go run ./internal/test/suite
 
 SOAK     ?= 20
 FUZZTIME ?= 20s
@@ -103,7 +103,7 @@ lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
 
 ##@ Slow tests and measurements
 
-# `$(SLOW) check-NAME FLAGS` installs what the check needs, and runs the tests marked for it: see config/slowtest.
+# `$(SLOW) check-NAME FLAGS` installs what the check needs, and runs the tests marked for it: see internal/test/slowtest.
 SLOW := env GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' .ci/slow
 
 check-%: export PATH := $(dir $(VERSITY)):$(TOOLS)/conda/bin:$(PATH):/usr/sbin
@@ -128,7 +128,7 @@ BLIND    ?=
 
 .PHONY: simulate
 simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=file; DATABASE=1 adds PostgreSQL)
-	@cd cmd/internal/simulation && GOGC=400 REQUIRE_PROGRAMS=1 $(CURDIR)/.ci/in-memory \
+	@cd internal/test/simulation && GOGC=400 REQUIRE_PROGRAMS=1 $(CURDIR)/.ci/in-memory \
 	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
 	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database) $(if $(BLIND),-blind)
 

@@ -29,7 +29,7 @@ var layers = [][]string{
 	{"region"},
 	{"region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
-	{"config", "docs", "internal/slo", "region/keyring", "region/transport"},
+	{"config", "docs", "internal/test/programtest", "internal/slo", "region/keyring", "region/transport"},
 	{"region/commitlog/logpb", "region/picture", "region/storage"},
 	{"region/clock", "region/event", "region/fanout", "region/fold", "region/markdown", "region/retry"},
 }
@@ -109,7 +109,7 @@ func TestPackagesAreInternalWhereGoAllowsIt(t *testing.T) {
 	// These directories are mostly not Go: a schema for integrators, the JavaScript client, and test scripts.
 	exempt := []string{"edge/wire/wirepb", "edge/client/js", "edge/client/conformance", "edge/web/browser"}
 	exempt = append(exempt, publicPackages...)
-	exempt = append(exempt, "cmd/parley/processtest", "terraform/awstest") // only tests, so nothing to import
+	exempt = append(exempt, "internal/test/processtest", "terraform/awstest") // only tests, so nothing to import
 	all := packages(t)
 	for _, p := range all {
 		top, _, _ := strings.Cut(p.ImportPath, "/")

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/signin"
-	"github.com/parley-chat/parley/edge/signin/issuertest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/issuertest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 

@@ -19,12 +19,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/programtest"
-	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/programtest"
+	"github.com/parley-chat/parley/internal/test/rabbitmqtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/export"
-	"github.com/parley-chat/parley/region/export/rabbitmqtest"
 )
 
 // examples returns the code blocks of one language in a section of the pages on the HTTP API and on bots.

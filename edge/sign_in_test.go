@@ -18,8 +18,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
-	"github.com/parley-chat/parley/edge/signin/issuertest"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/issuertest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 

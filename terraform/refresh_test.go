@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/parleytest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 // aws stands in for the AWS command line. Its authority is that of `parley certs`.

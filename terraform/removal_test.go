@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/programtest"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // sshStandin logs its machine and command. i-away does not answer, and i-refuses runs a command that fails.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 // standins are terraform and ssh for replace-voters. Each status is that of the next file; log has what was done, in order.

@@ -14,7 +14,7 @@ import (
 	"github.com/zclconf/go-cty/cty"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 // withVoters returns the module of the region us-east, with a number of voters.

@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/transport"
 )
 

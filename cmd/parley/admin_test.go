@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/edge/web"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/test/parleytest"
 )
 
 // Commands find their credential in the environment or in a file, including that of the node.

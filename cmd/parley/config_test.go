@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
+	"github.com/parley-chat/parley/internal/test/parleytest"
 )
 
 // A region with three nodes, set up by an operator: certificates, secrets, a configuration for each node, and a check

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/test/parleytest"
 )
 
 // parley runs the program within this process.

@@ -15,9 +15,9 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
+	"github.com/parley-chat/parley/internal/test/parleytest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 

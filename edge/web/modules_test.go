@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/parley-chat/parley/config/programtest"
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/programtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 // attacks are the tests that create thousands of keys, which takes Node.js milliseconds each.

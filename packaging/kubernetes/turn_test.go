@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 func TestRelayHasHostPortsForItsWholeRange(t *testing.T) {

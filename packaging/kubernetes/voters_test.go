@@ -15,7 +15,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 // render returns one template of the chart, with values in addition to baseValues.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/keyringtest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/internal/s3test"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/keyring/keyringtest"
 )
 
 // encrypted is a schedule whose backups have two shards and a file.

@@ -14,7 +14,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/internal/s3test"
 )

@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/rabbitmqtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/export/rabbitmqtest"
 	"github.com/parley-chat/parley/region/retry"
 )
 

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/keyringtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/keyring/keyringtest"
 	"github.com/parley-chat/parley/region/shard"
 )
 

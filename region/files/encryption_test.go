@@ -15,11 +15,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/keyringtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/keyring/keyringtest"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 

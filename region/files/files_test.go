@@ -21,11 +21,11 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/s3"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
 
-	"github.com/parley-chat/parley/region/notify/mailtest"
+	"github.com/parley-chat/parley/internal/test/mailtest"
 )
 
 func TestMailIsSentToTheConfiguredPortAlone(t *testing.T) {

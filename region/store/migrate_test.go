@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/store/storetest"
+	"github.com/parley-chat/parley/internal/test/storetest"
 )
 
 // releasedMigrations has the hashes of migrations that databases in use have run. Their content never changes.

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/storage"
-	"github.com/parley-chat/parley/region/store/storetest"
 )
 
 func TestCockroachDBMustKeepReplicasInsideAZone(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/store/storetest"
 )
 
 // With 100,000 events in three regions, each frequent statement uses one region's partition and an index.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/store/storetest"
+	"github.com/parley-chat/parley/internal/test/storetest"
 )
 
 // analyzeSecrets writes the word "secret" to each content column in a region, and has PostgreSQL collect statistics.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/programtest"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 var command = flag.String("client", "", "the command that runs a client, from the root of the repository")

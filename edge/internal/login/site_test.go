@@ -20,11 +20,11 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/mailtest"
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/notify"
-	"github.com/parley-chat/parley/region/notify/mailtest"
-	"github.com/parley-chat/parley/region/regiontest"
 	"github.com/parley-chat/parley/region/transport/rpc"
 )
 

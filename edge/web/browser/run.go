@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/edge/web"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // timeToEnd is how long a script that hangs may take to print its state and end.

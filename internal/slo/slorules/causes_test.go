@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/programtest"
 	"github.com/parley-chat/parley/internal/slo/slorules/alertmanagertest"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // pagingConfig returns the built-in objectives with a receiver.

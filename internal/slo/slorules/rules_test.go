@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/programtest"
-	"github.com/parley-chat/parley/config/slowtest"
+	"github.com/parley-chat/parley/internal/test/programtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 var update = flag.Bool("update", false, "write the golden files again")

@@ -16,11 +16,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
-	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/parleytest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 // startServer runs a node, and returns a function that opens a screen on a new device of a user.

@@ -17,9 +17,9 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
-	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/test/parleytest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region/retry"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/purge/purgetest"
+	"github.com/parley-chat/parley/internal/test/purgetest"
 )
 
 // database is a Pebble database with small tables.

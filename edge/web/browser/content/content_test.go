@@ -4,8 +4,8 @@ package content
 import (
 	"testing"
 
-	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/web/browser"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 func TestContent(t *testing.T) {

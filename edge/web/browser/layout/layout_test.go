@@ -5,8 +5,8 @@ import (
 	"flag"
 	"testing"
 
-	"github.com/parley-chat/parley/config/slowtest"
 	"github.com/parley-chat/parley/edge/web/browser"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 var pictures = flag.String("pictures", "", "write pictures of the screens to this `folder`")

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
-	"github.com/parley-chat/parley/edge/signin/issuertest"
 	"github.com/parley-chat/parley/edge/web/browser"
+	"github.com/parley-chat/parley/internal/test/issuertest"
+	"github.com/parley-chat/parley/internal/test/parleytest"
 )
 
 // TestOpenIDProvider runs oidc.test.mjs: a person signs in at an OpenID provider, and uses two regions.

@@ -18,7 +18,7 @@ import (
 	"github.com/miekg/dns"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/programtest"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // Name resolves to 127.0.0.1 for the authority, like any other.

@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/config/programtest"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // The receivers in the user's configuration. Pager gets the pages, and Inbox is the default.

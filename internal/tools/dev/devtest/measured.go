@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/cmd/parley/parleytest"
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/test/parleytest"
 	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/transport/wan"

@@ -1,0 +1,3 @@
+// Package regiontest provides a commit log for the tests of a single component. Tests of whole nodes use
+// internal/test/worldtest instead.
+package regiontest

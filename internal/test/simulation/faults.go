@@ -1,0 +1,310 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// faults is what the steps have broken so far, apart from stopped nodes.
+type faults struct {
+	cuts          map[[2]string]bool                // in both orders
+	clocks        map[*worldtest.Node]time.Duration // how far each is ahead
+	backups       map[string]backup                 // the latest of each region
+	held          map[string]bool                   // the regions whose failover an operator has touched
+	evacuated     map[string]bool                   // those that may send their new users elsewhere
+	interruption  *interruption                     // for the next step; may be nil
+	hasFailedOver bool                              // a standby was made to serve users
+	// mayBeMoving is set from a failed move until the regions have settled.
+	mayBeMoving bool
+}
+
+// interruption isolates a region in the middle of the next request.
+type interruption struct {
+	region string
+	after  time.Duration // from the start of the request
+}
+
+// backup is a backup of a region.
+type backup struct {
+	dir       string
+	decisions []*decision // those that it certainly has
+}
+
+func newFaults() faults {
+	return faults{
+		cuts:      make(map[[2]string]bool),
+		clocks:    make(map[*worldtest.Node]time.Duration),
+		backups:   make(map[string]backup),
+		held:      make(map[string]bool),
+		evacuated: make(map[string]bool),
+	}
+}
+
+var faultVerbs = []verb{
+	{"cut", topicNetwork, 1, byNobody, args(argRegion, argRegion), func(c *call) error {
+		c.cut(c.arg(0), c.arg(1))
+		return nil
+	}},
+	{"isolate", topicNetwork, 5, byNobody, args(argRegion), func(c *call) error {
+		c.isolate(c.arg(0))
+		return nil
+	}},
+	{"interrupt", topicNetwork, 2, byNobody, args(argRegion, argMoment), func(c *call) error {
+		after, err := time.ParseDuration(c.arg(1))
+		c.faults.interruption = &interruption{region: c.arg(0), after: after}
+		return err
+	}},
+	{"split", topicNetwork, 1, byNobody, args(argRegion, argRegion), func(c *call) error {
+		for _, other := range c.scenario.Regions {
+			if !slices.Contains(c.step.Args, other) {
+				c.cut(c.arg(0), other)
+				c.cut(c.arg(1), other)
+			}
+		}
+		return nil
+	}},
+	{"stop", topicRestarts, 1, byNobody, args(argRegion), func(c *call) error {
+		c.world.Region(c.arg(0)).Stop()
+		return nil
+	}},
+	{"crash", topicRestarts, 2, byNobody, args(argNode), func(c *call) error {
+		c.node(c.arg(0)).Crash()
+		return nil
+	}},
+	{"restart", topicRestarts, 2, byNobody, args(argRegion), func(c *call) error {
+		c.world.Region(c.arg(0)).Crash()
+		c.startRegion(c.world.Region(c.arg(0)))
+		return nil
+	}},
+	{"clock", topicClocks, 2, byNobody, args(argNode, argClockStep), func(c *call) error {
+		step, err := time.ParseDuration(c.arg(1))
+		n := c.node(c.arg(0))
+		n.Clock.Step(step)
+		c.faults.clocks[n] += step
+		return err
+	}},
+	{"backup", topicRecovery, 1, byNobody, args(argRegion), makeBackup},
+	{"recover", topicRecovery, 3, byNobody, args(argRegion, argRecovery), recoverRegion},
+	{"wait", topicTalk, 0, byNobody, args(argWait), func(c *call) error {
+		d, err := time.ParseDuration(c.arg(0))
+		c.wait(d)
+		return err
+	}},
+	{"repair", topicTalk, 0, byNobody, nil, func(c *call) error {
+		c.repair()
+		return nil
+	}},
+	{"settle", topicTalk, 0, byNobody, nil, func(c *call) error { return c.settle() }},
+}
+
+func (r *run) cut(a, b string) {
+	if a != b {
+		r.world.Cut(a, b)
+		r.faults.cuts[[2]string{a, b}], r.faults.cuts[[2]string{b, a}] = true, true
+	}
+}
+
+func (r *run) isolate(region string) {
+	for _, other := range r.scenario.Regions {
+		r.cut(region, other)
+	}
+}
+
+// beginInterruption schedules the pending interruption, if there is one. The caller calls finish once it has recorded
+// the step, for which the region still counts as connected. Any step but a request finds the region isolated at once.
+func (r *run) beginInterruption(v *verb) (finish func()) {
+	i := r.faults.interruption
+	if i == nil {
+		return func() {}
+	}
+	timer := time.AfterFunc(i.after, func() { _ = r.world.WAN.Isolate(i.region) }) // the region exists
+	finish = func() {
+		timer.Stop()
+		r.faults.interruption = nil
+		r.isolate(i.region)
+	}
+	if v.by == byNobody {
+		finish()
+		return func() {}
+	}
+	return finish
+}
+
+// sides returns the groups of regions that can reach each other, directly or through others.
+func (f *faults) sides(regions []string) (groups [][]string) {
+	for _, region := range regions {
+		group := []string{region}
+		groups = slices.DeleteFunc(groups, func(other []string) bool {
+			isLinked := slices.ContainsFunc(other, func(o string) bool { return !f.cuts[[2]string{region, o}] })
+			if isLinked {
+				group = append(group, other...)
+			}
+			return isLinked
+		})
+		groups = append(groups, group)
+	}
+	return groups
+}
+
+func (r *run) node(name string) *worldtest.Node {
+	i := slices.Index(r.scenario.nodes(), name)
+	return r.world.Regions[i/r.scenario.Voters].Nodes[i%r.scenario.Voters]
+}
+
+// startRegion starts the stopped nodes of a region. Their clocks are corrected first, as a machine does when it boots.
+func (r *run) startRegion(region *worldtest.Region) {
+	r.correctClocks(region)
+	region.Start()
+}
+
+func (r *run) correctClocks(region *worldtest.Region) {
+	for _, n := range region.Nodes {
+		n.Clock.Step(-r.faults.clocks[n])
+		delete(r.faults.clocks, n)
+	}
+}
+
+// repair heals the network, corrects the clocks, and starts all nodes with their database.
+func (r *run) repair() {
+	r.world.Heal()
+	clear(r.faults.cuts)
+	for _, region := range r.world.Regions {
+		r.correctClocks(region)
+		if region.Configure != nil {
+			region.Configure = nil
+			region.Stop()
+		}
+	}
+	for _, region := range r.world.Regions {
+		region.Start()
+	}
+}
+
+// repairAll also takes back what operators have decided about regions.
+func (r *run) repairAll() {
+	r.take(Step{Verb: "repair"})
+	for _, region := range r.scenario.Regions {
+		if r.faults.held[region] {
+			r.world.WaitUntil(region+" has its users back", func(ctx context.Context) error {
+				standby := r.world.Region(r.scenario.Standbys[region])
+				return standby.Admin().Failover(ctx, admin.FailoverRequest{Region: region, Back: true})
+			})
+		}
+		if r.faults.evacuated[region] {
+			r.world.WaitUntil(region+" keeps its new users", func(ctx context.Context) error {
+				request := admin.RehomeRequest{From: region, To: region}
+				return errorOf(r.world.Region(region).Admin().MoveCandidates(ctx, request))
+			})
+		}
+	}
+}
+
+// isWhole reports whether all of a region's nodes run, with the right time and their database.
+func (r *run) isWhole(region *worldtest.Region) bool {
+	return region.Configure == nil && !slices.ContainsFunc(region.Nodes, func(n *worldtest.Node) bool {
+		return !n.IsRunning() || r.faults.clocks[n] != 0
+	})
+}
+
+var errFaulty = errors.New("a fault is still there")
+
+// settle waits until all regions have everything. That is impossible during a fault.
+func (r *run) settle() error {
+	isBroken := func(region *worldtest.Region) bool { return !r.isWhole(region) }
+	if len(r.faults.cuts) > 0 || r.faults.interruption != nil || slices.ContainsFunc(r.world.Regions, isBroken) {
+		return errFaulty
+	}
+	if err := worldtest.Poll(r.t.Context(), r.checkQuiet); err != nil {
+		r.report(Violation{Promise: workFinishes, Case: "regions don't settle", Detail: err.Error()})
+		return err
+	}
+	// The current step may still decide something, so the regions are known to have only what came before it.
+	r.settled, r.faults.mayBeMoving = append(r.settled, r.now-1), false
+	for _, d := range r.decisions {
+		if p := r.postOf(d); d.end == never && (p == nil || p.answers == nil) {
+			d.end = r.now - 1
+		}
+	}
+	return nil
+}
+
+// postOf returns the post that a decision has made, or nil.
+func (r *run) postOf(d *decision) *post {
+	for _, p := range r.posts {
+		if p.decision == d {
+			return p
+		}
+	}
+	return nil
+}
+
+func makeBackup(c *call) error {
+	region := c.world.Region(c.arg(0))
+	if !c.isWhole(region) {
+		return errFaulty
+	}
+	made := backup{}
+	for _, d := range c.decisions {
+		if c.hasCopy(c.ctx, region, d) {
+			made.decisions = append(made.decisions, d)
+		}
+	}
+	made.dir = region.Backup()
+	c.faults.backups[region.Name] = made
+	return nil
+}
+
+// recoverRegion destroys the disks of a region, and brings it back from its latest backup or without one. A
+// recovery without-database uses the backup, and the region can't open its database until the repair.
+func recoverRegion(c *call) error {
+	lost, from := c.world.Region(c.arg(0)), backup{}
+	if c.arg(1) != "without-backup" {
+		from = c.faults.backups[lost.Name]
+	}
+	c.checkZone()
+	for _, d := range c.decisions {
+		isElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
+			return other != lost && c.hasCopy(c.ctx, other, d)
+		})
+		isInDatabase := c.scenario.HasDatabase && d.end <= c.settledBefore(c.now, c.now)
+		d.isAtRisk = d.isAtRisk || !isElsewhere && !isInDatabase && !slices.Contains(from.decisions, d)
+	}
+	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may have the start of one
+	lost.Destroy()
+	c.correctClocks(lost)
+	if c.arg(1) == "without-database" && c.scenario.HasDatabase {
+		lost.Configure = worldtest.WithoutDatabase
+	}
+	if from.dir == "" {
+		lost.Start()
+	} else {
+		lost.Recover(from.dir)
+	}
+	return nil
+}
+
+// hasCopy reports whether a region certainly stores a decision. For a conversation, it has to ask whether the region
+// has a complete replica.
+func (r *run) hasCopy(ctx context.Context, region *worldtest.Region, d *decision) bool {
+	isSettled := d.end <= r.settledBefore(r.now, r.now)
+	switch {
+	case d.outcome != acknowledged || d.scope == atHome:
+		return false
+	case d.scope == everywhere:
+		return isSettled
+	case !r.isWhole(region) || !isSettled && (d.servedBy != region.Name || r.hasRecovery(d.start, r.now)):
+		return false
+	}
+	return hasReplica(ctx, region, r.convs[d.room].id)
+}
+
+func hasReplica(ctx context.Context, region *worldtest.Region, conv event.Conv) bool {
+	view, err := region.Node().Region().ShardOf(conv).Conversation(ctx, conv)
+	return err == nil && view != nil && view.NeedsReplica && len(view.HistoryStart) == 0
+}

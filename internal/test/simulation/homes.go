@@ -1,0 +1,156 @@
+package simulation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/homes"
+)
+
+// homeVerbs change which region serves a user.
+var homeVerbs = []verb{
+	{"move", topicHomes, 6, byOperator, args(argAnyone, argRegion), func(c *call) error {
+		return c.invisibly(func(ctx context.Context) error {
+			c.ctx = ctx
+			return c.asAdministrator("/users/move", object{"user": c.arg(0), "to": c.arg(1)}, nil)
+		})
+	}},
+	{"evacuate", topicHomes, 1, byOperator, args(argRegion), func(c *call) error {
+		c.faults.evacuated[c.step.Region] = true
+		return c.invisibly(func(ctx context.Context) error { return c.rehome(ctx, c.step.Region, c.arg(0)) })
+	}},
+	{"lose", topicHomes, 2, byNobody, args(argRegion), loseRegion},
+	{"failover", topicHomes, 3, byOperator, args(argOnOff), func(c *call) error {
+		standby := c.scenario.Standbys[c.step.Region]
+		if standby == "" || !c.world.Region(standby).IsRunning() {
+			return errNotSent
+		}
+		c.faults.held[c.step.Region], c.faults.hasFailedOver = true, true
+		request := admin.FailoverRequest{Region: c.step.Region, Back: c.arg(0) == "off"}
+		api := c.world.Region(standby).Admin()
+		return c.invisibly(func(ctx context.Context) error { return api.Failover(ctx, request) })
+	}},
+}
+
+// rehome moves all users of a region, and those who are new there later, to another one.
+func (r *run) rehome(ctx context.Context, from, to string) error {
+	api := r.world.Region(from).Admin()
+	users, err := api.MoveCandidates(ctx, admin.RehomeRequest{From: from, To: to})
+	if err != nil {
+		return err
+	}
+	return api.MoveAll(ctx, users, to, admin.MoveProgress{Stage: func(string, homes.Stage) {}, Moved: func(string) {}})
+}
+
+// loseRegion crashes a region, whose standby then has to take over by itself.
+func loseRegion(c *call) error {
+	lost, standby := c.arg(0), c.scenario.Standbys[c.arg(0)]
+	if standby == "" || c.faults.held[lost] {
+		return errNotSent
+	}
+	c.faults.hasFailedOver = true
+	before := c.recordScreens(func(u User) bool { return u.Home == lost })
+	c.world.Region(lost).Crash()
+	if before != nil {
+		c.wait(config.Defaults().StandbyAfter)
+		for i := range before.users {
+			before.users[i].Home = standby
+		}
+		c.compareWith(before)
+	}
+	return nil
+}
+
+// invisibly makes a change that no user must notice.
+func (c *call) invisibly(change func(context.Context) error) error {
+	before := c.recordScreens(func(User) bool { return true })
+	ctx, cancel := context.WithTimeout(c.t.Context(), requestTimeout)
+	defer cancel()
+	if err := change(ctx); err != nil {
+		c.faults.mayBeMoving = true
+		return err
+	}
+	if before != nil && c.settle() == nil {
+		c.compareWith(before)
+	}
+	return nil
+}
+
+// endInterruptedMoves does at once what each region does a day after a move has failed.
+func (r *run) endInterruptedMoves(ctx context.Context) (err error) {
+	tomorrow, quiet := time.Now().AddDate(0, 0, 1), slog.New(slog.DiscardHandler)
+	for _, region := range r.world.Regions {
+		for shard := range region.Node().Region().Shards() {
+			err = errors.Join(err, region.Node().Region().Moves.EndBefore(ctx, shard, tomorrow, quiet))
+		}
+	}
+	return err
+}
+
+// screens is what some users see. Each connects to the region in their Home.
+type screens struct {
+	users []User
+	seen  observations
+}
+
+// recordScreens returns what the selected users see once everything has settled. It returns nil during a fault.
+func (c *call) recordScreens(selects func(User) bool) *screens {
+	s := &screens{}
+	if c.settle() != nil || worldtest.Poll(c.ctx, func(ctx context.Context) error {
+		all, err := c.reachableUsers(ctx)
+		if err = cmp.Or(err, c.checkAnswered(all)); err != nil {
+			return err
+		}
+		s.users = slices.DeleteFunc(all, func(u User) bool { return !selects(u) })
+		s.seen, err = c.observeScreens(ctx, s.users)
+		return err
+	}) != nil {
+		return nil
+	}
+	return s
+}
+
+// observeScreens returns what users see. Pinned rooms are left out once a standby may be serving their members,
+// because one outside the zone doesn't have them.
+func (r *run) observeScreens(ctx context.Context, users []User) (o observations, err error) {
+	o = make(observations)
+	for _, u := range users {
+		err = errors.Join(err, r.observeUser(ctx, o, u, r.faults.hasFailedOver))
+	}
+	return o, err
+}
+
+// compareWith reports what users see differently now.
+func (c *call) compareWith(before *screens) {
+	c.result.Comparisons++
+	c.reportLasting(func(ctx context.Context) []Violation {
+		after, err := c.observeScreens(ctx, before.users)
+		if err != nil {
+			return []Violation{{Promise: movesAreInvisible, Case: "request fails", Detail: err.Error()}}
+		}
+		return compareScreens(c.step, before.seen, after)
+	})
+}
+
+func compareScreens(step Step, before, after observations) (all []Violation) {
+	both := maps.Clone(after)
+	maps.Copy(both, before)
+	for _, f := range both.facts() {
+		for _, user := range slices.Sorted(maps.Keys(both[f])) {
+			if was, is := before[f][user], after[f][user]; was != is {
+				detail := fmt.Sprintf("%s sees %q as %q before %q, and as %q after it", user, f, was, step, is)
+				all = append(all, Violation{Promise: movesAreInvisible, Case: string(f.kind), Detail: detail})
+			}
+		}
+	}
+	return all
+}

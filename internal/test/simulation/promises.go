@@ -1,0 +1,192 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/parley-chat/parley/internal/server/status"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+)
+
+// checkPromises checks a world whose faults are repaired.
+func (r *run) checkPromises() {
+	if r.settle() != nil {
+		return
+	}
+	r.reportLasting(func(ctx context.Context) []Violation {
+		o, err := r.observeAll(ctx)
+		if err != nil {
+			return []Violation{{Promise: workFinishes, Case: "request fails", Detail: err.Error()}}
+		}
+		return slices.Concat(r.checkFacts(o), r.checkFootholds(ctx), r.checkNames(ctx), r.checkStatus(ctx))
+	})
+	r.checkDeliveries(r.authority())
+	r.checkZone()
+}
+
+// authority returns what the history implies so far.
+func (r *run) authority() *authority {
+	h := r.history
+	h.decisions = append([]*decision{r.defaultJoins()}, h.decisions...)
+	return newAuthority(&h)
+}
+
+// reportLasting reports the violations that a check still finds after the world has had time to converge.
+func (r *run) reportLasting(check func(context.Context) []Violation) {
+	isNew := func(v Violation) bool { return !slices.Contains(r.opts.Known, v.Signature()) }
+	found := check(r.t.Context())
+	for _, d := range []time.Duration{2 * time.Second, 10 * time.Second, 30 * time.Second, 90 * time.Second} {
+		if slices.ContainsFunc(found, isNew) {
+			r.wait(d)
+			found = check(r.t.Context())
+		}
+	}
+	for _, v := range found {
+		r.report(v)
+	}
+}
+
+func (r *run) observeAll(ctx context.Context) (observations, error) {
+	o := make(observations)
+	users, err := r.reachableUsers(ctx)
+	err = errors.Join(err, r.checkAnswered(users))
+	for _, region := range r.world.Regions {
+		if failure := r.observeAsOperator(ctx, o, region); failure != nil {
+			err = errors.Join(err, fmt.Errorf("operator in %s: %w", region.Name, failure))
+		}
+	}
+	for _, u := range users {
+		err = errors.Join(err, r.observeUser(ctx, o, u, false))
+	}
+	return o, err
+}
+
+// checkFacts compares the witnesses with each other, and with what the history implies.
+func (r *run) checkFacts(o observations) (all []Violation) {
+	a := r.authority()
+	for _, f := range o.facts() {
+		witnesses := slices.Sorted(maps.Keys(o[f]))
+		first, value := witnesses[0], o[f][witnesses[0]]
+		if i := slices.IndexFunc(witnesses, func(w string) bool { return o[f][w] != value }); i >= 0 {
+			detail := fmt.Sprintf("%s sees %q as %q, and %s as %q", first, f, value, witnesses[i], o[f][witnesses[i]])
+			all = append(all, Violation{Promise: regionsAgree, Case: string(f.kind), Detail: detail})
+		} else if f.kind == postState {
+			all = append(all, r.checkPost(r.posts[f.name], first, value)...)
+		} else if v, isCertain := a.expect(f, omniscient); isCertain && v.value != value {
+			promise := decisionsStand
+			if f.kind.isRight() && v.value == no {
+				promise = restrictionsWin
+			}
+			detail := fmt.Sprintf("%q is %q, want %q%s", f, value, v.value, v.explain())
+			all = append(all, Violation{Promise: promise, Case: v.label(string(f.kind)), Detail: detail})
+		}
+	}
+	return all
+}
+
+// label returns the Case of a violation of the verdict.
+func (v verdict) label(what string) string { return strings.TrimSpace(what + " " + string(v.despite)) }
+
+// explain returns the end of a sentence about a violation of the verdict.
+func (v verdict) explain() string {
+	if v.because == nil {
+		return " without a valid decision"
+	}
+	return fmt.Sprintf(" after %q", v.because.step)
+}
+
+// checkStatus returns what parley status lists as needing attention.
+func (r *run) checkStatus(ctx context.Context) (all []Violation) {
+	for _, region := range r.world.Regions {
+		s, err := region.Admin().Status(ctx)
+		if err != nil {
+			all = append(all, Violation{Promise: workFinishes, Case: "request fails", Detail: err.Error()})
+		}
+		for _, p := range status.Problems(&s) {
+			detail := fmt.Sprintf("in %s: %s: %s", region.Name, p.Where, p.What)
+			all = append(all, Violation{Promise: workFinishes, Case: "status has a problem", Detail: detail})
+		}
+	}
+	return all
+}
+
+// checkQuiet returns an error unless all work is done, and none begins for as long as news takes to go round.
+func (r *run) checkQuiet(ctx context.Context) error {
+	count := func() int {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.accepted
+	}
+	before := count()
+	if r.faults.mayBeMoving {
+		if err := r.endInterruptedMoves(ctx); err != nil {
+			return fmt.Errorf("end interrupted moves: %w", err)
+		}
+	}
+	for _, region := range r.world.Regions {
+		if err := errors.Join(r.checkIdle(ctx, region), checkDeletionsAreFinal(ctx, region)); err != nil {
+			return fmt.Errorf("%s: %w", region.Name, err)
+		}
+	}
+	if err := r.world.CheckLinks(ctx); err != nil {
+		return err
+	}
+	r.wait(4*r.scenario.Delay + 500*time.Millisecond) // read marks wait that long to be written together
+	if err := r.world.CheckLinks(ctx); err != nil {
+		return err
+	}
+	if count() != before {
+		return errors.New("the commit logs keep getting commands")
+	}
+	return nil
+}
+
+// checkDeletionsAreFinal returns an error while a region has a room that is deleted, but may still be restored.
+func checkDeletionsAreFinal(ctx context.Context, region *worldtest.Region) error {
+	for _, sh := range region.Node().Region().Shards() {
+		for start, more := []byte(nil), true; more; more = len(start) > 0 {
+			items, next, err := sh.Reconcile(ctx, region.Name, start)
+			if err != nil {
+				return err
+			}
+			for _, item := range items {
+				if snapshot := item.GetSnapshot(); snapshot.GetSettings().IsHidden() {
+					return fmt.Errorf("the deletion of %q isn't final", snapshot.GetName())
+				}
+			}
+			start = next
+		}
+	}
+	return nil
+}
+
+// checkIdle returns an error if a region is still handing users back, preparing its standby, agreeing on sign-up or
+// writing its database.
+func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
+	s, err := region.Admin().Status(ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range s.Failovers {
+		if f.Active && !f.Held {
+			return fmt.Errorf("it still serves the users of %s", f.Region)
+		}
+	}
+	if p := s.Standby; p != nil && (p.Why != "" || p.Prepared < p.Users) {
+		return fmt.Errorf("its standby has %d of %d users %s", p.Prepared, p.Users, p.Why)
+	}
+	if s.SignUp != nil && s.SignUp.Waiting != "" {
+		return fmt.Errorf("a change of sign-up is waiting: %s", s.SignUp.Waiting)
+	}
+	for _, shard := range s.Shards {
+		if b := shard.Backlog; b != nil && (b.Rows > 0 || b.Why != "") {
+			return fmt.Errorf("the database lacks %d rows of shard %d %s", b.Rows, shard.Number, b.Why)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,287 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/retry"
+)
+
+const (
+	// connectTimeout is how long a user waits for a connection before they give a request up.
+	connectTimeout = 3 * time.Second
+	// requestTimeout is how long anyone waits for a response.
+	requestTimeout = 15 * time.Second
+	// pause is the time between two steps. It is shorter than many delays between regions.
+	pause = 50 * time.Millisecond
+)
+
+// Options adjust a run.
+type Options struct {
+	// Known has the signatures of violations that won't go away, so that the run doesn't wait for that.
+	Known []string
+}
+
+// Result is the outcome of a run.
+type Result struct {
+	Violations []Violation // at most one with each signature
+	// Log has each step with its outcome.
+	Log []string
+	// Acknowledged has the verbs that have succeeded.
+	Acknowledged map[string]bool
+	// Commands has the names of the commands that reached a commit log.
+	Commands map[string]bool
+	// Comparisons counts the moves and failovers whose users were compared before and after.
+	Comparisons int
+	// FoundInZone counts how often the search of the disks has found a pinned room where it belongs.
+	FoundInZone int
+}
+
+// Run takes the steps of a scenario, repairs all faults, and checks the promises. It uses virtual time unless the
+// scenario has a database. A violation doesn't fail the test.
+func Run(t *testing.T, s *Scenario, opts Options) Result {
+	t.Helper()
+	var r *run
+	if s.HasDatabase {
+		t.Run("world", func(t *testing.T) { r = play(t, s, opts) }) // so that the world ends before Run returns
+	} else {
+		worldtest.InVirtualTime(t, func(t *testing.T) { r = play(t, s, opts) })
+	}
+	if r == nil {
+		t.SkipNow() // the database is missing, which the subtest has reported
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.result
+}
+
+// run is the state of one run. The test's goroutine owns it, except for what mu guards.
+type run struct {
+	history
+
+	t        testing.TB
+	scenario *Scenario
+	opts     Options
+	world    *worldtest.World
+	now      int // the index of the current step
+
+	users       []User // with a token
+	convs       map[string]*conversation
+	posts       map[string]*post
+	invitations map[string]invitation
+	footholds   []foothold
+	devices     map[string]device
+	passwords   map[string]string // by user
+	sessions    map[User]*worldtest.User
+	faults      faults
+	erasures    []*decision
+
+	passwordChanges    map[string]*decision // the first of each user
+	holders            []holder
+	isRegistrationOnly bool
+
+	mu       sync.Mutex
+	result   Result
+	accepted int // counts the commands that aren't periodic
+}
+
+func play(t *testing.T, s *Scenario, opts Options) (r *run) {
+	t.Helper()
+	r = &run{
+		scenario:    s,
+		opts:        opts,
+		convs:       make(map[string]*conversation),
+		posts:       make(map[string]*post),
+		invitations: make(map[string]invitation),
+		devices:     make(map[string]device),
+		passwords:   make(map[string]string),
+		sessions:    make(map[User]*worldtest.User),
+		faults:      newFaults(),
+		result:      Result{Acknowledged: make(map[string]bool), Commands: make(map[string]bool)},
+	}
+	r.passwordChanges = make(map[string]*decision)
+	cfg := r.worldConfig(t)
+	r.t = harnessReporter{TB: t, run: r}
+	defer recoverFromHarness()
+	r.world = worldtest.New(r.t, cfg)
+	for _, u := range s.Users {
+		r.world.Region(u.Home).SignIn(u.Name).Close()
+		r.users = append(r.users, u)
+		r.session(u.Name, u.Home)
+	}
+	r.world.WaitLinked()
+	for _, step := range s.Steps {
+		r.take(step)
+	}
+	r.repairAll()
+	r.checkPromises()
+	return r
+}
+
+func (r *run) worldConfig(t *testing.T) worldtest.Config {
+	t.Helper()
+	s := r.scenario
+	cfg := worldtest.Config{
+		Regions:        s.Regions,
+		Voters:         s.Voters,
+		Delay:          s.Delay,
+		Standbys:       s.Standbys,
+		ObserveCommand: r.observeCommand,
+		Configure: func(c *config.Config) {
+			c.Auth.Accounts.Enabled, c.Auth.Accounts.SignUp, c.Auth.Accounts.AttemptsPerAddress = true, true, 0
+			c.Auth.Accounts.RegistrationOnly = r.isRegistrationOnly
+			c.Log.Keep = time.Second // so that the log trims what the database has
+		},
+	}
+	if s.Zone != nil {
+		cfg.Zones = map[string][]string{zoneName: s.Zone}
+	}
+	if s.HasDatabase {
+		cfg.Database = storetest.Database(t)
+	}
+	return cfg
+}
+
+// take takes a step, unless it names something that no earlier step has brought about.
+func (r *run) take(step Step) {
+	v, d := findVerb(step.Verb), &decision{step: step, start: r.now}
+	finishInterruption, err := r.beginInterruption(v), errNotSent
+	if r.knowsNames(v, step) {
+		timeout := requestTimeout
+		if v.by == byNobody || v.topic == topicHomes {
+			timeout = worldtest.Patience
+		}
+		ctx, cancel := context.WithTimeout(r.t.Context(), timeout)
+		err = v.run(&call{run: r, decision: d, ctx: ctx})
+		cancel()
+	}
+	if d.outcome, d.end = outcomeOf(err), r.now; d.outcome == unknown {
+		d.end = never
+	}
+	r.decisions = append(r.decisions, d)
+	r.sides = append(r.sides, r.faults.sides(r.scenario.Regions))
+	finishInterruption()
+	r.log(d, err)
+	r.wait(pause)
+	r.collectAnswers()
+	r.now++
+}
+
+func (r *run) log(d *decision, err error) {
+	line := fmt.Sprintf("%s %-45s %s", time.Now().Format("15:04:05.000"), d.step, d.outcome)
+	if err != nil {
+		line += ": " + err.Error()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.result.Log = append(r.result.Log, line)
+	if err == nil {
+		r.result.Acknowledged[d.step.Verb] = true
+	}
+}
+
+func (r *run) wait(d time.Duration) { retry.Sleep(r.t.Context(), d) }
+
+// knowsNames reports whether everything that a step refers to exists, and nothing that it introduces does.
+func (r *run) knowsNames(v *verb, step Step) bool {
+	isKnown := true
+	switch v.by {
+	case byNobody, byOperator, byStranger:
+	case byNewcomer, byNewAccount:
+		isKnown = !r.isUser(step.Actor) && r.passwords[step.Actor] == ""
+	case byAccount:
+		isKnown = r.passwords[step.Actor] != ""
+	default:
+		isKnown = step.Actor == operator || r.isUser(step.Actor)
+	}
+	for i, name := range step.Args {
+		isKnown = isKnown && r.knowsName(v.args[i], name)
+	}
+	return isKnown
+}
+
+func (r *run) knowsName(kind argument, name string) bool {
+	switch conv := r.convs[name]; kind {
+	case argRoom, argDirect:
+		return conv != nil && conv.isDirect == (kind == argDirect)
+	case argConv:
+		return conv != nil
+	case argNewRoom, argNewDirect:
+		return conv == nil
+	case argUser, argMember, argNewMember, argOwner, argNewOwner, argAdmin, argNewAdmin:
+		return r.isUser(name)
+	case argAnyone:
+		return r.isUser(name) || r.passwords[name] != ""
+	case argMessage:
+		return r.posts[name] != nil && r.posts[name].outcome == acknowledged
+	case argNewMessage:
+		return r.posts[name] == nil
+	case argInvitation:
+		return r.invitations[name].token != ""
+	case argDevice:
+		return r.devices[name].token != ""
+	case argNewDevice:
+		return r.devices[name].token == ""
+	}
+	return true
+}
+
+func (r *run) isUser(name string) bool { return r.firstHome(name) != "" }
+
+// firstHome returns the region in a user's tokens, or "" if the user has none.
+func (r *run) firstHome(name string) string {
+	if i := slices.IndexFunc(r.users, func(u User) bool { return u.Name == name }); i >= 0 {
+		return r.users[i].Home
+	}
+	return ""
+}
+
+// token returns a new token for a user.
+func (r *run) token(user string) string { return r.world.Token(user, r.firstHome(user)) }
+
+// session returns a user's client at a region. It stays connected for the rest of the run.
+func (r *run) session(user, region string) *worldtest.User {
+	key := User{Name: user, Home: region}
+	if r.sessions[key] == nil {
+		r.sessions[key] = r.connect(user, region)
+	}
+	return r.sessions[key]
+}
+
+// connect starts a client. Like an application with its own sign-in page, it gets a new token for each connection.
+func (r *run) connect(user, region string) *worldtest.User {
+	home, attempts := r.firstHome(user), 0
+	return r.world.Connect(user, client.Config{
+		URLs: r.world.Region(region).URLs(),
+		Token: func(context.Context) (string, error) {
+			attempts++ // a client ends if it gets a refused token again
+			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts%2))
+		},
+		MaxBackoff: 2 * time.Second,
+		Handlers: client.Handlers{Violation: func(v client.Violation) {
+			r.report(Violation{Promise: inOrder, Case: v.Kind, Detail: fmt.Sprintf("%s at %s: %v", user, region, v)})
+		}},
+	})
+}
+
+// observeCommand records a command that a commit log has accepted.
+func (r *run) observeCommand(_ string, command *logpb.Command) {
+	names := commandNames(command)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, name := range names {
+		if r.result.Commands[name] = true; !slices.Contains(periodicCommands, name) {
+			r.accepted++
+		}
+	}
+}

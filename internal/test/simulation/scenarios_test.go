@@ -1,0 +1,111 @@
+package simulation
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/slowtest"
+)
+
+// everyRequest is the scenario that TestEveryCommandIsDrawnOrExcluded runs.
+var everyRequest = filepath.Join("testdata", "every_request.txt")
+
+// requireOnlyKnown runs a scenario, and fails the test if it breaks a promise in a way that isn't listed.
+func requireOnlyKnown(t *testing.T, s *Scenario, opts Options) Result {
+	t.Helper()
+	result, known := Run(t, s, opts), slices.Concat(s.Breaks, opts.Known)
+	unknown := slices.DeleteFunc(slices.Clone(result.Violations), func(v Violation) bool {
+		return slices.Contains(known, v.Signature())
+	})
+	if len(unknown) > 0 {
+		t.Fatalf("%s\nScenario:\n%s\nOutcomes:\n%s", describe(unknown), s, strings.Join(result.Log, "\n"))
+	}
+	return result
+}
+
+// runFiles runs the scenarios in testdata that have a database, or those that have none. One in testdata/known has to
+// break the promises that it lists, so that it can't stay there once its fault is fixed.
+func runFiles(t *testing.T, hasDatabase bool) {
+	t.Helper()
+	for _, file := range scenarioFiles(t) {
+		if s := readScenario(t, file); s.HasDatabase == hasDatabase && file != everyRequest {
+			t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+				require.Equal(t, filepath.Base(filepath.Dir(file)) == "known", len(s.Breaks) > 0,
+					`want a line "breaks" in the scenarios in testdata/known, and in no others`)
+				var found []string
+				for _, v := range requireOnlyKnown(t, s, Options{}).Violations {
+					found = append(found, v.Signature())
+				}
+				require.ElementsMatch(t, s.Breaks, found, "once its fault is fixed, move the scenario to testdata")
+			})
+		}
+	}
+}
+
+// runSeeds runs the scenarios of seeds, which may cause the known failures.
+func runSeeds(t *testing.T, hasDatabase bool, seeds ...uint64) {
+	t.Helper()
+	opts := Options{Known: knownSignatures(t, hasDatabase)}
+	for _, seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { requireOnlyKnown(t, Draw(seed, hasDatabase), opts) })
+	}
+}
+
+func TestScenariosInTestdata(t *testing.T) { runFiles(t, false) }
+
+func TestFixedSeedsKeepThePromises(t *testing.T) { runSeeds(t, false, 1, 2, 3, 4) }
+
+func TestScenariosWithADatabase(t *testing.T) {
+	slowtest.Mark(t, "check-simulation")
+	runFiles(t, true)
+	runSeeds(t, true, 1, 2)
+}
+
+// excludedCommands are the commands of the commit log that no verb causes in virtual time, with the reasons.
+var excludedCommands = map[string]string{
+	"trim_content": "needs a database, so only make simulate DATABASE=1 causes it",
+	"backlog_full": "needs a database that is down, or a full disk",
+
+	"empty_room":    "needs a deleted room with over 1,000 events",
+	"expire_events": "needs a day, which no clock can shorten",
+
+	"claim_account":   "needs an OpenID provider",
+	"set_binding":     "needs an OpenID provider",
+	"mail_quota":      "needs a mail server",
+	"refund_mail":     "needs a mail server",
+	"notices":         "needs a push service, a mail server or a webhook",
+	"set_keys_in_use": "needs a rotation of the keys for encryption at rest",
+	"keep_records":    "needs records in the format of end-to-end encryption, which the simulation leaves out",
+	"set_placement":   "needs log.replicas, and more voters than a region has here",
+
+	"remove_region":  "changes the links of all regions, which internal/test/scenarios tests",
+	"take_over_user": "follows the removal of a region",
+
+	"upgrade": "needs a commit log of an earlier release, which make check-upgrade tests",
+}
+
+func TestEveryCommandIsDrawnOrExcluded(t *testing.T) {
+	result := requireOnlyKnown(t, readScenario(t, everyRequest), Options{})
+	for _, name := range verbNames() {
+		assert.True(t, result.Acknowledged[name], "%s has no successful step with the verb %s", everyRequest, name)
+	}
+	assert.Equal(t, 5, result.Comparisons, "each move and failover is compared")
+	assert.Positive(t, result.FoundInZone, "the search of the disks can find a room")
+	all := commandNames(nil)
+	assert.Subset(t, all, slices.Collect(maps.Keys(excludedCommands)))
+	for _, name := range all {
+		_, isExcluded := excludedCommands[name]
+		assert.True(t, isExcluded || result.Commands[name],
+			"want the command %s either caused by a verb in %s, or listed in excludedCommands", name, everyRequest)
+	}
+	if t.Failed() {
+		t.Log(strings.Join(result.Log, "\n"))
+	}
+}

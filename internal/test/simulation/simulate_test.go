@@ -1,0 +1,163 @@
+package simulation
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/storetest"
+)
+
+// These are the flags of make simulate.
+var (
+	duration     = flag.Duration("for", 0, "try new seeds for this long")
+	firstSeed    = flag.Uint64("seed", 0, "the first seed; 0 for a random one")
+	withDatabase = flag.Bool("database", false, "use PostgreSQL, and real time")
+	scenarioFile = flag.String("scenario", "", "run this file instead of seeds")
+	failuresDir  = flag.String("failures", "", "the directory for the shrunken scenarios of new failures")
+	isBlind      = flag.Bool("blind", false, "treat known failures as new")
+)
+
+// TestSimulate is make simulate.
+func TestSimulate(t *testing.T) {
+	known := knownSignatures(t, *withDatabase)
+	switch {
+	case *scenarioFile != "":
+		result := Run(t, readScenario(t, *scenarioFile), Options{})
+		fmt.Println(strings.Join(result.Log, "\n"))
+		require.Empty(t, describe(result.Violations))
+		return
+	case *duration == 0 && *firstSeed == 0:
+		t.Skip("run make simulate")
+	case *isBlind:
+		known = nil
+	}
+	failures := search(t, known)
+	for _, signature := range slices.Sorted(maps.Keys(failures)) {
+		if f := failures[signature]; !slices.Contains(known, signature) {
+			known = append(known, reportShrunken(t, f.scenario, f.violation, known)...)
+		}
+	}
+}
+
+// failure is the violations with one signature.
+type failure struct {
+	count     int
+	scenario  *Scenario // the first; later runs don't wait to see whether the violation lasts
+	violation Violation // in that scenario
+}
+
+// search tries seeds until the time is up, and prints what it has found.
+func search(t *testing.T, known []string) map[string]*failure {
+	t.Helper()
+	first, began := cmp.Or(*firstSeed, 1+rand.Uint64N(1e9)), time.Now()
+	fmt.Println("first seed:", first)
+	failures, seen, seed := make(map[string]*failure), slices.Clone(known), first
+	for ; seed == first || time.Since(began) < *duration; seed++ {
+		s := Draw(seed, *withDatabase)
+		writeScenario(t, "latest", s) // a panic in a node ends the process
+		for _, v := range Run(t, s, Options{Known: seen}).Violations {
+			if !slices.Contains(seen, v.Signature()) {
+				fmt.Printf("seed %d, after %v: %v\n", seed, time.Since(began).Round(time.Second), v)
+				seen = append(seen, v.Signature())
+			}
+			f := cmp.Or(failures[v.Signature()], &failure{scenario: s, violation: v})
+			f.count++
+			failures[v.Signature()] = f
+		}
+	}
+	fmt.Printf("%d histories, %.1f per minute\n", seed-first, float64(seed-first)/time.Since(began).Minutes())
+	for _, signature := range slices.Sorted(maps.Keys(failures)) {
+		fmt.Printf("%6d × %s\n", failures[signature].count, signature)
+	}
+	return failures
+}
+
+// reportShrunken fails the test with the smallest scenario that it can find for a violation. It returns the signatures
+// of all violations that this scenario causes.
+func reportShrunken(t *testing.T, s *Scenario, v Violation, known []string) []string {
+	t.Helper()
+	var found []Violation
+	fails := func(s *Scenario, opts Options) bool {
+		found = Run(t, s, opts).Violations
+		return slices.ContainsFunc(found, func(x Violation) bool { return x.Signature() == v.Signature() })
+	}
+	// These runs don't wait to see whether the violation lasts. The last one does.
+	hasty := Options{Known: append(slices.Clone(known), v.Signature())}
+	shrunken := *Shrink(s, func(s *Scenario) bool { return fails(s, hasty) })
+	if !fails(&shrunken, Options{}) {
+		shrunken, found = *s, []Violation{v}
+		shrunken.Comment = append(shrunken.Comment, "This depends on timing, so it could not be shrunk.")
+	}
+	for _, v := range found {
+		shrunken.Comment = append(shrunken.Comment, strings.Split(v.Detail, "\n")...)
+		shrunken.Breaks = append(shrunken.Breaks, v.Signature())
+	}
+	name := regexp.MustCompile(`[^a-z]+`).ReplaceAllString(v.Signature(), "_")
+	t.Errorf("%s\n%s", writeScenario(t, name, &shrunken), &shrunken)
+	return shrunken.Breaks
+}
+
+// writeScenario saves a scenario in the directory for failures, if there is one, and returns its path.
+func writeScenario(t *testing.T, name string, s *Scenario) string {
+	t.Helper()
+	if *failuresDir == "" {
+		return ""
+	}
+	file := filepath.Join(*failuresDir, name+".txt")
+	require.NoError(t, os.MkdirAll(*failuresDir, 0o750))
+	require.NoError(t, os.WriteFile(file, []byte(s.String()), 0o600))
+	return file
+}
+
+func readScenario(t *testing.T, file string) *Scenario {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	s, err := Parse(string(text))
+	require.NoError(t, err, file)
+	return s
+}
+
+// scenarioFiles returns the scenarios in testdata.
+func scenarioFiles(t *testing.T) []string {
+	t.Helper()
+	passing, err := filepath.Glob("testdata/*.txt")
+	require.NoError(t, err)
+	failing, err := filepath.Glob("testdata/known/*.txt")
+	require.NoError(t, err)
+	return append(passing, failing...)
+}
+
+// knownSignatures returns the violations that a scenario in testdata is known to cause. Those that need a database
+// count only with one.
+func knownSignatures(t *testing.T, hasDatabase bool) (all []string) {
+	t.Helper()
+	for _, file := range scenarioFiles(t) {
+		if s := readScenario(t, file); hasDatabase || !s.HasDatabase {
+			all = append(all, s.Breaks...)
+		}
+	}
+	return all
+}
+
+func describe(violations []Violation) string {
+	var b strings.Builder
+	for _, v := range violations {
+		fmt.Fprintln(&b, v)
+	}
+	return b.String()
+}
+
+func TestMain(m *testing.M) { os.Exit(storetest.Run(m)) }

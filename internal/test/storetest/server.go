@@ -1,0 +1,96 @@
+package storetest
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/programtest"
+	"github.com/parley-chat/parley/internal/tools/pgserver"
+)
+
+// Server is a PostgreSQL server that a test can stop and start.
+type Server struct {
+	*pgserver.Server
+
+	databaseCount atomic.Int64
+}
+
+var shared struct {
+	sync.Once
+	server *Server
+	err    error
+}
+
+// Run runs the tests of a package, and ends the server that they share. It is for TestMain.
+func Run(m *testing.M) int {
+	code := m.Run()
+	if shared.server != nil {
+		if err := shared.server.Remove(); err != nil {
+			fmt.Fprintln(os.Stderr, "storetest:", err)
+			return 1
+		}
+	}
+	return code
+}
+
+// Database returns the URL of a new, empty database on the server that the tests share.
+func Database(t testing.TB) string {
+	t.Helper()
+	programtest.Need(t, "initdb")
+	shared.Do(func() { shared.server, shared.err = start(context.Background()) }) //nolint:usetesting // for all tests
+	require.NoError(t, shared.err)
+	return shared.server.Database(t)
+}
+
+// New returns a server for one test alone.
+func New(t testing.TB) *Server {
+	t.Helper()
+	programtest.Need(t, "initdb")
+	s, err := start(t.Context())
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, s.Remove()) })
+	return s
+}
+
+func start(ctx context.Context) (*Server, error) {
+	s, err := pgserver.New(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &Server{Server: s}, nil
+}
+
+// Database returns the URL of a new, empty database.
+func (s *Server) Database(t testing.TB) string {
+	t.Helper()
+	url, err := s.CreateDatabase(t.Context(), "test"+strconv.FormatInt(s.databaseCount.Add(1), 10))
+	require.NoError(t, err)
+	return url
+}
+
+// Run runs one of PostgreSQL's programs, in the server's folder, and expects it to succeed.
+func (s *Server) Run(t testing.TB, name string, args ...string) {
+	t.Helper()
+	out, err := s.Command(name, args...).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+}
+
+// Replace gives a database the name of another one, which it removes. Clients of the latter lose their connections.
+func (s *Server) Replace(t testing.TB, old, replacement string) {
+	t.Helper()
+	name := func(url string) string {
+		c, err := pgx.ParseConfig(url)
+		require.NoError(t, err)
+		return c.Database
+	}
+	s.Run(t, "psql", s.URL("postgres"), "--set=ON_ERROR_STOP=1",
+		"-c", "DROP DATABASE "+name(old)+" WITH (FORCE)", "-c", "ALTER DATABASE "+name(replacement)+" RENAME TO "+name(old))
+}

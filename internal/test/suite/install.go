@@ -1,0 +1,125 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/internal/test/programtest"
+)
+
+// condaPrefix is where programs from conda-forge go. The Makefile puts its bin directory in PATH.
+const condaPrefix = ".tools/conda"
+
+// install installs what it can of the programs for a target and for make test. It fails only if the target can't do
+// without one that is still missing. Each of the other programs is checked by the tests that need it.
+func install(target string) error {
+	wanted := slices.DeleteFunc(slices.Clone(programtest.Programs), func(p programtest.Program) bool {
+		return p.Only != "" && !isRequired(p, target) || p.Find() != ""
+	})
+	for _, installer := range []func([]programtest.Program) error{installDebian, installNPM, installConda} {
+		if err := installer(wanted); err != nil {
+			fmt.Fprintln(os.Stderr, "installation failed:", err)
+		}
+	}
+	var missing []error
+	for _, p := range wanted {
+		if isRequired(p, target) && p.Find() == "" {
+			missing = append(missing, fmt.Errorf("missing: %s (%s)", p, p.InstallHint()))
+		}
+	}
+	return errors.Join(missing...)
+}
+
+func isRequired(p programtest.Program, target string) bool {
+	return slices.Contains(strings.Fields(p.Only), target) || p.Only == "" && target == "gate"
+}
+
+// packagesOf returns the packages that one field of some programs names.
+func packagesOf(programs []programtest.Program, field func(programtest.Program) string) (packages []string) {
+	for _, p := range programs {
+		packages = append(packages, strings.Fields(field(p))...)
+	}
+	slices.Sort(packages)
+	return slices.Compact(packages)
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
+func isInPath(program string) bool {
+	_, err := exec.LookPath(program)
+	return err == nil
+}
+
+func installDebian(programs []programtest.Program) error {
+	packages := packagesOf(programs, func(p programtest.Program) string { return p.Debian })
+	if len(packages) == 0 || os.Geteuid() != 0 || !exists("/etc/debian_version") {
+		return nil
+	}
+	fmt.Fprintln(os.Stderr, "installing", strings.Join(packages, " "))
+	if err := command("apt-get", "update", "-qq").Run(); err != nil {
+		return fmt.Errorf("apt-get update: %w", err)
+	}
+	cmd := command("apt-get", append([]string{"install", "-y", "-qq", "--no-install-recommends"}, packages...)...)
+	cmd.Env = append(os.Environ(), "DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1") // RUNLEVEL: start no services
+	return cmd.Run()
+}
+
+func installNPM(programs []programtest.Program) error {
+	if !isInPath("npm") {
+		return nil
+	}
+	for _, dir := range packagesOf(programs, func(p programtest.Program) string { return p.NPM }) {
+		fmt.Fprintln(os.Stderr, "npm ci in", dir)
+		cmd := command("npm", "--prefix", dir, "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund")
+		if err := cmd.Run(); err != nil {
+			return fmt.Errorf("npm ci in %s: %w", dir, err)
+		}
+	}
+	return nil
+}
+
+func installConda(programs []programtest.Program) error {
+	packages := packagesOf(programs, func(p programtest.Program) string { return p.Conda })
+	if len(packages) == 0 || !isInPath("micromamba") {
+		return nil
+	}
+	fmt.Fprintln(os.Stderr, "installing", strings.Join(packages, " "), "in", condaPrefix)
+	verb := "create"
+	if exists(condaPrefix + "/conda-meta") {
+		verb = "install"
+	}
+	args := []string{verb, "--yes", "--quiet", "--prefix", "./" + condaPrefix, "--channel", "conda-forge"}
+	return command("micromamba", append(args, packages...)...).Run()
+}
+
+// printSkipped lists the skips that programtest.Need recorded in a file, by missing program.
+func printSkipped(w io.Writer, file string) error {
+	text, err := os.ReadFile(file) //nolint:gosec // from make test
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	skipped := map[string][]string{}
+	for line := range strings.Lines(string(text)) {
+		program, test, _ := strings.Cut(strings.TrimSpace(line), " ")
+		test, _, _ = strings.Cut(test, "/")
+		skipped[program] = append(skipped[program], test)
+	}
+	var report strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(skipped)) {
+		p, _ := programtest.Named(name)
+		tests := slices.Compact(slices.Sorted(slices.Values(skipped[name])))
+		fmt.Fprintf(&report, "\nSkipped without %s (%s):\n  %s\n", p, p.InstallHint(), strings.Join(tests, "\n  "))
+	}
+	_, err = io.WriteString(w, report.String())
+	return err
+}

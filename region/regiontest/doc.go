@@ -1,3 +1,0 @@
-// Package regiontest provides a commit log for the tests of a single component. Tests of whole nodes use
-// cmd/internal/worldtest instead.
-package regiontest
