@@ -13,9 +13,9 @@ import (
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // Access decides which calls another node may make on the peer port, by its certificate:

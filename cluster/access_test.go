@@ -15,12 +15,12 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/certs"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/certs"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // startGuardedPort has the peer port of node us-east-1, which knows us-east-2 by gossip. Calls that pass the check

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -12,11 +12,11 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/cluster/internal/placement"
+	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/fanout"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // The controller's times are in units of Config.ManageInterval, which is a second.

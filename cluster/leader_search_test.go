@@ -18,15 +18,15 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // voter is another node, b, that may lead. It answers commands in order and counts requests.

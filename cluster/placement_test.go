@@ -20,12 +20,12 @@ import (
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/cluster/internal/placement"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // placedNodes are the nodes of a region with three replicas of each shard.

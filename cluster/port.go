@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // The peer port serves gRPC and Raft. A gRPC connection begins with "PRI". A Raft connection begins with raftMark,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 )
 
 // raftTransport is Raft's transport. It sends the heartbeats of all shards together, and paces snapshots.

@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -27,11 +27,11 @@ var layers = [][]string{
 		"region/notify", "region/purge", "region/retention", "region/search", "region/store",
 	},
 	{"region"},
-	{"region/job", "region/shard", "region/querypb"},
+	{"internal/util/share", "region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
-	{"config", "docs", "internal/test/programtest", "internal/slo", "region/keyring", "region/transport"},
-	{"region/commitlog/logpb", "region/picture", "region/storage"},
-	{"region/clock", "region/event", "region/fanout", "region/fold", "region/markdown", "region/retry"},
+	{"config", "docs", "internal/test/programtest", "internal/slo", "region/keyring", "internal/transport"},
+	{"region/commitlog/logpb", "region/storage"},
+	{"internal/text", "internal/util", "region/event"},
 }
 
 // goPackage is a package of this module, with paths relative to the module's root.
@@ -96,7 +96,7 @@ func TestImportsPointDownward(t *testing.T) {
 
 // A client that uses the public API links neither Raft nor Pebble.
 func TestPublicPackagesImportNothingOfTheServer(t *testing.T) {
-	allowed := append([]string{"edge/wire/wirepb", "config/textfile", "region/markdown"}, publicPackages...)
+	allowed := append([]string{"edge/wire/wirepb", "internal/text/textfile", "internal/text/markdown"}, publicPackages...)
 	for _, p := range packages(t) {
 		if slices.Contains(publicPackages, p.ImportPath) {
 			assert.Subset(t, allowed, p.Deps, p.ImportPath)

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/clock"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // closing reads until the connection ends, answers pings, and returns the close code.

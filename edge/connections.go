@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/link"
 )
 

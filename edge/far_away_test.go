@@ -13,10 +13,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // BenchmarkFarAway measures a page of 200 messages, and a resume after 900, for a client at a round trip of 100 ms.

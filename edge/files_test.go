@@ -19,10 +19,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/job"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // startWithFiles starts a node that stores files in a folder.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 )
 
 // watchLoad adjusts to the load, and enforces the budget of the send queues, until the server ends.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/event"
 )
 

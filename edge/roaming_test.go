@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/link"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // port makes the node accessible to other regions, and returns its address.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 const (

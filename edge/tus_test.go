@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
-	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 func TestUploadWithOverriddenMethods(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/test/keyringtest"
 	"github.com/parley-chat/parley/internal/test/regiontest"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"

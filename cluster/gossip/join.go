@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer as a FailureLog does, and the nodes

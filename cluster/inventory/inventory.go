@@ -16,9 +16,9 @@ import (
 
 	"github.com/parley-chat/parley/cluster/inventory/internal/inventorypb"
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"

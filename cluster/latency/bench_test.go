@@ -7,10 +7,10 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 func newTally(tb testing.TB) *Recorder {

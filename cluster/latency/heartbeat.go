@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/slo"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/internal/slo"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 )
 
 // maxReportedRows bounds the rows in one report.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // maxStreamAge is the maximum age of a stream. The next stream starts with all registrations, which corrects any

@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/ring"
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 )
 
 // Members returns the nodes of the region, as gossip knows them.

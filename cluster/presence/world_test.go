@@ -17,8 +17,8 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
-	"github.com/parley-chat/parley/region/clock/clocktest"
-	"github.com/parley-chat/parley/region/transport/rpc"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // testRegions has regions with some nodes, in memory and in virtual time.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // PeerAuthority is the key in Sources.Certificates of the authority that signed the node's certificate for peer.tls.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 func TestRenewalIsOverdueByTheLifetimeOfACertificate(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
 	"github.com/parley-chat/parley/internal/test/regiontest"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 func TestAWrongClockIsShownAtItsNode(t *testing.T) {

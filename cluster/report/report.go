@@ -21,8 +21,9 @@ import (
 	"github.com/parley-chat/parley/cluster/internal/ring"
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/backup"
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/export"
@@ -30,7 +31,6 @@ import (
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/store"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // Self provides the status of this node.

@@ -9,8 +9,8 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // hangingNode is a node whose disk hangs until it is closed.

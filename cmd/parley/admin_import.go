@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/text/escape"
+	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/internal/transfer/slackimport"
 )
 

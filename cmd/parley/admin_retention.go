@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/text/escape"
 )
 
 func newRetention(api *admin.Client) *cobra.Command {

@@ -10,14 +10,14 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/internal/terminal/chatlogin"
 	"github.com/parley-chat/parley/internal/terminal/linechat"
 	"github.com/parley-chat/parley/internal/terminal/screen"
+	"github.com/parley-chat/parley/internal/text/escape"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 func newChat() *cobra.Command {

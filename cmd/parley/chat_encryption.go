@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/internal/terminal/chatlogin"
 	"github.com/parley-chat/parley/internal/terminal/linechat"
+	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/event"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parley-chat/parley/internal/tools/dev"
+	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 func newDev() *cobra.Command {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/parleytest"
 	"github.com/parley-chat/parley/internal/tools/dev"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/wan"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/wan"
 )
 
 func TestDevNamesThePortThatIsInUse(t *testing.T) {

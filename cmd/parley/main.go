@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/internal/server/tuning"
+	"github.com/parley-chat/parley/internal/text/escape"
 )
 
 // Exit codes.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // minSecret is the minimum size of a secret for HS256: the size of its hash.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/markdown"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown"
 )
 
 // mention is an @ and a name, but not within a word or an e-mail address.

@@ -25,12 +25,12 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/job"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 var secret = []byte(strings.Repeat("s", 32))

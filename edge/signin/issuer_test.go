@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/auth"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // provider answers the requests of an issuer without a network.

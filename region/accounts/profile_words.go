@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // unspacedScripts have no spaces between words.

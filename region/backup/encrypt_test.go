@@ -16,8 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/keyringtest"
+	"github.com/parley-chat/parley/internal/util/s3/s3test"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/internal/s3test"
 	"github.com/parley-chat/parley/region/keyring"
 )
 

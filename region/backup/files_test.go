@@ -14,9 +14,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/files"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // fileStorage is the folder of a region. Its files are as released versions store them.

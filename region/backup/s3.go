@@ -16,9 +16,9 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
+	"github.com/parley-chat/parley/internal/util/s3"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
-	"github.com/parley-chat/parley/region/s3"
 )
 
 // S3Config has the address of an S3-compatible store and the credentials for it.

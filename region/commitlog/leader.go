@@ -10,10 +10,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // NotLeader means that this voter does not lead the shard.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // copyPollInterval is how often Purge checks whether copies of the state are still being read.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // Raft truncates its log by the number of entries only, and an entry may have maxEntryBytes. So truncateBySize also

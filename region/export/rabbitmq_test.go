@@ -14,8 +14,8 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/rabbitmqtest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // All events are in the queue, in the order of their conversation, although the server was stopped and killed under load,

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	signed "github.com/parley-chat/parley/region/internal/webhook"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 const (

@@ -9,13 +9,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -17,10 +17,10 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/keyringtest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 const secret = "the merger is off "

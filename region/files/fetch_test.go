@@ -18,13 +18,13 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // testCopyBytes is the limit for the copies of a site.

@@ -18,13 +18,13 @@ import (
 	"golang.org/x/sync/singleflight"
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/util/picture"
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/picture"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/share"
 	"github.com/parley-chat/parley/region/storage"
 )
 

@@ -23,11 +23,11 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/s3"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/s3"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // store is a bucket that a test can take away.

@@ -7,8 +7,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/picture"
 )
 
 // decodeTimeout bounds the time to read and decode an image, and decodeWait the time to wait for other images.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/clock/clocktest"
-	"github.com/parley-chat/parley/region/internal/picturetest"
-	"github.com/parley-chat/parley/region/picture"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/picture"
+	"github.com/parley-chat/parley/internal/util/picture/picturetest"
 )
 
 func sample(t testing.TB, name string) []byte {

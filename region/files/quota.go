@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/share"
 )
 
 // Each upload has a charge from its creation until its content is removed: an empty object usage/OWNER/DAY/SIZE-ID. The

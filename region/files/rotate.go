@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // No lock spans the nodes, and not all stores have conditional writes. So a file can be removed while it is rewritten.

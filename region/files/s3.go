@@ -11,7 +11,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/parley-chat/parley/region/s3"
+	"github.com/parley-chat/parley/internal/util/s3"
 )
 
 // s3Bucket is a prefix in a bucket of an S3-compatible store.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/internal/s3test"
+	"github.com/parley-chat/parley/internal/util/s3/s3test"
 )
 
 func TestFilesInOtherObjectStores(t *testing.T) {

@@ -3,8 +3,8 @@ package files
 import (
 	"errors"
 
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/share"
 )
 
 const (

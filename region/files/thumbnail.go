@@ -5,8 +5,8 @@ import (
 	"errors"
 	"io"
 
+	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/picture"
 )
 
 // Thumbnails are made on request, and cached only in memory. So there is nothing to replicate, charge, back up or

@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/picture/picturetest"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/internal/picturetest"
 )
 
 // thumbnailOf uploads a file, and returns the function that requests its thumbnail.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fanout"
 )
 
 // If the history region of a replica was removed, any other region may have some of its earlier events: one that has

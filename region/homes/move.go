@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/internal/zones"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // A region may have a standby region, which serves its users while it is lost. For the log, the standby is the next

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // ReadKeys reads a key file. Without a file there are no keys.

@@ -14,7 +14,7 @@ import (
 	"github.com/tink-crypto/tink-go/v2/aead/subtle"
 	"github.com/tink-crypto/tink-go/v2/tink"
 
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // ID identifies a key. It isn't secret.

@@ -14,13 +14,13 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/certs"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/transport/transporttest"
+	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/certs"
-	"github.com/parley-chat/parley/region/transport/rpc"
-	"github.com/parley-chat/parley/region/transport/transporttest"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // The regions of a detourWorld. The round trips are 70 ms from us to eu, and 306 ms through ap.

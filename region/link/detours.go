@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // Detours says which regions may carry the traffic between two others. The zero value permits all.

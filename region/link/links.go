@@ -14,17 +14,17 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // Config configures Links.

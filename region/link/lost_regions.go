@@ -8,12 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // Each region sends only its own events. When one is lost, the others have read its log up to different rows. So the

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"

@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // relayConn is a connection for relays to one node of another region. When that node drains or the route is

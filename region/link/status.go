@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/parley-chat/parley/region/fanout"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // meter counts the bytes on the connections that this node dials to one other region, in both directions and below TLS.

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 const (

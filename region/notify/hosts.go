@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // hosts decides to which hosts notifications may be sent. Users choose the endpoints, and must not reach other machines of

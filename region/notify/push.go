@@ -14,9 +14,9 @@ import (
 
 	webpush "github.com/SherClockHolmes/webpush-go"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 const (

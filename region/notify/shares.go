@@ -1,8 +1,8 @@
 package notify
 
 import (
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/share"
 )
 
 // Users choose their push services, and one that doesn't answer keeps each request for pushTimeout. So a user has only a share

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )

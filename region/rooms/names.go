@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // nameTimeout is how long CheckName waits for other regions.

@@ -13,12 +13,12 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/disk"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 const (

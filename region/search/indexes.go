@@ -14,12 +14,12 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/internal/disk"
-	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/share"
 )
 
 // Config configures Indexes.

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 const (

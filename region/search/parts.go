@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/parley-chat/parley/region/fold"
+	"github.com/parley-chat/parley/internal/text/fold"
 )
 
 // quotes are the double quotation marks that keyboards substitute for the straight one. Languages differ in which of

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/parley-chat/parley/region/fold"
+	"github.com/parley-chat/parley/internal/text/fold"
 )
 
 // maxWord is the maximum length of a word in the index, in bytes. Longer ones are cut.

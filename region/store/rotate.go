@@ -12,9 +12,9 @@ import (
 	"github.com/cockroachdb/cockroach-go/v2/crdb"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // A rotation keeps no position: each row names its key, so another leader skips what is done. It rewrites a row only

@@ -15,8 +15,8 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/limits"
-	"github.com/parley-chat/parley/region/share"
+	"github.com/parley-chat/parley/internal/util/share"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/share"
+	"github.com/parley-chat/parley/internal/util/share"
 )
 
 // Gate is the handler of all routes.

@@ -9,8 +9,8 @@ import (
 	"net/url"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/markdown/slack"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown/slack"
 )
 
 // serveHook posts a message in Slack's format to a room. The path has the token of a bot.

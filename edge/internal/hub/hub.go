@@ -11,11 +11,11 @@ import (
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/share"
 )
 
 // Config configures a Hub.

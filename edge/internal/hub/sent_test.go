@@ -9,7 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"

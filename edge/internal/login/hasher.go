@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/share"
+	"github.com/parley-chat/parley/internal/util/share"
 )
 
 // cost has the parameters of Argon2id.

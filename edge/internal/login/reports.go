@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/shard"
 )

@@ -22,10 +22,10 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/mailtest"
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/notify"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 const (

@@ -6,10 +6,10 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/share"
 )
 
 // maxRequests and maxUserRequests bound the requests in progress. Anyone can send one, and it may involve all regions.

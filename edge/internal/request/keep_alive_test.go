@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/transport/rpc"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 )
 
 func TestSessionsOfOneUserDoNotConfirmEachOthersWaits(t *testing.T) {

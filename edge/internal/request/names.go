@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // maxDirectoryLookups is how many names of one request are looked up in the directory, which asks every shard.

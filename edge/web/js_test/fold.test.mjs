@@ -5,6 +5,6 @@ import { test } from 'node:test';
 import { fold } from '../static/js/shared/fold.mjs';
 
 test('folds text as the server does', () => {
-  const cases = JSON.parse(readFileSync(new URL('../../../region/fold/testdata/cases.json', import.meta.url), 'utf8'));
+  const cases = JSON.parse(readFileSync(new URL('../../../internal/text/fold/testdata/cases.json', import.meta.url), 'utf8'));
   for (const [text, folded] of cases) assert.equal(fold(text), folded);
 });

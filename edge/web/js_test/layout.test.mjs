@@ -35,7 +35,7 @@ test('an invalid color, role or time is left out', () => {
 });
 
 test('the messages that the server makes of real payloads leave no marks or escapes', () => {
-  const dir = new URL('../../../region/markdown/slack/testdata/', import.meta.url);
+  const dir = new URL('../../../internal/text/markdown/slack/testdata/', import.meta.url);
   const names = readdirSync(dir).filter((name) => name.endsWith('.golden'));
   assert.ok(names.length >= 5);
   for (const name of names) {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { parse, plain } from '../static/js/shared/markdown.mjs';
 
 // The parser in Go is tested with the same cases.
-const DIALECT = JSON.parse(readFileSync(new URL('../../../region/markdown/testdata/dialect.json', import.meta.url)));
+const DIALECT = JSON.parse(readFileSync(new URL('../../../internal/text/markdown/testdata/dialect.json', import.meta.url)));
 
 // shown writes a tree in short: p(a strong(b)).
 const shown = (nodes) => nodes.map((n) => {

@@ -21,12 +21,12 @@ import (
 	"github.com/parley-chat/parley/docs"
 	"github.com/parley-chat/parley/internal/server/admin/adminpb"
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -14,6 +14,8 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -21,10 +23,8 @@ import (
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/link"
-	"github.com/parley-chat/parley/region/share"
 	"github.com/parley-chat/parley/region/storage"
 	"github.com/parley-chat/parley/region/store"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // Backend has the parts of a node that the handlers use.

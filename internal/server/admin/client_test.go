@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/transport/wan"
+	"github.com/parley-chat/parley/internal/transport/wan"
 )
 
 func TestLocalURLReachesAnyListenAddress(t *testing.T) {

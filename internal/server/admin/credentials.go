@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // credential identifies the operator who sends requests to an admin listener.

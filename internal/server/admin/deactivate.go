@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 var (

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // An import is one request, so that it is authorized and audited once, and none of its content is logged. The client

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/slo/probe"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 

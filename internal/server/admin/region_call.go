@@ -12,7 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin/adminpb"
-	"github.com/parley-chat/parley/region/fanout"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/fanout"
 )
 
 // ReportPath is where the admin listener serves the SLO report to browsers. A read-only credential is enough.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 var revokeRoute = route{"/revoke", fullAccess, anyUser, jsonHandler((*Backend).revoke)}

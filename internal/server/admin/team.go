@@ -8,10 +8,10 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/picture"
 )
 
 var setTeamRoute = route{"/team/set", fullAccess, noTarget, jsonHandler((*Backend).setTeam)}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 var votersRoute = route{

@@ -10,9 +10,9 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/internal/server/acme"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/text/textfile"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // readCertificates reads the certificates for clients and for other nodes.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/rpc"
 )
 
 // commitLogPart opens the region's commit log and serves the peer port. It has started when each shard has a leader.

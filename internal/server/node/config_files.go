@@ -11,18 +11,18 @@ import (
 	"sync/atomic"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/internal/server/acme"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/text/textfile"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/export"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/notify"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // configFiles has the content of the files that a configuration names.

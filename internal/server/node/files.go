@@ -12,11 +12,11 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/internal/util/s3"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/s3"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/encryption"
 	"github.com/parley-chat/parley/cluster/gossip"
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // Listeners are the TCP listeners of a node.

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/clock/clocktest"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/transporttest"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/transporttest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // stall sends the head of a request, and none of the body that it announces.

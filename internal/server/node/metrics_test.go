@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // A node that waits for others after its start exports that it is not ready, and when its certificates expire.

@@ -25,8 +25,10 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/turn"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/files"
@@ -36,8 +38,6 @@ import (
 	"github.com/parley-chat/parley/region/notify"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/store"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // Options has what a configuration file cannot express.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // testConfig returns the configuration of a single node on free ports.

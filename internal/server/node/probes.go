@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/internal/slo/probe"
+	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/shard"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // Recovery is a request to recover a region that has permanently lost most of its voters.

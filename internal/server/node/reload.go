@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // reloader applies configuration changes to a node. One goroutine uses it at a time.

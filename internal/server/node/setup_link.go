@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // SetupLink returns a one-time link that creates the first administrator, or "" if there is one or built-in accounts are

@@ -9,10 +9,10 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // signInPart keeps the OpenID provider's metadata current, and tells the web client where users sign in.

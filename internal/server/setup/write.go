@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
+	"github.com/parley-chat/parley/internal/transport/certs"
 	"github.com/parley-chat/parley/region/notify"
-	"github.com/parley-chat/parley/region/transport/certs"
 )
 
 var (

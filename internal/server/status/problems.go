@@ -12,7 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/clock"
+	"github.com/parley-chat/parley/internal/util/clock"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // peerFilter decides whom the relay exchanges packets with on a client's behalf.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/transport"
 )
 
 // Errors of exchange for an unexpected welcome.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/edge/client/e2e"
+	"github.com/parley-chat/parley/internal/text/escape"
 )
 
 // confirmed is the last word of a command to which the user has agreed.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/edge/client/e2e"
+	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/region/event"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
-	"github.com/parley-chat/parley/config/textfile"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/text/escape"
+	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/event"
 )
 

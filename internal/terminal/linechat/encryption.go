@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/region/event"
 )
 

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/markdown"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown"
 )
 
 // readableText returns the text of a message or of its edit for display. That of a person is shown as typed. That of a

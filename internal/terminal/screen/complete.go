@@ -9,8 +9,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // maxSuggested is how many completions are listed above the input, from the current one on.

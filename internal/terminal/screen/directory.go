@@ -10,7 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/fold"
+	"github.com/parley-chat/parley/internal/text/fold"
 )
 
 const (

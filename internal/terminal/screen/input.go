@@ -9,8 +9,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"charm.land/lipgloss/v2"
 
+	"github.com/parley-chat/parley/internal/text/markdown/emoji"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown/emoji"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/edge/client"
-	"github.com/parley-chat/parley/region/fold"
-	"github.com/parley-chat/parley/region/markdown"
+	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/markdown"
 )
 
 var (

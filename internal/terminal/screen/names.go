@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // typedName is a word, or several in quotes.

@@ -12,8 +12,8 @@ import (
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/text/markdown/emoji"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown/emoji"
 )
 
 // post sends an event in the open conversation.

@@ -12,8 +12,8 @@ import (
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // A thread holds the events of an encrypted conversation as the server has sent them. Its rows are made only from what

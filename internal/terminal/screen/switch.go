@@ -8,8 +8,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // choice is an entry of the switcher: one of the user's conversations, a user to write to, or a public room.

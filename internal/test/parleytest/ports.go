@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // taken has the ports of tests, which may not use them yet.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/test/slowtest"
-	"github.com/parley-chat/parley/region/transport/certs"
+	"github.com/parley-chat/parley/internal/transport/certs"
 )
 
 // 500 users talk through a load balancer with the documented configuration, while one node after the other drains and

@@ -18,7 +18,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/issuertest"
-	"github.com/parley-chat/parley/region/transport/certs"
+	"github.com/parley-chat/parley/internal/transport/certs"
 )
 
 // soloNode is a region with one node, whose configuration changes while it runs.

@@ -26,8 +26,8 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
-	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/transport/certs"
+	"github.com/parley-chat/parley/internal/transport/certs"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // stageNode is a parley serve process.

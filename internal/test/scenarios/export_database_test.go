@@ -18,8 +18,8 @@ import (
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 func TestExportHasWhatOnlyTheDatabaseHas(t *testing.T) {

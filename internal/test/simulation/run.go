@@ -13,8 +13,8 @@ import (
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 const (

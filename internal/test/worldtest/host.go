@@ -7,7 +7,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // host is the network of one run of a node. It knows the node's connections, so that a crash can break them.

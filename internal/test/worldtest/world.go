@@ -18,13 +18,13 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/auth"
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/transporttest"
+	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/retry"
 	"github.com/parley-chat/parley/region/store"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/transporttest"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // Patience is how long a World waits for anything before it fails the test.

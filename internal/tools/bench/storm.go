@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // Storm is a load of clients that all lose their connections at the same moment and reconnect, as after the loss of a node

@@ -14,8 +14,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/retry"
 )
 
 // belongings are what one user stores beside messages during one fault: files, a block and invitations. The user has two

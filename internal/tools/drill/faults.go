@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/tools/pgserver"
-	"github.com/parley-chat/parley/region/retry"
-	"github.com/parley-chat/parley/region/transport/wan"
+	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // fault is a kind of failure.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/tools/localnode"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // The drill carries the traffic of all links. With many regions on a busy machine, an equal share of the CPU is too

@@ -20,7 +20,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/parleytest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 var (

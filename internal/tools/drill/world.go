@@ -22,9 +22,9 @@ import (
 	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/internal/tools/localnode"
 	"github.com/parley-chat/parley/internal/tools/pgserver"
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region/store"
-	"github.com/parley-chat/parley/region/transport"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // world is a service on this machine.

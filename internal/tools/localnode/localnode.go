@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/parley-chat/parley/region/transport"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // Node is a node of a region, with its addresses on this machine.

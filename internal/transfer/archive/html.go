@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/internal/text/markdown"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown"
 )
 
 //go:embed pages.html

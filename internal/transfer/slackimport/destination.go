@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/markdown"
+	"github.com/parley-chat/parley/internal/text/markdown/slack"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
-	"github.com/parley-chat/parley/region/markdown"
-	"github.com/parley-chat/parley/region/markdown/slack"
 )
 
 // A conversation's history goes to the first of a series of conversations here that isn't in use: the room or the

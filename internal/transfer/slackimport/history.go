@@ -10,10 +10,10 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/text/markdown/emoji"
+	"github.com/parley-chat/parley/internal/text/markdown/slack"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/markdown/emoji"
-	"github.com/parley-chat/parley/region/markdown/slack"
 )
 
 const (

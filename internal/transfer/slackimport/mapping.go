@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/config/textfile"
+	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // choice is a line of the file with which an operator says who a Slack user is here.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // standing is what someone is in the workspace. Only a member gets an active account.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/parley-chat/parley/cmd/internal/escape"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/text/escape"
 )
 
 // reason says what is skipped and why. It follows a number in the report.

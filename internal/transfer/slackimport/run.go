@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/markdown/slack"
+	"github.com/parley-chat/parley/internal/text/markdown/slack"
 )
 
 // The ways in which people claim their new accounts.

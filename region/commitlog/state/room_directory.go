@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/fold"
 )
 
 // The directory sorts a shard's rooms by name, once for each scope of a query that may select them. A page without

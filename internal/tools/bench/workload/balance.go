@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/tools/localnode/spread"
-	"github.com/parley-chat/parley/region/retry"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/internal/test/parleytest"
 	"github.com/parley-chat/parley/internal/tools/dev"
+	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/transport/wan"
 )
 
 // StartMeasured starts regions that write their measurements after a short time. It returns them with the

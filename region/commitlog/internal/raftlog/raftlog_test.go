@@ -14,7 +14,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/internal/raftlog"
 )
 

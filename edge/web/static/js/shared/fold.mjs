@@ -1,4 +1,4 @@
-// The form in which names and words are compared. The server has the same rules in region/fold.
+// The form in which names and words are compared. The server has the same rules in internal/text/fold.
 
 const ACCENTS = /(?=[\p{Mn}\u0640\u06e5\u06e6])[\u0300-\u036f\u0591-\u05c7\u0610-\u06ed]/gu;
 const INVISIBLE = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;

@@ -1,7 +1,7 @@
 // Markdown as people type it in a chat: nothing that was typed disappears, except delimiters at word boundaries. The
 // result is a tree of plain values, so no text of a user can become markup.
 //
-// docs/reference/formatting.md has the rules. region/markdown is the same parser in Go, and its testdata tests both.
+// docs/reference/formatting.md has the rules. internal/text/markdown is the same parser in Go, and its testdata tests both.
 
 import { inline } from './markdown_inline.mjs';
 

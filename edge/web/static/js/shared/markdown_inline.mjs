@@ -1,4 +1,4 @@
-// The formatting within a paragraph: emphasis, code and links. region/markdown/inline.go is the same in Go.
+// The formatting within a paragraph: emphasis, code and links. internal/text/markdown/inline.go is the same in Go.
 
 import { hrefOf, links, UNSPACED } from './links.mjs';
 

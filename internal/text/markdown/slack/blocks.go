@@ -1,0 +1,170 @@
+package slack
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/parley-chat/parley/internal/text/markdown/emoji"
+)
+
+// blocks adds a list of Block Kit blocks.
+func (c *converter) blocks(list *value) {
+	for _, b := range list.objects() {
+		c.block(b)
+	}
+}
+
+// block adds a block, or an element that stands on its own. Of an unknown type, it adds the text that it finds.
+func (c *converter) block(b *value) {
+	switch b.get("type").optional() {
+	case "header":
+		c.add(part{Role: roleTitle}, bold(c.label(rawText(b), "")))
+	case "divider":
+		c.addPart(part{Role: roleDivider})
+	case "button":
+		c.add(part{Role: roleButton}, c.element(b))
+	case "context":
+		c.add(part{Role: roleFooter}, joinLine(b.get("elements").objects(), " ", c.element))
+	case "markdown":
+		c.add(part{}, b.get("text").text())
+	case "rich_text_section":
+		c.add(part{}, c.richText(b))
+	case "rich_text_quote":
+		c.add(part{}, quote(c.richText(b)))
+	case "rich_text_preformatted":
+		var code strings.Builder
+		for _, e := range b.get("elements").objects() {
+			code.WriteString(cmp.Or(rawText(e), e.get("url").optional()))
+		}
+		c.add(part{}, codeBlock(code.String()))
+	case "rich_text_list":
+		c.add(part{}, c.list(b))
+	case "table":
+		for _, row := range b.get("rows").items() {
+			c.add(part{}, joinLine(row.objects(), " | ", c.cell))
+		}
+	default:
+		c.add(part{}, c.element(b))
+		for _, f := range b.get("fields").objects() {
+			c.add(part{Role: roleField, IsShort: true}, c.element(f))
+			c.blocks(f.get("fields"))
+		}
+		c.blocks(b.get("elements"))
+		if accessory := b.get("accessory"); accessory.isObject() {
+			c.block(accessory)
+		}
+	}
+}
+
+// element returns a text object or an inline element as Markdown.
+func (c *converter) element(e *value) string {
+	optional := func(key string) string { return e.get(key).optional() }
+	switch optional("type") {
+	case "mrkdwn":
+		return c.mrkdwn(rawText(e), syntax{hasMarks: true, linksNames: !e.get("verbatim").isOn()})
+	case "plain_text":
+		if e.get("emoji").isOff() {
+			return escapeLines(escape(decodeEntities(rawText(e))))
+		}
+		return c.mrkdwn(rawText(e), syntax{isPlain: true})
+	case "button":
+		return c.label(rawText(e), optional("url"))
+	case "link":
+		return link(escape(oneLine(rawText(e))), optional("url"))
+	case "image":
+		return image(cmp.Or(rawText(e.get("title")), optional("alt_text")), optional("image_url"))
+	case "video":
+		return c.label(rawText(e.get("title")), cmp.Or(optional("title_url"), optional("video_url")))
+	case "emoji":
+		return cmp.Or(emoji.Named(optional("name")), escape(":"+optional("name")+":"))
+	case "user":
+		if c.workspace != nil {
+			return escape(c.member(optional("user_id"), ""))
+		}
+		return escape(c.mention(optional("user_id")))
+	case "broadcast":
+		return c.mention("room")
+	case "usergroup":
+		return escape("@" + optional("usergroup_id"))
+	case "channel":
+		return escape("#" + cmp.Or(c.workspace.channel(optional("channel_id")), optional("channel_id")))
+	case "date":
+		return escape(cmp.Or(optional("fallback"), formatDate(optional("timestamp"))))
+	case "text":
+		return escape(rawText(e))
+	}
+	if text := e.get("text"); text.isObject() {
+		return c.element(text)
+	}
+	return escapeLines(escape(rawText(e)))
+}
+
+// rawText returns the text of an element, which is a string or a text object.
+func rawText(e *value) string {
+	text := e.get("text")
+	if text.isObject() {
+		return rawText(text)
+	}
+	return text.optional()
+}
+
+// richText returns the elements of a rich text section as Markdown, which can style only whole words.
+func (c *converter) richText(section *value) string {
+	elements := section.get("elements").objects()
+	texts := make([]string, len(elements)+1)
+	for i, e := range elements {
+		texts[i] = c.element(e)
+	}
+	var out strings.Builder
+	for i, e := range elements {
+		text, style := texts[i], e.get("style")
+		if style.get("code").isOn() && e.get("type").optional() == "text" {
+			text = codeSpan(rawText(e))
+		}
+		words := strings.TrimSpace(text)
+		before, after, _ := strings.Cut(text, words)
+		out.WriteString(before)
+		if words != "" && !strings.Contains(words, "\n") &&
+			mayOpen(lastRune(out.String())) && !isWord(firstRune(after+texts[i+1])) {
+			for _, s := range [][2]string{{"italic", "_"}, {"bold", "**"}, {"strike", "~~"}} {
+				if style.get(s[0]).isOn() {
+					words = s[1] + words + s[1]
+				}
+			}
+		}
+		out.WriteString(words + after)
+	}
+	return escapeLines(out.String())
+}
+
+// list returns a rich text list as Markdown.
+func (c *converter) list(list *value) string {
+	var out strings.Builder
+	isOrdered := list.get("style").optional() == "ordered"
+	for i, item := range list.get("elements").objects() {
+		marker := "- "
+		if isOrdered {
+			marker = fmt.Sprintf("%d. ", i+1)
+		}
+		indent := "\n" + strings.Repeat(" ", len(marker))
+		out.WriteString(marker + strings.ReplaceAll(c.richText(item), "\n", indent) + "\n")
+	}
+	return out.String()
+}
+
+// cell returns the cell of a table as Markdown.
+func (c *converter) cell(cell *value) string {
+	return c.element(cell) + joinLine(cell.get("elements").objects(), " ", c.richText)
+}
+
+// joinLine converts values to Markdown, and joins them so that each continues the line of the one before.
+func joinLine(values []*value, separator string, convert func(*value) string) string {
+	texts := make([]string, len(values))
+	for i, v := range values {
+		if texts[i] = convert(v); i > 0 {
+			texts[i] = escapedLineStart.ReplaceAllString(texts[i], "$1$2")
+		}
+	}
+	return strings.Join(texts, separator)
+}
