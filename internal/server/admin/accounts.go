@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -55,7 +56,7 @@ func (b *Backend) resetLink(ctx context.Context, req userRequest) (link Link, er
 	}
 	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, l.User)
 	if errors.Is(err, accounts.ErrReadOnly) {
-		err = refusef(wire.CodeUnavailable, "The home region of %s is unavailable. Try again when it's back.", l.User)
+		err = problem.Errorf(wire.CodeUnavailable, "The home region of %s is unavailable. Try again when it's back.", l.User)
 	}
 	return link, err
 }
@@ -71,9 +72,9 @@ func (b *Backend) accountToReset(ctx context.Context, user string) (*accounts.Lo
 	l, err := b.Region.Logins.Latest(ctx, user)
 	switch {
 	case errors.Is(err, accounts.ErrNoAccount):
-		return nil, refusef(wire.CodeNotFound, "%s has no built-in account, so there's no password to reset.", user)
+		return nil, problem.Errorf(wire.CodeNotFound, "%s has no built-in account, so there's no password to reset.", user)
 	case err == nil && l.IsDeactivated:
-		return nil, refusef(wire.CodeConflict, "%s is deactivated. Reactivate them first.", user)
+		return nil, problem.Errorf(wire.CodeConflict, "%s is deactivated. Reactivate them first.", user)
 	}
 	return l, err
 }
@@ -92,9 +93,9 @@ func (b *Backend) sendReset(ctx context.Context, req userRequest) (none struct{}
 	case err != nil:
 		return none, err
 	case !b.SignIn.SendsMail():
-		return none, refusef(wire.CodeConflict, "Email isn't set up on this server. %s", remedy)
+		return none, problem.Errorf(wire.CodeConflict, "Email isn't set up on this server. %s", remedy)
 	case l.Email == "":
-		return none, refusef(wire.CodeConflict, "%s has no confirmed email address. %s", req.User, remedy)
+		return none, problem.Errorf(wire.CodeConflict, "%s has no confirmed email address. %s", req.User, remedy)
 	default:
 		return none, b.SignIn.MailResetLink(ctx, l)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -59,7 +60,7 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 	}
 	i := slices.IndexFunc(routes, func(rt route) bool { return rt.path == path })
 	if i < 0 {
-		fail(w, r, refusef(wire.CodeNotFound, "unknown path: see GET /v1/openapi.json"))
+		fail(w, r, problem.Errorf(wire.CodeNotFound, "unknown path: see GET /v1/openapi.json"))
 		return
 	}
 	rt, ctx := routes[i], r.Context()
@@ -89,7 +90,7 @@ func (b *Backend) checkAdministrator(ctx context.Context, user string) error {
 		return fmt.Errorf("look up your role: %w", err)
 	}
 	if !isAdministrator {
-		return refusef(wire.CodeForbidden, "Only administrators can do this.")
+		return problem.Errorf(wire.CodeForbidden, "Only administrators can do this.")
 	}
 	return nil
 }

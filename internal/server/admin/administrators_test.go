@@ -19,7 +19,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/docs"
-	"github.com/parley-chat/parley/internal/server/admin/adminpb"
+	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/regioncall/adminpb"
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
@@ -48,10 +49,12 @@ func newAuditedBackend(t *testing.T) (*Backend, *failingShard) {
 	t.Helper()
 	sh := &failingShard{Client: regiontest.Open(t, 1, nil)[0].Client}
 	b := &Backend{
-		RegionName: "aa",
-		Region:     region.New("aa", []shard.Shard{{Client: sh}}, nil),
-		Logger:     slog.New(slog.DiscardHandler),
-		Now:        time.Now,
+		Host: regioncall.Host{
+			RegionName: "aa",
+			Region:     region.New("aa", []shard.Shard{{Client: sh}}, nil),
+			Logger:     slog.New(slog.DiscardHandler),
+		},
+		Now: time.Now,
 	}
 	b.Start()
 	require.NoError(t, b.Region.Logins.SetAdministrator(t.Context(), "ann", true))
@@ -308,8 +311,8 @@ func TestMembersOfAPinnedRoomStayInItsZone(t *testing.T) {
 		Zone:    &logpb.Zone{Name: "eu", Regions: []string{"aa"}},
 	}})
 	require.NoError(t, err)
-	service := &Service{}
-	service.SetBackend(b)
+	service := &regioncall.Service{}
+	service.SetHandlers(b.RegionCalls())
 	for asking, want := range map[string]string{
 		"aa": `{"members":[{"user":"ann","home":"aa","role":"owner"}]}`,
 		"bb": "null",

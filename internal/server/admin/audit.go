@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -116,7 +117,7 @@ func (b *Backend) serveAudited(
 ) {
 	c, id, began := callerOf(r.Context()), rand.Text()[:16], b.Now()
 	if c.isAdministrator && len(request) > maxAudited { // the entry might leave out what matters
-		fail(w, r, refusef(wire.CodeTooLarge, "body: want at most %d bytes", maxAudited))
+		fail(w, r, problem.Errorf(wire.CodeTooLarge, "body: want at most %d bytes", maxAudited))
 		return
 	}
 	entry := func(isFinished bool, failure string) *logpb.AuditEntry {
@@ -147,10 +148,10 @@ func (b *Backend) serveAudited(
 	response, failure := &auditedResponse{ResponseWriter: w, status: http.StatusOK}, incompleteResponse
 	defer func() {
 		finished := entry(true, failure)
-		if isUnreachable := err != nil && !isUnsupported(err); !isUnreachable {
+		if isUnreachable := err != nil && !problem.IsUnfinalized(err); !isUnreachable {
 			err = b.writeAudit(ctx, finished, timeout)
 		}
-		if err != nil && !isUnsupported(err) {
+		if err != nil && !problem.IsUnfinalized(err) {
 			select {
 			case b.pendingAudits <- finished:
 			default:
@@ -195,7 +196,7 @@ func (b *Backend) WritePendingAudits(ctx context.Context) {
 		case x := <-b.pendingAudits:
 			_ = retry.Until(ctx, func() (bool, error) { // fails only with ctx
 				err := b.writeAudit(ctx, x, otherRegionsTimeout)
-				return err == nil || isUnsupported(err), nil
+				return err == nil || problem.IsUnfinalized(err), nil
 			})
 		}
 	}

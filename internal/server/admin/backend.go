@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
 	"time"
 
 	"github.com/parley-chat/parley/cluster"
@@ -13,30 +12,25 @@ import (
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/internal/util/share"
-	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/storage"
 	"github.com/parley-chat/parley/region/store"
 )
 
 // Backend has the parts of a node that the handlers use.
 type Backend struct {
+	regioncall.Host
+
 	Node             string
-	RegionName       string
 	ConfiguredVoters int // the number of voters in log.voters
 	Objectives       *config.Objectives
 
 	Cluster   *cluster.Cluster
-	Region    *region.Region
-	Links     *link.Links
 	Presence  *presence.Tracker
 	Latency   *latency.Recorder
 	Report    *report.Reporter
@@ -44,10 +38,8 @@ type Backend struct {
 	SignIn    SignIn
 	Storage   Storage
 	Database  *store.Store // nil without a database
-	Files     *files.Files // nil without file storage
 	Keys      *keyring.Keyring
-	WAN       *wan.WAN // nil except in parley dev
-	Logger    *slog.Logger
+	WAN       *wan.WAN         // nil except in parley dev
 	Now       func() time.Time // dates audit entries
 
 	// Problems interprets the status of a region.
@@ -98,25 +90,6 @@ type Storage interface {
 // userRequest is a request that only names a user.
 type userRequest struct {
 	User string `json:"user"`
-}
-
-func checkUser(user string) error {
-	if err := event.CheckUser(user); err != nil {
-		return fmt.Errorf("user: %w", err)
-	}
-	return nil
-}
-
-// homeOf returns a user's home region, or an error if the user is not registered.
-func (b *Backend) homeOf(ctx context.Context, user string) (string, error) {
-	if err := checkUser(user); err != nil {
-		return "", err
-	}
-	home, err := b.Region.Homes.Home(ctx, user)
-	if err == nil && home == "" {
-		err = refusef(wire.CodeNotFound, "user %s is not registered", user)
-	}
-	return home, err
 }
 
 // isUnknown reports whether no region knows a user. It is false if a region that may know them is unreachable.

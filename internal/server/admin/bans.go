@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -16,7 +18,7 @@ var (
 	banRoute   = route{"/rooms/ban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).ban)}
 	unbanRoute = route{"/rooms/unban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).unban)}
 	bansRoute  = route{"/rooms/bans", readAccess, roomsOnly, jsonHandler((*Backend).bans)}
-	bansCall   = newRegionCall("bans", (*Backend).bansHere)
+	bansCall   = regioncall.Declare(calls, "bans", (*Backend).bansHere)
 )
 
 type banRequest struct {
@@ -58,22 +60,22 @@ func (c *Client) Bans(ctx context.Context, req MembersRequest) (BanPage, error) 
 }
 
 func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err error) {
-	conv, err := parseRoom(req.Room)
+	conv, err := problem.ParseRoom(req.Room)
 	if err != nil {
 		return none, err
 	}
-	if err := checkUser(req.User); err != nil {
+	if err := problem.CheckUser(req.User); err != nil {
 		return none, err
 	}
 	if b.isUnknown(ctx, req.User) { // a ban must not wait for the user's home
-		return none, refusef(wire.CodeNotFound, "There is no user named %s.", req.User)
+		return none, problem.Errorf(wire.CodeNotFound, "There is no user named %s.", req.User)
 	}
 	return none, b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, true))
 }
 
 func (b *Backend) unban(ctx context.Context, req banRequest) (result BanResult, err error) {
-	conv, err := parseRoom(req.Room)
-	if err = cmp.Or(err, checkUser(req.User)); err != nil {
+	conv, err := problem.ParseRoom(req.Room)
+	if err = cmp.Or(err, problem.CheckUser(req.User)); err != nil {
 		return result, err
 	}
 	if err := b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, false)); err != nil {
@@ -87,14 +89,14 @@ func (b *Backend) unban(ctx context.Context, req banRequest) (result BanResult, 
 func (b *Backend) bans(ctx context.Context, req MembersRequest) (*BanPage, error) {
 	page, err := firstAnswer(ctx, b, bansCall, req)
 	if page == nil && err == nil {
-		err = b.errNoRoom()
+		err = problem.NoRoom(b.RegionName)
 	}
 	return page, err
 }
 
 // bansHere returns nil if this region does not follow the room.
 func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, error) {
-	conv, err := parseRoom(req.Room)
+	conv, err := problem.ParseRoom(req.Room)
 	if err != nil {
 		return nil, err
 	}
@@ -119,15 +121,12 @@ func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, e
 // followedHere returns a conversation if the asking region may see it, and no region has a more recent copy: it has a
 // member here, is kept open here, or is closed for good. Otherwise it returns nil.
 func (b *Backend) followedHere(ctx context.Context, conv event.Conv) (*state.View, error) {
-	v, err := b.conversation(ctx, conv)
-	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+	v, err := b.Conversation(ctx, conv)
+	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
 		return nil, err
 	}
-	if isClosed := v.MemberCount == 0 && !v.Settings.IsPublic(); !v.NeedsReplica && !isKeptOpen(v) && !isClosed {
+	if isClosed := v.MemberCount == 0 && !v.Settings.IsPublic(); !v.NeedsReplica && !v.IsKeptOpen() && !isClosed {
 		return nil, nil
 	}
 	return v, nil
 }
-
-// isKeptOpen reports whether this region has the current copy of an empty public room.
-func isKeptOpen(v *state.View) bool { return v.IsKept && v.Settings.IsPublic() }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
@@ -118,7 +119,7 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 
 // checkPerson returns an error unless user is a valid name for a person.
 func checkPerson(user string) error {
-	if err := checkUser(user); err != nil {
+	if err := problem.CheckUser(user); err != nil {
 		return err
 	}
 	if state.IsBot(user) {

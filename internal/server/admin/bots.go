@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -36,7 +37,7 @@ func (c *Client) Bots(ctx context.Context, user string) (BotList, error) {
 
 func (b *Backend) bots(ctx context.Context, req userRequest) (BotList, error) {
 	list := BotList{Bots: []Bot{}}
-	if err := checkUser(req.User); err != nil {
+	if err := problem.CheckUser(req.User); err != nil {
 		return list, err
 	}
 	bots, err := b.Region.Accounts.Bots(ctx, req.User)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
@@ -38,7 +39,7 @@ func (b *Backend) deactivate(ctx context.Context, req userRequest) (AccountResul
 
 // deactivateAccount deactivates a user. It continues if the operator disconnects, so that no shard is left out.
 func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
-	if err := cmp.Or(checkUser(user), b.checkClock()); err != nil {
+	if err := cmp.Or(problem.CheckUser(user), b.checkClock()); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
@@ -52,7 +53,7 @@ func (c *Client) Reactivate(ctx context.Context, user string) (AccountResult, er
 }
 
 func (b *Backend) reactivate(ctx context.Context, req userRequest) (AccountResult, error) {
-	if err := cmp.Or(checkUser(req.User), b.checkClock()); err != nil {
+	if err := cmp.Or(problem.CheckUser(req.User), b.checkClock()); err != nil {
 		return AccountResult{}, err
 	}
 	now := b.Cluster.Time()
@@ -69,7 +70,7 @@ func (b *Backend) reactivate(ctx context.Context, req userRequest) (AccountResul
 
 // explainIncomplete adds the remedy to the error of a change that only some shards may have applied.
 func explainIncomplete(err error) error {
-	if err == nil || isUnsupported(err) {
+	if err == nil || problem.IsUnfinalized(err) {
 		return err
 	}
 	return fmt.Errorf("incomplete: run the same command again: %w", err)

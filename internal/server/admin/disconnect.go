@@ -18,7 +18,7 @@ func (c *Client) Disconnect(ctx context.Context, user string) (DisconnectResult,
 }
 
 func (b *Backend) disconnect(ctx context.Context, req userRequest) (DisconnectResult, error) {
-	home, err := b.homeOf(ctx, req.User)
+	home, err := b.HomeOf(ctx, req.User)
 	if err != nil {
 		return DisconnectResult{}, err
 	}

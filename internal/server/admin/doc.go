@@ -2,7 +2,7 @@
 //
 // Each feature is one file with its route, its request and response types, its handler (a method of Backend) and its
 // client (a method of Client). The routes are listed in server.go. Administrators may send some of them too, on the
-// client port: see administrators.go. A regionCall runs a part of a command in other regions. An import
+// client port: see administrators.go. A regioncall.Call runs a part of a command in other regions. An import
 // is a single request, whose body is a stream of such calls.
 //
 // # Guarantees

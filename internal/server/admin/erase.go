@@ -1,6 +1,10 @@
 package admin
 
-import "context"
+import (
+	"context"
+
+	"github.com/parley-chat/parley/internal/server/problem"
+)
 
 var eraseRoute = route{
 	"/erase",
@@ -28,13 +32,13 @@ func (c *Client) Erase(ctx context.Context, req EraseRequest) (EraseResult, erro
 }
 
 func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResult, err error) {
-	if _, err := b.homeOf(ctx, req.User); err != nil {
+	if _, err := b.HomeOf(ctx, req.User); err != nil {
 		return result, err
 	}
 	if !req.OnlyCount {
 		// A region whose upgrade is not finalized cannot deactivate users, but can still erase.
 		err := b.deactivateAccount(ctx, req.User)
-		if result.StillActive = isUnsupported(err); err != nil && !result.StillActive {
+		if result.StillActive = problem.IsUnfinalized(err); err != nil && !result.StillActive {
 			return result, err
 		}
 	}

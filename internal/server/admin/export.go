@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 )
 
@@ -91,8 +92,8 @@ func (b *Backend) serveAdministratorsExport(w http.ResponseWriter, r *http.Reque
 // ServeOwnExport sends an authenticated user the archive of their own data.
 func (b *Backend) ServeOwnExport(w http.ResponseWriter, r *http.Request, user string) {
 	if err := b.sendExport(w, r, ExportRequest{User: user}, recipient{user: user}); err != nil {
-		p := problemOf(err)
-		edge.WriteError(w, &wire.Error{Code: p.code, Message: p.message})
+		p := problem.Of(err)
+		edge.WriteError(w, &wire.Error{Code: p.Code, Message: p.Message})
 	}
 }
 
@@ -105,7 +106,7 @@ func (b *Backend) sendExport(w http.ResponseWriter, r *http.Request, req ExportR
 			slots = b.administratorsExports
 		}
 		if slots.TryAcquire(to.user) != nil {
-			return refusef(wire.CodeRateLimited, "Another export is running. Try again when it has finished.")
+			return problem.Errorf(wire.CodeRateLimited, "Another export is running. Try again when it has finished.")
 		}
 		defer slots.Release(to.user)
 	}

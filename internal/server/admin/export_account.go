@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -16,7 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var accountCall = newRegionCall("export/account", (*Backend).accountHere)
+var accountCall = regioncall.Declare(calls, "export/account", (*Backend).accountHere)
 
 // exportedAccount is what a region has about a user.
 type exportedAccount struct {
@@ -33,13 +34,13 @@ type exportedAccount struct {
 
 // readAccount reads a user's account from their home, or else this region's copy.
 func (x *export) readAccount(ctx context.Context, user string) error {
-	home, err := x.homeOf(ctx, user)
+	home, err := x.HomeOf(ctx, user)
 	if err != nil {
 		return err
 	}
 	remote, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	if x.account, err = accountCall.in(remote, x.Backend, home, userRequest{user}); err != nil {
+	if x.account, err = accountCall.In(remote, x.Backend, home, userRequest{user}); err != nil {
 		x.manifest.Missf("%s didn't respond, so the account data may be incomplete or out of date.", home)
 		if x.account, err = x.accountHere(ctx, userRequest{user}); err != nil {
 			return err

@@ -51,7 +51,7 @@ func (x *export) addMembers(ctx context.Context, c *archive.Conversation, from r
 	req := MembersRequest{Room: c.ID, Limit: MaxPageSize}
 	for {
 		call, cancel := context.WithTimeout(ctx, exportPageTimeout)
-		page, err := membersCall.in(call, x.Backend, from.region, req)
+		page, err := membersCall.In(call, x.Backend, from.region, req)
 		cancel()
 		if page == nil || err != nil {
 			return err
@@ -105,7 +105,7 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 func (x *export) readEvents(ctx context.Context, region string, req eventsRequest) (eventPage, error) {
 	ctx, cancel := context.WithTimeout(ctx, exportPageTimeout)
 	defer cancel()
-	return eventsCall.in(ctx, x.Backend, region, req)
+	return eventsCall.In(ctx, x.Backend, region, req)
 }
 
 // DisplayNames implements archive.Source.

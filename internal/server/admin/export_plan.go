@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -52,7 +53,7 @@ func (b *Backend) planExport(ctx context.Context, req ExportRequest, to recipien
 	case req.Zone != "":
 		err = errors.New("zone: only for operators; an administrator's home region counts")
 	default:
-		to.home, err = b.homeOf(ctx, to.user)
+		to.home, err = b.HomeOf(ctx, to.user)
 	}
 	if err != nil {
 		return nil, err
@@ -97,18 +98,18 @@ func (x *export) planUser(ctx context.Context, user string) error {
 }
 
 func (x *export) planRoom(ctx context.Context, room string) error {
-	conv, err := parseRoom(room)
+	conv, err := problem.ParseRoom(room)
 	if err != nil {
 		return err
 	}
 	found, unreachable := x.findReplicas(ctx, replicasRequest{Room: conv.String()})
 	switch {
 	case len(found) == 0 && len(unreachable) > 0:
-		return refusef(wire.CodeUnavailable, "This room may be in %s, which is unreachable.", unreachable[0])
+		return problem.RoomUnreachable(unreachable[0])
 	case len(found) == 0:
-		return x.errNoRoom()
+		return problem.NoRoom(x.RegionName)
 	case !x.to.mayRead(found[0]):
-		return refusef(wire.CodeForbidden,
+		return problem.Errorf(wire.CodeForbidden,
 			"Administrators can export only public rooms and rooms that they're a member of. Ask an operator.")
 	}
 	best := found[0][0]
@@ -121,7 +122,7 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [][]replica, unreachable []string) {
 	req.Recipient = x.to.user
 	byID := make(map[string][]replica)
-	for _, a := range replicasCall.everywhere(ctx, planTimeout, x.Backend, req) {
+	for _, a := range replicasCall.Everywhere(ctx, planTimeout, x.Backend, req) {
 		if a.Err != nil {
 			unreachable = append(unreachable, a.From)
 			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.From)
@@ -171,10 +172,10 @@ func (to recipient) mayRead(replicas []replica) bool {
 func (x *export) checkZone(zone *logpb.Zone) error {
 	switch {
 	case x.to.user == "" && !x.to.place.MayHold(zone):
-		return refusef(wire.CodeForbidden, "Rooms that are pinned to the %s zone are exported only if --zone declares "+
+		return problem.Errorf(wire.CodeForbidden, "Rooms that are pinned to the %s zone are exported only if --zone declares "+
 			"that the archive is stored within %s.", zone.GetName(), strings.Join(zone.GetRegions(), ", "))
 	case x.to.user != "" && !x.Region.Zones.MayHold(x.to.home, zone):
-		return refusef(wire.CodeForbidden, "Rooms that are pinned to the %s zone can't be exported by users of %s.",
+		return problem.Errorf(wire.CodeForbidden, "Rooms that are pinned to the %s zone can't be exported by users of %s.",
 			zone.GetName(), x.to.home)
 	}
 	return nil

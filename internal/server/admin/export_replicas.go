@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -18,8 +20,8 @@ import (
 // keep pinned rooms in their zones.
 
 var (
-	replicasCall = newRegionCall("export/replicas", (*Backend).replicasHere)
-	eventsCall   = newRegionCall("export/events", (*Backend).eventsHere)
+	replicasCall = regioncall.Declare(calls, "export/replicas", (*Backend).replicasHere)
+	eventsCall   = regioncall.Declare(calls, "export/events", (*Backend).eventsHere)
 )
 
 // exportPageEvents and exportPageBytes bound what is read at once.
@@ -62,12 +64,12 @@ func (b *Backend) replicasHere(ctx context.Context, req replicasRequest) (list r
 		return list, err
 	}
 	for _, conv := range convs {
-		v, err := b.conversation(ctx, conv)
+		v, err := b.Conversation(ctx, conv)
 		switch {
 		case err != nil:
 			return replicaList{}, err
 		case v == nil:
-		case b.Region.Zones.MayHold(askingRegion(ctx), v.Zone):
+		case b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone):
 			r, err := b.describeReplica(ctx, v, req)
 			if err != nil {
 				return replicaList{}, err
@@ -82,7 +84,7 @@ func (b *Backend) replicasHere(ctx context.Context, req replicasRequest) (list r
 
 func (b *Backend) selectConversations(ctx context.Context, req replicasRequest) (convs []event.Conv, _ error) {
 	if req.Room != "" {
-		conv, err := parseRoom(req.Room)
+		conv, err := problem.ParseRoom(req.Room)
 		return []event.Conv{conv}, err
 	}
 	for _, sh := range b.Region.Shards() {
@@ -125,7 +127,7 @@ func (b *Backend) describeReplica(ctx context.Context, v *state.View, req replic
 		},
 		Head:        v.Head.String(),
 		ZoneRegions: v.Zone.GetRegions(),
-		IsCurrent:   v.NeedsReplica || isKeptOpen(v),
+		IsCurrent:   v.NeedsReplica || v.IsKeptOpen(),
 		IsOpen:      v.Settings.IsPublic(),
 		IsDeleted:   v.Settings.IsDeleted(),
 	}
@@ -171,12 +173,12 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 	if err := cmp.Or(convErr, afterErr, uptoErr); err != nil {
 		return out, err
 	}
-	v, err := b.conversation(ctx, conv)
+	v, err := b.Conversation(ctx, conv)
 	if err != nil {
 		return out, err
 	}
-	if v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
-		return out, refusef(wire.CodeNotFound, "%s has no replica for %s", b.RegionName, askingRegion(ctx))
+	if v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
+		return out, problem.Errorf(wire.CodeNotFound, "%s has no replica for %s", b.RegionName, regioncall.AskingRegion(ctx))
 	}
 	q := history.Query{Forward: true, After: after, Upto: upto, Limit: exportPageEvents, Bytes: exportPageBytes}
 	q.IsForPerson = true

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -66,9 +68,9 @@ var importSteps = make(map[string]stepEffect)
 
 func newImportStep[Request, Response any](
 	name string, effect stepEffect, serve func(*Backend, context.Context, Request) (Response, error),
-) regionCall[Request, Response] {
+) regioncall.Call[*Backend, Request, Response] {
 	importSteps[name] = effect
-	return newRegionCall(name, serve)
+	return regioncall.Declare(calls, name, serve)
 }
 
 func (b *Backend) serveImport(w http.ResponseWriter, r *http.Request) {
@@ -98,8 +100,8 @@ func (b *Backend) serveImport(w http.ResponseWriter, r *http.Request) {
 		}
 		response, err := b.takeStep(r.Context(), line, req.DryRun)
 		if err != nil {
-			p := problemOf(err)
-			send(stepAnswer{Code: p.code, Message: p.message})
+			p := problem.Of(err)
+			send(stepAnswer{Code: p.Code, Message: p.Message})
 		} else {
 			send(stepAnswer{Response: response})
 		}
@@ -109,21 +111,15 @@ func (b *Backend) serveImport(w http.ResponseWriter, r *http.Request) {
 
 func (b *Backend) takeStep(ctx context.Context, line stepLine, isDryRun bool) (json.RawMessage, error) {
 	if effect, isKnown := importSteps[line.Step]; !isKnown || isDryRun && effect == writes {
-		return nil, refusef(wire.CodeUnsupported, "step %.40q: not supported in this import", line.Step)
+		return nil, problem.Errorf(wire.CodeUnsupported, "step %.40q: not supported in this import", line.Step)
 	}
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	serve := func(b *Backend, ctx context.Context, request json.RawMessage) (json.RawMessage, error) {
-		response, err := regionCalls[line.Step](b, ctx, request)
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(response)
-	}
 	if line.Region == "" {
 		line.Region = b.RegionName
 	}
-	return regionCall[json.RawMessage, json.RawMessage]{line.Step, serve}.in(ctx, b, line.Region, line.Request)
+	step := regioncall.Call[*Backend, json.RawMessage, json.RawMessage]{Name: line.Step, Serve: calls[line.Step]}
+	return step.In(ctx, b, line.Region, line.Request)
 }
 
 // Import is an import in progress. One goroutine may use it, until the context that began it ends.
@@ -187,7 +183,7 @@ func (im *Import) exchange(step, region string, req any) (json.RawMessage, error
 	case err != nil:
 		return nil, fmt.Errorf("lost the connection to the node: %w", err)
 	case answer.Code != "":
-		return nil, &problem{answer.Code, answer.Message}
+		return nil, &problem.Error{Code: answer.Code, Message: answer.Message}
 	case answer.Error != "":
 		return nil, errors.New(answer.Error)
 	}
@@ -197,17 +193,17 @@ func (im *Import) exchange(step, region string, req any) (json.RawMessage, error
 // take runs a step of an import in a region, or in the node's if that is "". It repeats the step while the service is
 // unavailable, as during an election or while the database is behind.
 func take[Request, Response any](
-	ctx context.Context, im *Import, step regionCall[Request, Response], region string, req Request,
+	ctx context.Context, im *Import, step regioncall.Call[*Backend, Request, Response], region string, req Request,
 ) (resp Response, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
 	for delays := retry.New(100*time.Millisecond, 5*time.Second); ; {
-		response, err := im.exchange(step.name, region, req)
+		response, err := im.exchange(step.Name, region, req)
 		if err == nil {
 			err = json.Unmarshal(response, &resp)
 			return resp, err
 		}
-		if CodeOf(err) != wire.CodeUnavailable {
+		if problem.CodeOf(err) != wire.CodeUnavailable {
 			return resp, err
 		}
 		if im.OnWait != nil {
@@ -217,13 +213,4 @@ func take[Request, Response any](
 			return resp, err
 		}
 	}
-}
-
-// CodeOf returns the code with which a node has refused a step of an import, as in the client protocol. It returns ""
-// for any other error.
-func CodeOf(err error) string {
-	if p, ok := errors.AsType[*problem](err); ok {
-		return p.code
-	}
-	return ""
 }

@@ -10,6 +10,8 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -24,7 +26,7 @@ var (
 	writeHistoryStep     = newImportStep("import-history", writes, (*Backend).writeHistory)
 	uploadStep           = newImportStep("import-file", writes, (*Backend).uploadPiece)
 
-	conversationHereCall = newRegionCall("imported-conversation", (*Backend).conversationHere)
+	conversationHereCall = regioncall.Declare(calls, "imported-conversation", (*Backend).conversationHere)
 )
 
 // checkImportSupported returns an error unless all regions respond, and keep the mark of an imported event.
@@ -66,7 +68,7 @@ func (b *Backend) describeTarget(ctx context.Context, _ struct{}) (ImportTarget,
 	public, listErr := b.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
 	t := ImportTarget{
 		Region:          b.RegionName,
-		Regions:         b.allRegions(),
+		Regions:         b.AllRegions(),
 		HasAccounts:     b.SignIn.HasAccounts(),
 		HasSingleSignOn: b.SignIn.IssuerURL() != "",
 		MaxFileBytes:    b.Files.MaxBytes(),
@@ -98,7 +100,7 @@ func (im *Import) FindConversation(ctx context.Context, conv event.Conv) (Import
 
 func (b *Backend) findConversation(ctx context.Context, conv string) (found ImportedConversation, _ error) {
 	var latest replicaProgress
-	for _, a := range conversationHereCall.everywhere(ctx, listTimeout, b, conv) {
+	for _, a := range conversationHereCall.Everywhere(ctx, listTimeout, b, conv) {
 		if a.Err != nil {
 			return found, fmt.Errorf("%s: %w", a.From, a.Err)
 		}
@@ -165,7 +167,7 @@ func (b *Backend) writeHistory(ctx context.Context, encoded []byte) (none struct
 	}
 	result, err := b.Region.ShardOf(conv).Execute(ctx, &logpb.Command{ImportHistory: x})
 	if r := result.Refusal; r != nil && r.Code == state.BacklogFull {
-		err = refusef(wire.CodeUnavailable, "%s", r.Message)
+		err = problem.Errorf(wire.CodeUnavailable, "%s", r.Message)
 	}
 	return none, err
 }
@@ -199,9 +201,9 @@ func (im *Import) Upload(
 
 func (b *Backend) uploadPiece(ctx context.Context, p filePiece) (event.File, error) {
 	if b.Files == nil {
-		return p.File, refusef(wire.CodeForbidden, "File storage is off.")
+		return p.File, problem.Errorf(wire.CodeForbidden, "File storage is off.")
 	}
-	uploads, u, err := b.Files.UploadsTo(p.Region), files.Upload{File: p.File}, checkUser(p.User)
+	uploads, u, err := b.Files.UploadsTo(p.Region), files.Upload{File: p.File}, problem.CheckUser(p.User)
 	if err == nil && p.File.ID == "" {
 		u, err = uploads.Create(ctx, p.User, p.File)
 	}
@@ -213,7 +215,7 @@ func (b *Backend) uploadPiece(ctx context.Context, p filePiece) (event.File, err
 		u, err = uploads.Finish(ctx, p.User, u.File.ID)
 	}
 	if errors.Is(err, files.ErrRefused) {
-		err = refusef(wire.CodeForbidden, "%v", err)
+		err = problem.Errorf(wire.CodeForbidden, "%v", err)
 	}
 	return u.File, err
 }

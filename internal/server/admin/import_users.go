@@ -10,6 +10,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -47,7 +49,7 @@ func forEachUser[Request, Response any](
 
 // takeForAll takes a step of forEachUser for any number of users. After an error, it returns the earlier responses.
 func takeForAll[Request, Response any](
-	ctx context.Context, im *Import, step regionCall[[]Request, []Response], region string, users []Request,
+	ctx context.Context, im *Import, step regioncall.Call[*Backend, []Request, []Response], region string, users []Request,
 ) (all []Response, _ error) {
 	for some := range slices.Chunk(users, usersPerStep) {
 		responses, err := take(ctx, im, step, region, some)
@@ -137,7 +139,7 @@ func (b *Backend) addImportedUser(ctx context.Context, u ImportUser) (home strin
 	switch earlier := found.User; {
 	case err != nil:
 	case earlier != "" && earlier != u.Name:
-		err = refusef(wire.CodeConflict, "%s was imported as %s", u.Source, earlier)
+		err = problem.Errorf(wire.CodeConflict, "%s was imported as %s", u.Source, earlier)
 	case earlier == "" && u.Exists:
 		if err = logins.MarkImported(ctx, u.Name, u.Source); errors.Is(err, accounts.ErrDeactivated) {
 			err = nil

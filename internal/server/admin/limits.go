@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -62,13 +63,13 @@ func (b *Backend) checkLimits(ctx context.Context, rt route, body []byte) error 
 	case !c.isAdministrator:
 		return nil
 	case rt.limits == operatorsOnly:
-		return refusef(wire.CodeForbidden, "Only operators can do this, with parley admin.")
+		return problem.Errorf(wire.CodeForbidden, "Only operators can do this, with parley admin.")
 	case t.User != "" && !rt.limits.has(userLimits):
 		return errors.New(`unknown field "user"`)
 	case t.Room != "" && !rt.limits.has(roomLimits):
 		return errors.New(`unknown field "room"`)
 	case rt.limits.has(notSelf) && t.User == c.name && !rt.guard(body):
-		return refusef(wire.CodeForbidden, "You can't do this to your own account. Ask another administrator.")
+		return problem.Errorf(wire.CodeForbidden, "You can't do this to your own account. Ask another administrator.")
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -99,7 +100,7 @@ func (b *Backend) checkNotAdministrator(ctx context.Context, user string) error 
 	}
 	switch {
 	case isAdministrator:
-		return refusef(wire.CodeForbidden, "Only an operator can do this to an administrator's account.")
+		return problem.Errorf(wire.CodeForbidden, "Only an operator can do this to an administrator's account.")
 	case errors.Is(err, accounts.ErrNoAccount):
 		return nil
 	}
@@ -109,7 +110,7 @@ func (b *Backend) checkNotAdministrator(ctx context.Context, user string) error 
 // checkIsRoom returns an error unless a conversation is known to be a room. It looks only for rooms, so neither the
 // error nor the requests that it sends depend on whether there is a direct conversation with that ID.
 func (b *Backend) checkIsRoom(ctx context.Context, conv event.Conv) error {
-	if v, err := b.conversation(ctx, conv); err != nil || v != nil && v.Kind == event.ConvRoom {
+	if v, err := b.Conversation(ctx, conv); err != nil || v != nil && v.Kind == event.ConvRoom {
 		return err
 	}
 	// Only a room has its own retention period, which can be changed while its regions are unreachable.

@@ -25,7 +25,7 @@ func (c *Client) Locate(ctx context.Context, user string) (Location, error) {
 }
 
 func (b *Backend) locate(ctx context.Context, req userRequest) (Location, error) {
-	home, err := b.homeOf(ctx, req.User)
+	home, err := b.HomeOf(ctx, req.User)
 	if err != nil {
 		return Location{}, err
 	}

@@ -54,7 +54,7 @@ func (b *Backend) measurements(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	out := bufio.NewWriter(w)
-	for _, region := range b.allRegions() {
+	for _, region := range b.AllRegions() {
 		var writeErr error
 		send := func(p *latencypb.RecordPart) error {
 			p.Region = region
@@ -76,9 +76,6 @@ func (b *Backend) measurements(w http.ResponseWriter, r *http.Request) {
 	}
 	_ = out.Flush() // the client may have disconnected
 }
-
-// allRegions returns the names of all regions, this node's first.
-func (b *Backend) allRegions() []string { return append([]string{b.RegionName}, b.Links.Regions()...) }
 
 // readMeasurements reads the measurements of a region since a time, and calls handle for each part.
 func (b *Backend) readMeasurements(

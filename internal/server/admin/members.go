@@ -2,14 +2,15 @@ package admin
 
 import (
 	"context"
-	"fmt"
 
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/event"
 )
 
 var (
 	membersRoute = route{"/rooms/members", readAccess, roomsOnly, jsonHandler((*Backend).members)}
-	membersCall  = newRegionCall("members", (*Backend).membersHere)
+	membersCall  = regioncall.Declare(calls, "members", (*Backend).membersHere)
 )
 
 // MembersRequest selects a page of a room's members.
@@ -39,25 +40,17 @@ func (c *Client) Members(ctx context.Context, req MembersRequest) (MemberPage, e
 	return call[MemberPage](ctx, c, membersRoute, req)
 }
 
-func parseRoom(room string) (event.Conv, error) {
-	conv, err := event.ParseConv(room)
-	if err != nil {
-		return conv, fmt.Errorf("room: want the room ID from the web client's URL: %w", err)
-	}
-	return conv, nil
-}
-
 func (b *Backend) members(ctx context.Context, req MembersRequest) (*MemberPage, error) {
 	page, err := firstAnswer(ctx, b, membersCall, req)
 	if page == nil && err == nil {
-		err = b.errNoRoom()
+		err = problem.NoRoom(b.RegionName)
 	}
 	return page, err
 }
 
 // membersHere returns nil if this region has no replica that the asking region may see.
 func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberPage, error) {
-	conv, err := parseRoom(req.Room)
+	conv, err := problem.ParseRoom(req.Room)
 	if err == nil {
 		err = req.page().check()
 	}
@@ -65,9 +58,9 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 		return nil, err
 	}
 	sh := b.Region.ShardOf(conv)
-	v, err := b.conversation(ctx, conv)
-	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica && !isKeptOpen(v) ||
-		!b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+	v, err := b.Conversation(ctx, conv)
+	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica && !v.IsKeptOpen() ||
+		!b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
 		return nil, err
 	}
 	found, err := sh.Members(ctx, conv, "", req.After, req.page().size())

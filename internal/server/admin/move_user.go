@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/homes"
 )
 
 var (
 	moveUserRoute = route{"/users/move", fullAccess, anyUser, jsonHandler((*Backend).moveUser)}
-	moveUserCall  = newRegionCall("move-user", (*Backend).moveUserHere)
+	moveUserCall  = regioncall.Declare(calls, "move-user", (*Backend).moveUserHere)
 )
 
 // moveUserRequest names a user and their new home region.
@@ -20,18 +22,18 @@ type moveUserRequest struct {
 
 // moveUser takes the steps of parley admin rehome --user in one request, to a node in any region.
 func (b *Backend) moveUser(ctx context.Context, req moveUserRequest) (struct{}, error) {
-	region, err := b.homeOf(ctx, req.User)
+	region, err := b.HomeOf(ctx, req.User)
 	if err != nil {
 		return struct{}{}, err
 	}
 	if b.Region.Peers.IsRemoved(region) {
 		region = req.To
 	}
-	return moveUserCall.in(ctx, b, region, req)
+	return moveUserCall.In(ctx, b, region, req)
 }
 
 func (b *Backend) moveUserHere(ctx context.Context, req moveUserRequest) (struct{}, error) {
-	if err := checkUser(req.User); err != nil { // no user would mean the whole region
+	if err := problem.CheckUser(req.User); err != nil { // no user would mean the whole region
 		return struct{}{}, err
 	}
 	candidates, err := b.moveCandidates(ctx, RehomeRequest{User: req.User, To: req.To})

@@ -3,11 +3,13 @@ package admin
 import (
 	"context"
 	"time"
+
+	"github.com/parley-chat/parley/internal/server/regioncall"
 )
 
 var (
 	regionsRoute = route{"/regions", readAccess, noTarget, jsonHandler((*Backend).regions)}
-	statusCall   = newRegionCall("status", (*Backend).status)
+	statusCall   = regioncall.Declare(calls, "status", (*Backend).status)
 )
 
 // RegionList has all regions, sorted by name.
@@ -35,7 +37,7 @@ func (c *Client) Regions(ctx context.Context) (RegionList, error) {
 }
 
 func (b *Backend) regions(ctx context.Context, _ struct{}) (list RegionList, _ error) {
-	for _, a := range statusCall.everywhere(ctx, StatusTimeout+2*time.Second, b, struct{}{}) {
+	for _, a := range statusCall.Everywhere(ctx, StatusTimeout+2*time.Second, b, struct{}{}) {
 		summary := RegionSummary{Region: a.From, Problems: []Problem{}}
 		if a.Err != nil {
 			summary.Error = a.Err.Error()

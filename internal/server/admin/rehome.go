@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
@@ -110,7 +111,7 @@ func (b *Backend) withinZones(ctx context.Context, users []string, to string) (m
 
 // candidatesOfUser returns a user and their bots.
 func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCandidates, error) {
-	home, err := b.homeOf(ctx, user)
+	home, err := b.HomeOf(ctx, user)
 	if err != nil {
 		return MoveCandidates{}, err
 	}
@@ -153,7 +154,7 @@ func (b *Backend) move(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if err := checkUser(req.User); err != nil {
+	if err := problem.CheckUser(req.User); err != nil {
 		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
 		return
 	}

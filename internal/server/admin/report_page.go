@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -80,7 +81,7 @@ type renderedReport struct {
 func newReportPage(b *Backend) *reportPage {
 	return &reportPage{
 		objectives: b.Objectives,
-		regions:    b.allRegions,
+		regions:    b.AllRegions,
 		read:       b.readMeasurements,
 		waiters:    make(chan struct{}, maxReportWaiters),
 		turn:       make(chan struct{}, 1),
@@ -104,7 +105,7 @@ func (p *reportPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	html, err := p.get(r.Context(), period)
 	if err != nil {
 		h.Set("Retry-After", "60")
-		failWithStatus(w, r, refusef(wire.CodeUnavailable, "%v", err), http.StatusServiceUnavailable)
+		failWithStatus(w, r, problem.Errorf(wire.CodeUnavailable, "%v", err), http.StatusServiceUnavailable)
 		return
 	}
 	h.Set("Content-Type", "text/html; charset=utf-8")

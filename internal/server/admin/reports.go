@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -13,8 +14,8 @@ import (
 
 var (
 	reportsRoute = route{"/reports", fullAccess, noTarget, confidential(jsonHandler((*Backend).reports))}
-	reportedCall = newRegionCall("reported", (*Backend).reportedHere)
-	keptTextCall = newRegionCall("kept-text", (*Backend).keptTextHere)
+	reportedCall = regioncall.Declare(calls, "reported", (*Backend).reportedHere)
+	keptTextCall = regioncall.Declare(calls, "kept-text", (*Backend).keptTextHere)
 )
 
 // The values of ReportedMessage.Content.
@@ -156,8 +157,8 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 		return nil, err
 	}
 	sh := b.Region.ShardOf(conv)
-	v, err := b.conversation(ctx, conv)
-	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) {
+	v, err := b.Conversation(ctx, conv)
+	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
 		return nil, err
 	}
 	m := &ReportedMessage{RoomName: v.Name, Direct: v.Kind == event.ConvDM, Content: contentDeleted}
@@ -200,8 +201,8 @@ func (b *Backend) keptTextHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	if err != nil {
 		return nil, err
 	}
-	v, err := b.conversation(ctx, conv)
-	if err != nil || v == nil || !b.Region.Zones.MayHold(askingRegion(ctx), v.Zone) || x.GetSent() < v.ExpiredBefore {
+	v, err := b.Conversation(ctx, conv)
+	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) || x.GetSent() < v.ExpiredBefore {
 		return nil, err
 	}
 	text, err := reportedText(ctx, b.Region.ShardOf(conv), x)

@@ -7,6 +7,8 @@ import (
 	"fmt"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -15,8 +17,8 @@ import (
 var (
 	resolveRoute       = route{"/reports/resolve", fullAccess, noTarget, jsonHandler((*Backend).resolve)}
 	deleteMessageRoute = route{"/messages/delete", fullAccess, roomsOrReported, jsonHandler((*Backend).deleteMessage)}
-	followsCall        = newRegionCall("follows", (*Backend).followsHere)
-	deleteMessageCall  = newRegionCall("delete-message", (*Backend).deleteMessageHere)
+	followsCall        = regioncall.Declare(calls, "follows", (*Backend).followsHere)
+	deleteMessageCall  = regioncall.Declare(calls, "delete-message", (*Backend).deleteMessageHere)
 )
 
 // The outcomes of a report.
@@ -37,7 +39,7 @@ type messageRequest struct {
 }
 
 func (req messageRequest) parse() (event.Conv, event.ID, error) {
-	conv, roomErr := parseRoom(req.Room)
+	conv, roomErr := problem.ParseRoom(req.Room)
 	id, err := event.ParseID(req.Message)
 	if err != nil {
 		err = fmt.Errorf("message: %w", err)
@@ -71,7 +73,7 @@ func (b *Backend) resolve(ctx context.Context, req resolveRequest) (none struct{
 	case err != nil:
 		return none, err
 	case len(found) == 0:
-		return none, refusef(wire.CodeNotFound, "This report doesn't exist.")
+		return none, problem.Errorf(wire.CodeNotFound, "This report doesn't exist.")
 	case req.Outcome == outcomeDeleted:
 		return b.deleteMessage(ctx, messageRequest{conv.String(), found[0].GetReport().GetMessage()})
 	}
@@ -96,9 +98,9 @@ func (b *Backend) deleteMessage(ctx context.Context, req messageRequest) (none s
 	}
 	region, err := firstAnswer(ctx, b, followsCall, req)
 	if region == nil {
-		return none, cmp.Or(err, b.errNoRoom())
+		return none, cmp.Or(err, problem.NoRoom(b.RegionName))
 	}
-	if _, err := deleteMessageCall.in(ctx, b, *region, req); err != nil {
+	if _, err := deleteMessageCall.In(ctx, b, *region, req); err != nil {
 		return none, err
 	}
 	if callerOf(ctx).isAdministrator { // who must not close the reports about themselves

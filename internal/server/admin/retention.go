@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -23,7 +25,7 @@ var (
 		roomsOnly,
 		jsonHandler((*Backend).setRetention),
 	}
-	previewRetentionCall = newRegionCall("preview-retention", (*Backend).previewRetentionHere)
+	previewRetentionCall = regioncall.Declare(calls, "preview-retention", (*Backend).previewRetentionHere)
 )
 
 // RetentionRequest selects a page of the rooms with their own retention period, or one room.
@@ -76,7 +78,7 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 	list.Next = next
 	for _, policy := range policies {
 		conv, period := shard.ToConv(policy.GetConv()), b.periodOf(policy)
-		view, err := b.conversation(ctx, conv)
+		view, err := b.Conversation(ctx, conv)
 		if err != nil {
 			return list, err
 		}
@@ -163,7 +165,7 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 		result.Days = old.GetInstallation().GetDays()
 	}
 	if err := b.Region.Peers.CheckVersions(state.VersionRetention); err != nil && result.Days > 0 {
-		return result, refusef(wire.CodeUnsupported, "Retention is %v.", err)
+		return result, problem.Errorf(wire.CodeUnsupported, "Retention is %v.", err)
 	}
 	exists := b.previewRetention(ctx, policy, &result)
 	if req.Room != "" && len(old.GetRooms()) > 0 { // its period can be changed while its regions are unreachable
@@ -174,12 +176,12 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 		return result, fmt.Errorf("%w: room %s may be in %s, which isn't responding",
 			shard.ErrUnavailable, req.Room, result.Pending[0].Region)
 	case req.Room != "" && !exists:
-		return result, refusef(wire.CodeNotFound,
+		return result, problem.Errorf(wire.CodeNotFound,
 			"This room doesn't exist, or it's pinned to a zone that this region isn't in.")
 	case req.DryRun:
 		return result, nil
 	case result.Days > 0 && !req.Confirm:
-		return result, refusef(wire.CodeConflict,
+		return result, problem.Errorf(wire.CodeConflict,
 			"This permanently deletes old messages and their files (at least %d now). Confirm to continue.",
 			result.Messages)
 	}
@@ -218,7 +220,7 @@ func (b *Backend) previewRetention(ctx context.Context, policy *logpb.Retention,
 	if result.Days > 0 {
 		req.Before = b.Cluster.Time().UTC().AddDate(0, 0, -int(result.Days)).UnixMilli()
 	}
-	for _, a := range previewRetentionCall.everywhere(ctx, otherRegionsTimeout, b, req) {
+	for _, a := range previewRetentionCall.Everywhere(ctx, otherRegionsTimeout, b, req) {
 		if a.Err != nil {
 			why := a.Err.Error() + ". The region enforces the previous period until it is reachable"
 			result.Pending = append(result.Pending, PendingRegion{Region: a.From, Why: why})
@@ -237,9 +239,9 @@ func (b *Backend) previewRetentionHere(
 ) (preview retentionPreview, err error) {
 	if len(req.Room) > 0 {
 		conv := shard.ToConv(req.Room)
-		view, err := b.conversation(ctx, conv)
+		view, err := b.Conversation(ctx, conv)
 		isRoom := view != nil && view.Kind == event.ConvRoom && !view.Settings.IsDeleted()
-		if !isRoom || !b.Region.Zones.MayHold(askingRegion(ctx), view.Zone) {
+		if !isRoom || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), view.Zone) {
 			return preview, err
 		}
 		preview = retentionPreview{HasRoom: true, Name: view.Name, Zone: view.Zone}

@@ -37,7 +37,7 @@ func (b *Backend) promote(ctx context.Context, req userRequest) (AccountResult, 
 		return AccountResult{}, err
 	}
 	// A role for a name that nobody has would go to whoever takes that name.
-	if _, err := b.homeOf(ctx, req.User); err != nil {
+	if _, err := b.HomeOf(ctx, req.User); err != nil {
 		return AccountResult{}, err
 	}
 	return b.setAdministrator(ctx, req.User, true)

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/rooms"
 )
@@ -66,15 +66,6 @@ func (b *Backend) rooms(ctx context.Context, req PageRequest) (RoomPage, error) 
 	return page, err
 }
 
-// conversation returns a conversation as administrators see it, or nil. A hidden room looks like its tombstone.
-func (b *Backend) conversation(ctx context.Context, conv event.Conv) (*state.View, error) {
-	v, err := b.Region.ShardOf(conv).Conversation(ctx, conv)
-	if v != nil && v.Settings.IsHidden() {
-		v = &state.View{ID: v.ID, Kind: v.Kind, Zone: v.Zone, Settings: logpb.TombstoneSettings()}
-	}
-	return v, err
-}
-
 // namedRoom is a request that only names a room.
 type namedRoom struct {
 	Room string `json:"room"`
@@ -101,7 +92,7 @@ func (c *Client) DeleteRoom(ctx context.Context, room string) error {
 // changeRoom returns a handler that gives a room a setting.
 func changeRoom(setting string) handler {
 	return jsonHandler(func(b *Backend, ctx context.Context, req namedRoom) (none struct{}, _ error) {
-		conv, err := parseRoom(req.Room)
+		conv, err := problem.ParseRoom(req.Room)
 		if err != nil {
 			return none, err
 		}
@@ -125,13 +116,13 @@ func (c *Client) SetRole(ctx context.Context, req SetRoleRequest) error {
 }
 
 func (b *Backend) setRole(ctx context.Context, req SetRoleRequest) (none struct{}, _ error) {
-	conv, err := parseRoom(req.Room)
+	conv, err := problem.ParseRoom(req.Room)
 	switch {
 	case err != nil:
 	case req.Role == event.RoleOwner:
 		err = checkPerson(req.User) // a bot would act for its creator, who may not be a member
 	case req.Role == event.RoleMember:
-		err = checkUser(req.User)
+		err = problem.CheckUser(req.User)
 	default:
 		err = fmt.Errorf("role %q: want %s or %s", req.Role, event.RoleOwner, event.RoleMember)
 	}

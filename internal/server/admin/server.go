@@ -8,8 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/pprof"
-
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // routes are all commands. Their limits say which of them administrators may send too, on the client port.
@@ -216,10 +214,4 @@ func decodeStrictly(body io.Reader, req any) error {
 		return err
 	}
 	return nil
-}
-
-// isUnsupported reports whether the commit log rejected a command because its upgrade is not finalized.
-func isUnsupported(err error) bool {
-	var refusal *state.Refusal
-	return errors.As(err, &refusal) && refusal.Code == state.Unsupported
 }

@@ -10,12 +10,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
 var (
 	usersRoute = route{"/users", readAccess, noTarget, jsonHandler((*Backend).users)}
-	usersCall  = newRegionCall("users", (*Backend).usersHere)
+	usersCall  = regioncall.Declare(calls, "users", (*Backend).usersHere)
 )
 
 const (
@@ -62,7 +63,7 @@ func (b *Backend) users(ctx context.Context, req PageRequest) (UserPage, error) 
 	if err := req.check(); err != nil {
 		return page, err
 	}
-	answers, byName := usersCall.everywhere(ctx, listTimeout+activityTimeout, b, req), make(map[string]knownUser)
+	answers, byName := usersCall.Everywhere(ctx, listTimeout+activityTimeout, b, req), make(map[string]knownUser)
 	for _, a := range answers {
 		if a.Err != nil {
 			page.Unreachable = append(page.Unreachable, a.From)

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/cluster/inventory"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/store"
 )
 
@@ -37,9 +38,9 @@ func (req PlacesRequest) subject() (inventory.Subject, error) {
 	case (req.User == "") == (req.Room == ""):
 		return inventory.Subject{}, errors.New("want either --user or --room")
 	case req.User != "":
-		return inventory.Subject{User: req.User}, checkUser(req.User)
+		return inventory.Subject{User: req.User}, problem.CheckUser(req.User)
 	}
-	conv, err := parseRoom(req.Room)
+	conv, err := problem.ParseRoom(req.Room)
 	return inventory.Subject{Room: conv}, err
 }
 
@@ -49,7 +50,7 @@ func (c *Client) DatabaseRows(ctx context.Context, user string) ([]store.UserDat
 }
 
 func (b *Backend) databaseRows(ctx context.Context, req userRequest) ([]store.UserData, error) {
-	if err := checkUser(req.User); err != nil {
+	if err := problem.CheckUser(req.User); err != nil {
 		return nil, err
 	}
 	if b.Database == nil {

@@ -5,15 +5,16 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/server/status"
 )
 
 // adminPart runs the commands of operators and administrators, and the parts of them that other regions ask for.
 func adminPart(n *Node) part {
-	var service *admin.Service
+	var service *regioncall.Service
 	return part{
 		open: func(context.Context) error {
-			service = admin.RegisterService(n.peerServer)
+			service = regioncall.RegisterService(n.peerServer)
 			return nil
 		},
 		start: func(context.Context) error {
@@ -22,7 +23,7 @@ func adminPart(n *Node) part {
 			return nil
 		},
 		run: func(ctx context.Context) {
-			service.SetBackend(n.admin)
+			service.SetHandlers(n.admin.RegionCalls())
 			n.admin.WritePendingAudits(ctx)
 		},
 	}
@@ -41,13 +42,17 @@ func (n *Node) serveOwnExport(w http.ResponseWriter, r *http.Request, user strin
 // adminBackend returns what the admin API uses of a started node.
 func (n *Node) adminBackend() *admin.Backend {
 	return &admin.Backend{
+		Host: regioncall.Host{
+			RegionName: n.cfg.Region,
+			Region:     n.region,
+			Links:      n.links,
+			Files:      n.files,
+			Logger:     n.log,
+		},
 		Node:             n.cfg.Node,
-		RegionName:       n.cfg.Region,
 		ConfiguredVoters: len(n.cfg.Log.Voters),
 		Objectives:       n.loaded.objectives,
 		Cluster:          n.cluster,
-		Region:           n.region,
-		Links:            n.links,
 		Presence:         n.presence,
 		Latency:          n.latency,
 		Report:           n.report,
@@ -55,10 +60,8 @@ func (n *Node) adminBackend() *admin.Backend {
 		SignIn:           n.edge,
 		Storage:          zonedStorage{n},
 		Database:         n.database,
-		Files:            n.files,
 		Keys:             n.keyring,
 		WAN:              n.dev.WAN,
-		Logger:           n.log,
 		Problems:         problemsOf,
 		Now:              n.cluster.Time,
 	}

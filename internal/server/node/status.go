@@ -7,13 +7,14 @@ import (
 	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/storage"
 )
 
 // publishStartingStatus makes parley status work while the node waits for each shard to have a leader.
 func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 	n.report.SetSources(n.coreStatus(c))
-	backend := &admin.Backend{Node: n.cfg.Node, RegionName: n.cfg.Region, Report: n.report}
+	backend := &admin.Backend{Host: regioncall.Host{RegionName: n.cfg.Region}, Node: n.cfg.Node, Report: n.report}
 	n.http.admin.set(admin.StartingHandler(backend, &lateHandler{metrics: n.metrics.handler()}))
 }
 

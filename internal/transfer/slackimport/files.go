@@ -14,6 +14,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -136,7 +137,7 @@ func (s *fileSources) upload(
 		return file, nil
 	}
 	file, err = api.Upload(ctx, region, user, file, content)
-	if admin.CodeOf(err) == wire.CodeForbidden {
+	if problem.CodeOf(err) == wire.CodeForbidden {
 		return file, reason("files that this server refuses: " + strings.TrimPrefix(err.Error(), "file refused: "))
 	}
 	return file, err

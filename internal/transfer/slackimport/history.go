@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/text/markdown/emoji"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -57,7 +57,7 @@ func (r *run) importSeries(
 		}
 		r.done = done
 		err = r.newWriter(c, d, members).writeAll(ctx)
-		switch admin.CodeOf(err) {
+		switch problem.CodeOf(err) {
 		case wire.CodeConflict, wire.CodeNotFound:
 		case wire.CodeForbidden:
 			r.report.skip(blocked, r.labelOf(c))

@@ -47,6 +47,9 @@ type View struct {
 	isComplete bool // all fields are set; only Conversations and UpdateConversations use it
 }
 
+// IsKeptOpen reports whether this region has the current copy of an empty public room.
+func (v *View) IsKeptOpen() bool { return v.IsKept && v.Settings.IsPublic() }
+
 // Conversation returns a conversation, or nil.
 func (r Reader) Conversation(id event.Conv) (*View, error) {
 	c, err := r.conversation(id)

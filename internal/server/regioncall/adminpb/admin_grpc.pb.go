@@ -2,7 +2,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.2
 // - protoc             v3.21.12
-// source: internal/server/admin/adminpb/admin.proto
+// source: internal/server/regioncall/adminpb/admin.proto
 
 // The parts of admin commands that run in other regions. Changes only add fields.
 
@@ -121,5 +121,5 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "internal/server/admin/adminpb/admin.proto",
+	Metadata: "internal/server/regioncall/adminpb/admin.proto",
 }

@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: internal/server/admin/adminpb/admin.proto
+// source: internal/server/regioncall/adminpb/admin.proto
 
 // The parts of admin commands that run in other regions. Changes only add fields.
 
@@ -34,7 +34,7 @@ type CallRequest struct {
 
 func (x *CallRequest) Reset() {
 	*x = CallRequest{}
-	mi := &file_internal_server_admin_adminpb_admin_proto_msgTypes[0]
+	mi := &file_internal_server_regioncall_adminpb_admin_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -46,7 +46,7 @@ func (x *CallRequest) String() string {
 func (*CallRequest) ProtoMessage() {}
 
 func (x *CallRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_server_admin_adminpb_admin_proto_msgTypes[0]
+	mi := &file_internal_server_regioncall_adminpb_admin_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -59,7 +59,7 @@ func (x *CallRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRequest.ProtoReflect.Descriptor instead.
 func (*CallRequest) Descriptor() ([]byte, []int) {
-	return file_internal_server_admin_adminpb_admin_proto_rawDescGZIP(), []int{0}
+	return file_internal_server_regioncall_adminpb_admin_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *CallRequest) GetRegion() string {
@@ -94,7 +94,7 @@ type CallReply struct {
 
 func (x *CallReply) Reset() {
 	*x = CallReply{}
-	mi := &file_internal_server_admin_adminpb_admin_proto_msgTypes[1]
+	mi := &file_internal_server_regioncall_adminpb_admin_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -106,7 +106,7 @@ func (x *CallReply) String() string {
 func (*CallReply) ProtoMessage() {}
 
 func (x *CallReply) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_server_admin_adminpb_admin_proto_msgTypes[1]
+	mi := &file_internal_server_regioncall_adminpb_admin_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -119,7 +119,7 @@ func (x *CallReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallReply.ProtoReflect.Descriptor instead.
 func (*CallReply) Descriptor() ([]byte, []int) {
-	return file_internal_server_admin_adminpb_admin_proto_rawDescGZIP(), []int{1}
+	return file_internal_server_regioncall_adminpb_admin_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *CallReply) GetJson() []byte {
@@ -143,11 +143,11 @@ func (x *CallReply) GetMessage() string {
 	return ""
 }
 
-var File_internal_server_admin_adminpb_admin_proto protoreflect.FileDescriptor
+var File_internal_server_regioncall_adminpb_admin_proto protoreflect.FileDescriptor
 
-const file_internal_server_admin_adminpb_admin_proto_rawDesc = "" +
+const file_internal_server_regioncall_adminpb_admin_proto_rawDesc = "" +
 	"\n" +
-	")internal/server/admin/adminpb/admin.proto\x12\x0fparley.admin.v1\"M\n" +
+	".internal/server/regioncall/adminpb/admin.proto\x12\x0fparley.admin.v1\"M\n" +
 	"\vCallRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -157,26 +157,26 @@ const file_internal_server_admin_adminpb_admin_proto_rawDesc = "" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
 	"\amessage\x18\x03 \x01(\tR\amessage2I\n" +
 	"\x05Admin\x12@\n" +
-	"\x04Call\x12\x1c.parley.admin.v1.CallRequest\x1a\x1a.parley.admin.v1.CallReplyB=Z;github.com/parley-chat/parley/internal/server/admin/adminpbb\x06proto3"
+	"\x04Call\x12\x1c.parley.admin.v1.CallRequest\x1a\x1a.parley.admin.v1.CallReplyBBZ@github.com/parley-chat/parley/internal/server/regioncall/adminpbb\x06proto3"
 
 var (
-	file_internal_server_admin_adminpb_admin_proto_rawDescOnce sync.Once
-	file_internal_server_admin_adminpb_admin_proto_rawDescData []byte
+	file_internal_server_regioncall_adminpb_admin_proto_rawDescOnce sync.Once
+	file_internal_server_regioncall_adminpb_admin_proto_rawDescData []byte
 )
 
-func file_internal_server_admin_adminpb_admin_proto_rawDescGZIP() []byte {
-	file_internal_server_admin_adminpb_admin_proto_rawDescOnce.Do(func() {
-		file_internal_server_admin_adminpb_admin_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_internal_server_admin_adminpb_admin_proto_rawDesc), len(file_internal_server_admin_adminpb_admin_proto_rawDesc)))
+func file_internal_server_regioncall_adminpb_admin_proto_rawDescGZIP() []byte {
+	file_internal_server_regioncall_adminpb_admin_proto_rawDescOnce.Do(func() {
+		file_internal_server_regioncall_adminpb_admin_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_internal_server_regioncall_adminpb_admin_proto_rawDesc), len(file_internal_server_regioncall_adminpb_admin_proto_rawDesc)))
 	})
-	return file_internal_server_admin_adminpb_admin_proto_rawDescData
+	return file_internal_server_regioncall_adminpb_admin_proto_rawDescData
 }
 
-var file_internal_server_admin_adminpb_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
-var file_internal_server_admin_adminpb_admin_proto_goTypes = []any{
+var file_internal_server_regioncall_adminpb_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_internal_server_regioncall_adminpb_admin_proto_goTypes = []any{
 	(*CallRequest)(nil), // 0: parley.admin.v1.CallRequest
 	(*CallReply)(nil),   // 1: parley.admin.v1.CallReply
 }
-var file_internal_server_admin_adminpb_admin_proto_depIdxs = []int32{
+var file_internal_server_regioncall_adminpb_admin_proto_depIdxs = []int32{
 	0, // 0: parley.admin.v1.Admin.Call:input_type -> parley.admin.v1.CallRequest
 	1, // 1: parley.admin.v1.Admin.Call:output_type -> parley.admin.v1.CallReply
 	1, // [1:2] is the sub-list for method output_type
@@ -186,26 +186,26 @@ var file_internal_server_admin_adminpb_admin_proto_depIdxs = []int32{
 	0, // [0:0] is the sub-list for field type_name
 }
 
-func init() { file_internal_server_admin_adminpb_admin_proto_init() }
-func file_internal_server_admin_adminpb_admin_proto_init() {
-	if File_internal_server_admin_adminpb_admin_proto != nil {
+func init() { file_internal_server_regioncall_adminpb_admin_proto_init() }
+func file_internal_server_regioncall_adminpb_admin_proto_init() {
+	if File_internal_server_regioncall_adminpb_admin_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_server_admin_adminpb_admin_proto_rawDesc), len(file_internal_server_admin_adminpb_admin_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_server_regioncall_adminpb_admin_proto_rawDesc), len(file_internal_server_regioncall_adminpb_admin_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   2,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_internal_server_admin_adminpb_admin_proto_goTypes,
-		DependencyIndexes: file_internal_server_admin_adminpb_admin_proto_depIdxs,
-		MessageInfos:      file_internal_server_admin_adminpb_admin_proto_msgTypes,
+		GoTypes:           file_internal_server_regioncall_adminpb_admin_proto_goTypes,
+		DependencyIndexes: file_internal_server_regioncall_adminpb_admin_proto_depIdxs,
+		MessageInfos:      file_internal_server_regioncall_adminpb_admin_proto_msgTypes,
 	}.Build()
-	File_internal_server_admin_adminpb_admin_proto = out.File
-	file_internal_server_admin_adminpb_admin_proto_goTypes = nil
-	file_internal_server_admin_adminpb_admin_proto_depIdxs = nil
+	File_internal_server_regioncall_adminpb_admin_proto = out.File
+	file_internal_server_regioncall_adminpb_admin_proto_goTypes = nil
+	file_internal_server_regioncall_adminpb_admin_proto_depIdxs = nil
 }
