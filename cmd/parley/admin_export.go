@@ -14,10 +14,11 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/transfer/exporter"
 )
 
 func newExport(api *admin.Client) *cobra.Command {
-	var req admin.ExportRequest
+	var req exporter.Request
 	var out string
 	var isDryRun bool
 	c := &cobra.Command{
@@ -80,7 +81,7 @@ func describeOmissions(o archive.Omissions) (text string) {
 
 // saveExport downloads an archive to a file that only its owner can read. The file appears only once it is whole.
 func saveExport(
-	ctx context.Context, api *admin.Client, req admin.ExportRequest, path string,
+	ctx context.Context, api *admin.Client, req exporter.Request, path string,
 ) (m archive.Manifest, err error) {
 	if _, err := os.Lstat(path); err == nil || path == "" {
 		return m, fmt.Errorf("--out %q: want a file that doesn't exist yet", path)

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/exporter"
 )
 
 func TestInterruptedExportLeavesNoFile(t *testing.T) {
@@ -21,7 +22,7 @@ func TestInterruptedExportLeavesNoFile(t *testing.T) {
 	defer node.Close()
 	dir := t.TempDir()
 	api := &admin.Client{URL: node.URL}
-	_, err := saveExport(t.Context(), api, admin.ExportRequest{User: "bob"}, filepath.Join(dir, "a.zip"))
+	_, err := saveExport(t.Context(), api, exporter.Request{User: "bob"}, filepath.Join(dir, "a.zip"))
 	require.ErrorContains(t, err, "nothing was saved")
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)

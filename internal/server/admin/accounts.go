@@ -56,7 +56,8 @@ func (b *Backend) resetLink(ctx context.Context, req userRequest) (link Link, er
 	}
 	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, l.User)
 	if errors.Is(err, accounts.ErrReadOnly) {
-		err = problem.Errorf(wire.CodeUnavailable, "The home region of %s is unavailable. Try again when it's back.", l.User)
+		err = problem.Errorf(wire.CodeUnavailable,
+			"The home region of %s is unavailable. Try again when it's back.", l.User)
 	}
 	return link, err
 }
@@ -72,7 +73,8 @@ func (b *Backend) accountToReset(ctx context.Context, user string) (*accounts.Lo
 	l, err := b.Region.Logins.Latest(ctx, user)
 	switch {
 	case errors.Is(err, accounts.ErrNoAccount):
-		return nil, problem.Errorf(wire.CodeNotFound, "%s has no built-in account, so there's no password to reset.", user)
+		return nil, problem.Errorf(wire.CodeNotFound,
+			"%s has no built-in account, so there's no password to reset.", user)
 	case err == nil && l.IsDeactivated:
 		return nil, problem.Errorf(wire.CodeConflict, "%s is deactivated. Reactivate them first.", user)
 	}

@@ -13,8 +13,9 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/transfer/exporter"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 	"github.com/parley-chat/parley/internal/transport/wan"
-	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/keyring"
@@ -47,30 +48,26 @@ type Backend struct {
 
 	pendingAudits chan *logpb.AuditEntry // nil before Start
 	report        *reportPage            // likewise; both ports share its cache
-
-	ownExports, administratorsExports *share.Pool // likewise
+	exporter      *exporter.Exporter     // likewise
+	importer      *importer.Importer     // likewise
 }
 
 // Start completes a Backend whose exported fields are set. It must precede Handler and ServeAdministrator.
 func (b *Backend) Start() {
 	b.pendingAudits, b.report = make(chan *logpb.AuditEntry, maxPendingAudits), newReportPage(b)
-	b.ownExports, b.administratorsExports = share.NewPool(maxExports, 1), share.NewPool(maxExports, 1)
+	b.exporter, b.importer = b.newExporter(), b.newImporter()
 }
 
 // SignIn describes how users currently sign in at a node.
 type SignIn interface {
-	// IssuerURL returns the OpenID provider, or "" without single sign-on.
-	IssuerURL() string
+	importer.SignIn
+
 	// LastTokenExpiry returns when all tokens issued so far will have expired, or the zero time if that is unknown.
 	LastTokenExpiry() time.Time
-	// HasAccounts reports whether built-in accounts are on.
-	HasAccounts() bool
 	// SetupLink returns a one-time link that creates the first administrator, or "" if there is one.
 	SetupLink(ctx context.Context) (url string, err error)
 	// ResetLink returns a one-time link with which a user replaces their password and passkeys.
 	ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error)
-	// ClaimLink returns a one-time link with which a person claims an imported account.
-	ClaimLink(ctx context.Context, user string) (url string, expires time.Time, err error)
 	// SendsMail reports whether MailResetLink works.
 	SendsMail() bool
 	// MailResetLink e-mails a reset link to an account's confirmed address.

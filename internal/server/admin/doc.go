@@ -2,8 +2,8 @@
 //
 // Each feature is one file with its route, its request and response types, its handler (a method of Backend) and its
 // client (a method of Client). The routes are listed in server.go. Administrators may send some of them too, on the
-// client port: see administrators.go. A regioncall.Call runs a part of a command in other regions. An import
-// is a single request, whose body is a stream of such calls.
+// client port: see administrators.go. A regioncall.Call runs a part of a command in other regions. Imports and
+// exports have only their routes here: packages importer and exporter do the work.
 //
 // # Guarantees
 //

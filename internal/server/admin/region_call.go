@@ -14,6 +14,8 @@ var calls = regioncall.Set[*Backend]{}
 func (b *Backend) RegionCalls() regioncall.Handlers {
 	handlers := regioncall.Handlers{}
 	calls.AddTo(handlers, b)
+	b.exporter.AddCallsTo(handlers)
+	b.importer.AddCallsTo(handlers)
 	return handlers
 }
 

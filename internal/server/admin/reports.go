@@ -202,7 +202,8 @@ func (b *Backend) keptTextHere(ctx context.Context, x *logpb.Report) (*ReportedM
 		return nil, err
 	}
 	v, err := b.Conversation(ctx, conv)
-	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) || x.GetSent() < v.ExpiredBefore {
+	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) ||
+		x.GetSent() < v.ExpiredBefore {
 		return nil, err
 	}
 	text, err := reportedText(ctx, b.Region.ShardOf(conv), x)

@@ -13,11 +13,11 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -41,7 +41,7 @@ func TestExportHasWhatOnlyTheDatabaseHas(t *testing.T) {
 		return err == nil && e.Stored, err
 	}))
 
-	body, err := aa.Admin().Export(ctx, admin.ExportRequest{Room: room.String()})
+	body, err := aa.Admin().Export(ctx, exporter.Request{Room: room.String()})
 	require.NoError(t, err)
 	content, err := io.ReadAll(body)
 	require.NoError(t, err)

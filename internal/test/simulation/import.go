@@ -7,6 +7,7 @@ import (
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -22,7 +23,7 @@ func importRoom(c *call) (err error) {
 		return fmt.Errorf("%w: %w", errNotSent, err)
 	}
 	defer func() { im.End(err) }()
-	found, err := im.FindUsers(c.ctx, []admin.ImportUser{{Source: "simulation:" + user, Name: user}})
+	found, err := im.FindUsers(c.ctx, []importer.User{{Source: "simulation:" + user, Name: user}})
 	if err != nil || found[0].ByName.Home == "" {
 		return errNotSent
 	}

@@ -12,7 +12,7 @@
 //
 // # Left to others
 //
-// Package admin decides who gets which conversations, and reads them from the regions.
+// Package exporter decides who gets which conversations, and reads them from the regions.
 //
 // # Ownership
 //

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -119,7 +119,7 @@ func (s *fileSources) checkDownloads(ctx context.Context) error {
 
 // upload copies a file to a region. The error is a reason if the import should continue without the file.
 func (s *fileSources) upload(
-	ctx context.Context, api *admin.Import, region, user string, f slackFile,
+	ctx context.Context, api *importer.Session, region, user string, f slackFile,
 ) (event.File, error) {
 	file := event.File{Name: f.label(), Type: f.Type, Size: f.Size}
 	if why := s.whySkipped(f); why != "" {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/text/escape"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 )
 
 // reason says what is skipped and why. It follows a number in the report.
@@ -106,7 +106,7 @@ type Skipped struct {
 // ClaimLink lets a person choose the password or passkey of their new account.
 type ClaimLink struct {
 	User, Name, Email string
-	Link              admin.Link
+	Link              importer.Link
 }
 
 func (r *Report) skip(why reason, example string) {

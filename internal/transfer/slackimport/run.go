@@ -13,6 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 )
 
 // The ways in which people claim their new accounts.
@@ -47,8 +48,8 @@ type Options struct {
 type run struct {
 	Options
 
-	api           *admin.Import
-	target        admin.ImportTarget
+	api           *importer.Session
+	target        importer.Target
 	now           timestamp
 	roster        *roster
 	conversations []*conversation

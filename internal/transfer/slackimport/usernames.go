@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -92,7 +92,7 @@ func (p *person) uniqueName() string {
 }
 
 // resolve settles a person's username, once the service has said who may be them.
-func (r *run) resolve(p *person, c choice, found admin.FoundUser) error {
+func (r *run) resolve(p *person, c choice, found importer.FoundUser) error {
 	known := found.ByName
 	switch {
 	case found.Imported.Name != "" && c.user != "" && !strings.EqualFold(c.user, found.Imported.Name):
@@ -113,7 +113,7 @@ func (r *run) resolve(p *person, c choice, found admin.FoundUser) error {
 	case r.MatchesNames && p.standing != outsider:
 		p.origin = sameName
 	case p.standing != member && p.user != p.uniqueName():
-		known, p.origin = admin.KnownUser{Name: p.uniqueName()}, created
+		known, p.origin = importer.KnownUser{Name: p.uniqueName()}, created
 	default:
 		return fmt.Errorf("the username %s is taken here. If that is Slack's %s, add the line %q to --users, or "+
 			"use --match-names. Otherwise add that line with a free username",
@@ -142,9 +142,9 @@ func checkDistinct(people []*person, choices map[*person]choice) (err error) {
 	return err
 }
 
-func (r *run) describe(people []*person) (users []admin.ImportUser) {
+func (r *run) describe(people []*person) (users []importer.User) {
 	for _, p := range people {
-		users = append(users, admin.ImportUser{
+		users = append(users, importer.User{
 			Source:        p.source(),
 			Name:          p.user,
 			DisplayName:   p.displayName,

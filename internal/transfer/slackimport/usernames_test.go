@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/transfer/importer"
 )
 
 func rosterOf(t *testing.T, users string) *roster {
@@ -32,12 +32,12 @@ func TestUsernamesAreValidDistinctAndNotReserved(t *testing.T) {
 }
 
 func TestNamesakeIsTheSamePersonOnlyWithEvidence(t *testing.T) {
-	namesake := admin.FoundUser{ByName: admin.KnownUser{Name: "Ada", Home: "bb"}}
+	namesake := importer.FoundUser{ByName: importer.KnownUser{Name: "Ada", Home: "bb"}}
 	for name, c := range map[string]struct {
 		standing standing
 		options  Options
 		choice   choice
-		found    admin.FoundUser
+		found    importer.FoundUser
 		want     string // "" for an error
 	}{
 		"no evidence":       {standing: member, found: namesake},
@@ -45,10 +45,12 @@ func TestNamesakeIsTheSamePersonOnlyWithEvidence(t *testing.T) {
 		"--match-names":     {standing: member, found: namesake, options: Options{MatchesNames: true}, want: "Ada"},
 		"a former employee": {standing: former, found: namesake, want: "ada-u1"},
 		"a confirmed address": {
-			standing: member, found: admin.FoundUser{ByEmail: admin.KnownUser{Name: "lovelace"}}, want: "lovelace",
+			standing: member, found: importer.FoundUser{ByEmail: importer.KnownUser{Name: "lovelace"}}, want: "lovelace",
 		},
 		"another name than last time": {
-			standing: member, found: admin.FoundUser{Imported: admin.KnownUser{Name: "al"}}, choice: choice{user: "ada"},
+			standing: member,
+			found:    importer.FoundUser{Imported: importer.KnownUser{Name: "al"}},
+			choice:   choice{user: "ada"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +100,9 @@ func TestMappingIsReadAsSpreadsheetsSaveIt(t *testing.T) {
 func TestReportAndLinksKeepNamesAsText(t *testing.T) {
 	r := &Report{
 		Conversations: []ConversationLine{{Name: "\x1b[2Jplans"}},
-		Links:         []ClaimLink{{User: "ada", Name: "=1+1", Link: admin.Link{URL: "https://chat.example.net/#reset=x"}}},
+		Links: []ClaimLink{
+			{User: "ada", Name: "=1+1", Link: importer.Link{URL: "https://chat.example.net/#reset=x"}},
+		},
 	}
 	var out strings.Builder
 	require.NoError(t, r.Print(&out))

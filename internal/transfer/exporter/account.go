@@ -1,4 +1,4 @@
-package admin
+package exporter
 
 import (
 	"bytes"
@@ -17,7 +17,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var accountCall = regioncall.Declare(calls, "export/account", (*Backend).accountHere)
+var accountCall = regioncall.Declare(calls, "export/account", (*Exporter).accountHere)
+
+// accountRequest names the user of an account.
+type accountRequest struct {
+	User string `json:"user"`
+}
 
 // exportedAccount is what a region has about a user.
 type exportedAccount struct {
@@ -38,11 +43,11 @@ func (x *export) readAccount(ctx context.Context, user string) error {
 	if err != nil {
 		return err
 	}
-	remote, cancel := context.WithTimeout(ctx, listTimeout)
+	remote, cancel := context.WithTimeout(ctx, usersTimeout)
 	defer cancel()
-	if x.account, err = accountCall.In(remote, x.Backend, home, userRequest{user}); err != nil {
+	if x.account, err = accountCall.In(remote, x.Exporter, home, accountRequest{user}); err != nil {
 		x.manifest.Missf("%s didn't respond, so the account data may be incomplete or out of date.", home)
-		if x.account, err = x.accountHere(ctx, userRequest{user}); err != nil {
+		if x.account, err = x.accountHere(ctx, accountRequest{user}); err != nil {
 			return err
 		}
 	}
@@ -75,15 +80,15 @@ func (a *exportedAccount) addSettings(c *archive.Conversation) {
 	}
 }
 
-func (b *Backend) accountHere(ctx context.Context, req userRequest) (*exportedAccount, error) {
+func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*exportedAccount, error) {
 	user := req.User
-	profile, profileErr := b.Region.Directory.Profile(ctx, user)
-	status, statusErr := b.Region.UserShard(user).Account(ctx, user)
-	binding, bindingErr := b.Region.Bindings.Binding(ctx, user)
-	isAdministrator, roleErr := b.Region.Logins.IsAdministrator(ctx, user)
-	bots, botsErr := b.Region.Accounts.Bots(ctx, user)
-	settings, settingsErr := b.Region.Accounts.Notifications(ctx, []string{user})
-	login, loginErr := b.Region.Logins.Get(ctx, user)
+	profile, profileErr := ex.Region.Directory.Profile(ctx, user)
+	status, statusErr := ex.Region.UserShard(user).Account(ctx, user)
+	binding, bindingErr := ex.Region.Bindings.Binding(ctx, user)
+	isAdministrator, roleErr := ex.Region.Logins.IsAdministrator(ctx, user)
+	bots, botsErr := ex.Region.Accounts.Bots(ctx, user)
+	settings, settingsErr := ex.Region.Accounts.Notifications(ctx, []string{user})
+	login, loginErr := ex.Region.Logins.Get(ctx, user)
 	if errors.Is(loginErr, accounts.ErrNoAccount) {
 		loginErr = nil
 	}

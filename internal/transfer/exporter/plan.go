@@ -1,4 +1,4 @@
-package admin
+package exporter
 
 import (
 	"cmp"
@@ -17,13 +17,19 @@ import (
 	"github.com/parley-chat/parley/region/storage"
 )
 
-// planTimeout is how long the regions may take to find the conversations of an export.
-const planTimeout = 20 * time.Second
+const (
+	// homeTimeout is how long the regions may take to find the home of a user.
+	homeTimeout = 10 * time.Second
+	// usersTimeout is how long they may take for an account, or for some profiles.
+	usersTimeout = 8 * time.Second
+	// planTimeout is how long they may take to find the conversations of an export.
+	planTimeout = 20 * time.Second
+)
 
-// recipient is who gets an archive: an operator, an administrator, or else the user whom it is about.
-type recipient struct {
-	user            string // "" for an operator
-	isAdministrator bool
+// Recipient is who gets an archive: an operator, an administrator, or else the user whom it is about.
+type Recipient struct {
+	User            string // "" for an operator
+	IsAdministrator bool
 
 	home  string        // of the user
 	place storage.Place // where the operator stores the archive
@@ -31,8 +37,8 @@ type recipient struct {
 
 // export is the plan of an archive.
 type export struct {
-	*Backend
-	to            recipient
+	*Exporter
+	to            Recipient
 	manifest      archive.Manifest
 	fileName      string
 	account       *exportedAccount // nil for a room
@@ -40,26 +46,26 @@ type export struct {
 	conversations [][]replica      // the replicas of each, the best first
 }
 
-// planExport finds the conversations of an archive in all regions, and selects those that its recipient may have.
-func (b *Backend) planExport(ctx context.Context, req ExportRequest, to recipient) (x *export, err error) {
+// plan finds the conversations of an archive in all regions, and selects those that its recipient may have.
+func (ex *Exporter) plan(ctx context.Context, req Request, to Recipient) (x *export, err error) {
 	if (req.User == "") == (req.Room == "") {
 		return nil, errors.New("want either user or room")
 	}
-	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout+listTimeout+planTimeout)
+	ctx, cancel := context.WithTimeout(ctx, homeTimeout+usersTimeout+planTimeout)
 	defer cancel()
 	switch {
-	case to.user == "":
-		to.place, err = b.Storage.BackupPlace(req.Zone)
+	case to.User == "":
+		to.place, err = ex.sources.Place(req.Zone)
 	case req.Zone != "":
 		err = errors.New("zone: only for operators; an administrator's home region counts")
 	default:
-		to.home, err = b.HomeOf(ctx, to.user)
+		to.home, err = ex.HomeOf(ctx, to.User)
 	}
 	if err != nil {
 		return nil, err
 	}
-	x = &export{Backend: b, to: to}
-	x.manifest = archive.Manifest{Created: b.Now().UTC().Truncate(time.Second), Region: b.RegionName}
+	x = &export{Exporter: ex, to: to}
+	x.manifest = archive.Manifest{Created: ex.sources.Now().UTC().Truncate(time.Second), Region: ex.RegionName}
 	if req.User != "" {
 		err = x.planUser(ctx, req.User)
 	} else {
@@ -76,9 +82,9 @@ func (x *export) planUser(ctx context.Context, user string) error {
 		return err
 	}
 	x.manifest.User, x.fileName = user, archive.FileName(user, x.manifest.Created)
-	if x.to.isAdministrator { // whether there are any or not, which is private too
+	if x.to.IsAdministrator { // whether there are any or not, which is private too
 		x.manifest.LeaveOutf("Direct messages, and private rooms that %s isn't a member of, are left out, "+
-			"because administrators can't read them. The user or an operator can export them.", x.to.user)
+			"because administrators can't read them. The user or an operator can export them.", x.to.User)
 	}
 	found, _ := x.findReplicas(ctx, replicasRequest{Authors: x.authors})
 	for _, replicas := range found {
@@ -120,9 +126,9 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 
 // findReplicas returns the replicas of each conversation, by title, and the regions that didn't respond.
 func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [][]replica, unreachable []string) {
-	req.Recipient = x.to.user
+	req.Recipient = x.to.User
 	byID := make(map[string][]replica)
-	for _, a := range replicasCall.Everywhere(ctx, planTimeout, x.Backend, req) {
+	for _, a := range replicasCall.Everywhere(ctx, planTimeout, x.Exporter, req) {
 		if a.Err != nil {
 			unreachable = append(unreachable, a.From)
 			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.From)
@@ -162,21 +168,22 @@ func (x *export) rank(r replica) int {
 
 // mayRead reports whether the recipient may have a conversation. For an administrator, all current replicas must
 // agree: one that lags or has no members may not know that the room has become private.
-func (to recipient) mayRead(replicas []replica) bool {
+func (to Recipient) mayRead(replicas []replica) bool {
 	refuses := func(r replica) bool { return r.IsCurrent && !r.IsOpen }
-	return !to.isAdministrator ||
+	return !to.IsAdministrator ||
 		replicas[0].Kind == event.ConvRoom && replicas[0].IsCurrent && !slices.ContainsFunc(replicas, refuses)
 }
 
 // checkZone refuses a pinned room whose zone the recipient is not in.
 func (x *export) checkZone(zone *logpb.Zone) error {
 	switch {
-	case x.to.user == "" && !x.to.place.MayHold(zone):
-		return problem.Errorf(wire.CodeForbidden, "Rooms that are pinned to the %s zone are exported only if --zone declares "+
-			"that the archive is stored within %s.", zone.GetName(), strings.Join(zone.GetRegions(), ", "))
-	case x.to.user != "" && !x.Region.Zones.MayHold(x.to.home, zone):
-		return problem.Errorf(wire.CodeForbidden, "Rooms that are pinned to the %s zone can't be exported by users of %s.",
-			zone.GetName(), x.to.home)
+	case x.to.User == "" && !x.to.place.MayHold(zone):
+		return problem.Errorf(wire.CodeForbidden, "Rooms that are pinned to the %s zone are exported only if "+
+			"--zone declares that the archive is stored within %s.",
+			zone.GetName(), strings.Join(zone.GetRegions(), ", "))
+	case x.to.User != "" && !x.Region.Zones.MayHold(x.to.home, zone):
+		return problem.Errorf(wire.CodeForbidden,
+			"Rooms that are pinned to the %s zone can't be exported by users of %s.", zone.GetName(), x.to.home)
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package admin
+package importer
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -19,9 +20,9 @@ import (
 )
 
 var (
-	findUsersStep  = newImportStep("import-find-users", reads, forEachUser((*Backend).findImportedUser))
-	addUsersStep   = newImportStep("import-users", writes, forEachUser((*Backend).addImportedUser))
-	claimLinksStep = newImportStep("import-claim-links", writes, forEachUser((*Backend).claimLink))
+	findUsersStep  = newStep("import-find-users", reads, forEachUser((*Importer).findImportedUser))
+	addUsersStep   = newStep("import-users", writes, forEachUser((*Importer).addImportedUser))
+	claimLinksStep = newStep("import-claim-links", writes, forEachUser((*Importer).claimLink))
 )
 
 // usersPerStep is how many users a step has. A node works on all of them at once.
@@ -29,9 +30,9 @@ const usersPerStep = 16
 
 // forEachUser returns a step that takes a list, and has a response for each of its users.
 func forEachUser[Request, Response any](
-	serve func(*Backend, context.Context, Request) (Response, error),
-) func(*Backend, context.Context, []Request) ([]Response, error) {
-	return func(b *Backend, ctx context.Context, users []Request) ([]Response, error) {
+	serve func(*Importer, context.Context, Request) (Response, error),
+) func(*Importer, context.Context, []Request) ([]Response, error) {
+	return func(im *Importer, ctx context.Context, users []Request) ([]Response, error) {
 		if len(users) > usersPerStep {
 			return nil, fmt.Errorf("users: want at most %d in a step", usersPerStep)
 		}
@@ -39,7 +40,7 @@ func forEachUser[Request, Response any](
 		responses := make([]Response, len(users))
 		for i, user := range users {
 			group.Go(func() (err error) {
-				responses[i], err = serve(b, ctx, user)
+				responses[i], err = serve(im, ctx, user)
 				return err
 			})
 		}
@@ -49,10 +50,11 @@ func forEachUser[Request, Response any](
 
 // takeForAll takes a step of forEachUser for any number of users. After an error, it returns the earlier responses.
 func takeForAll[Request, Response any](
-	ctx context.Context, im *Import, step regioncall.Call[*Backend, []Request, []Response], region string, users []Request,
+	ctx context.Context, s *Session, step regioncall.Call[*Importer, []Request, []Response],
+	region string, users []Request,
 ) (all []Response, _ error) {
 	for some := range slices.Chunk(users, usersPerStep) {
-		responses, err := take(ctx, im, step, region, some)
+		responses, err := take(ctx, s, step, region, some)
 		if err != nil {
 			return all, err
 		}
@@ -61,8 +63,8 @@ func takeForAll[Request, Response any](
 	return all, nil
 }
 
-// ImportUser is a person or a bot from another service.
-type ImportUser struct {
+// User is a person or a bot from another service.
+type User struct {
 	Source      string `json:"source"` // as in accounts.ImportedUser
 	Name        string `json:"name"`
 	DisplayName string `json:"display_name,omitempty"`
@@ -91,12 +93,12 @@ type KnownUser struct {
 }
 
 // FindUsers looks for each of some people in all regions.
-func (im *Import) FindUsers(ctx context.Context, users []ImportUser) ([]FoundUser, error) {
-	return takeForAll(ctx, im, findUsersStep, "", users)
+func (s *Session) FindUsers(ctx context.Context, users []User) ([]FoundUser, error) {
+	return takeForAll(ctx, s, findUsersStep, "", users)
 }
 
-func (b *Backend) findImportedUser(ctx context.Context, u ImportUser) (found FoundUser, err error) {
-	logins := b.Region.Logins
+func (im *Importer) findImportedUser(ctx context.Context, u User) (found FoundUser, err error) {
+	logins := im.Region.Logins
 	earlier, err := logins.FindImported(ctx, u.Source)
 	if err != nil {
 		return found, err
@@ -115,26 +117,26 @@ func (b *Backend) findImportedUser(ctx context.Context, u ImportUser) (found Fou
 		}
 	}
 	if err = logins.CheckName(ctx, u.Name); errors.Is(err, accounts.ErrNameTaken) || errors.Is(err, accounts.ErrBadName) {
-		found.ByName.Name, err = b.Region.Bindings.ResolveUser(ctx, u.Name)
+		found.ByName.Name, err = im.Region.Bindings.ResolveUser(ctx, u.Name)
 	}
 	for _, known := range []*KnownUser{&found.Imported, &found.ByEmail, &found.ByName} {
 		if known.Name != "" && err == nil {
-			known.Home, err = b.Region.Homes.Home(ctx, known.Name)
+			known.Home, err = im.Region.Homes.Home(ctx, known.Name)
 		}
 	}
 	return found, err
 }
 
 // AddUsers creates the users who don't exist yet in a region, and returns the home of each. That of a bot is "".
-func (im *Import) AddUsers(ctx context.Context, region string, users []ImportUser) (homes []string, _ error) {
-	return takeForAll(ctx, im, addUsersStep, region, users)
+func (s *Session) AddUsers(ctx context.Context, region string, users []User) (homes []string, _ error) {
+	return takeForAll(ctx, s, addUsersStep, region, users)
 }
 
-func (b *Backend) addImportedUser(ctx context.Context, u ImportUser) (home string, _ error) {
+func (im *Importer) addImportedUser(ctx context.Context, u User) (home string, _ error) {
 	if state.IsBot(u.Name) && !u.Exists {
-		return "", b.nameImportedBot(ctx, u)
+		return "", im.nameImportedBot(ctx, u)
 	}
-	logins := b.Region.Logins
+	logins := im.Region.Logins
 	found, err := logins.FindImported(ctx, u.Source)
 	switch earlier := found.User; {
 	case err != nil:
@@ -147,16 +149,16 @@ func (b *Backend) addImportedUser(ctx context.Context, u ImportUser) (home strin
 	case earlier == "":
 		imported := accounts.ImportedUser{Source: u.Source, Name: u.Name, HasAccount: u.HasAccount, Email: u.Email}
 		if err = logins.BeginImport(ctx, imported); err == nil {
-			err = b.completeImportedUser(ctx, u)
+			err = im.completeImportedUser(ctx, u)
 		}
 	case !found.IsComplete:
-		err = b.completeImportedUser(ctx, u)
+		err = im.completeImportedUser(ctx, u)
 	}
 	if err == nil {
-		home, err = b.Region.Homes.Home(ctx, u.Name)
+		home, err = im.Region.Homes.Home(ctx, u.Name)
 	}
 	if err == nil && home == "" { // an operator has named them, but they have never signed in
-		home, err = b.Region.Homes.RegisterNew(ctx, u.Name)
+		home, err = im.Region.Homes.RegisterNew(ctx, u.Name)
 	}
 	if err != nil {
 		return "", fmt.Errorf("user %s: %w", u.Name, shard.RetryIfReserved(err))
@@ -165,47 +167,53 @@ func (b *Backend) addImportedUser(ctx context.Context, u ImportUser) (home strin
 }
 
 // completeImportedUser gives a new user a home and a profile. One who is deactivated joins no default rooms.
-func (b *Backend) completeImportedUser(ctx context.Context, u ImportUser) (err error) {
+func (im *Importer) completeImportedUser(ctx context.Context, u User) (err error) {
 	if u.IsDeactivated {
-		err = b.Region.Homes.RegisterLocally(ctx, u.Name)
+		err = im.Region.Homes.RegisterLocally(ctx, u.Name)
 	} else {
-		_, err = b.Region.Homes.RegisterNew(ctx, u.Name)
+		_, err = im.Region.Homes.RegisterNew(ctx, u.Name)
 	}
 	if err != nil {
 		return err
 	}
 	profile := &logpb.Profile{User: u.Name, Name: u.DisplayName, Words: accounts.ProfileWords(u.DisplayName, u.Name)}
-	if err = b.Region.Directory.SetProfile(ctx, profile); err == nil && u.IsDeactivated {
-		err = b.deactivateAccount(ctx, u.Name)
+	if err = im.Region.Directory.SetProfile(ctx, profile); err == nil && u.IsDeactivated {
+		err = im.Deactivate(ctx, u.Name)
 	}
 	if err != nil {
 		return err
 	}
-	return b.Region.Logins.EndImport(ctx, u.Name)
+	return im.Region.Logins.EndImport(ctx, u.Name)
 }
 
 // nameImportedBot gives the author of some messages a profile. It has no account, so no search finds it.
-func (b *Backend) nameImportedBot(ctx context.Context, u ImportUser) error {
-	if old, err := b.Region.Directory.Profile(ctx, u.Name); old != nil || err != nil {
+func (im *Importer) nameImportedBot(ctx context.Context, u User) error {
+	if old, err := im.Region.Directory.Profile(ctx, u.Name); old != nil || err != nil {
 		return err
 	}
 	profile := &logpb.Profile{User: u.Name, Name: cmp.Or(u.DisplayName, u.Name), Words: []string{"-"}}
-	return b.Region.Directory.SetProfile(ctx, profile)
+	return im.Region.Directory.SetProfile(ctx, profile)
+}
+
+// Link is a one-time link with which a person claims their account.
+type Link struct {
+	URL     string    `json:"url"`
+	Expires time.Time `json:"expires,omitzero"`
 }
 
 // ClaimLinks returns a link for each of some users, which replaces their last one. It is the zero value if they have no
 // unclaimed account. After an error, it returns the links of the first users.
-func (im *Import) ClaimLinks(ctx context.Context, users []string) ([]Link, error) {
-	return takeForAll(ctx, im, claimLinksStep, "", users)
+func (s *Session) ClaimLinks(ctx context.Context, users []string) ([]Link, error) {
+	return takeForAll(ctx, s, claimLinksStep, "", users)
 }
 
-func (b *Backend) claimLink(ctx context.Context, user string) (link Link, err error) {
-	l, err := b.Region.Logins.Latest(ctx, user)
+func (im *Importer) claimLink(ctx context.Context, user string) (link Link, err error) {
+	l, err := im.Region.Logins.Latest(ctx, user)
 	if errors.Is(err, accounts.ErrNoAccount) || err == nil && !l.IsUnclaimed() {
 		return link, nil
 	}
 	if err == nil {
-		link.URL, link.Expires, err = b.SignIn.ClaimLink(ctx, user)
+		link.URL, link.Expires, err = im.SignIn.ClaimLink(ctx, user)
 	}
 	return link, err
 }

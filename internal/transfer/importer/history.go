@@ -1,4 +1,4 @@
-package admin
+package importer
 
 import (
 	"cmp"
@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
@@ -21,34 +19,16 @@ import (
 )
 
 var (
-	describeTargetStep   = newImportStep("import-target", reads, (*Backend).describeTarget)
-	findConversationStep = newImportStep("import-find-conversation", reads, (*Backend).findConversation)
-	writeHistoryStep     = newImportStep("import-history", writes, (*Backend).writeHistory)
-	uploadStep           = newImportStep("import-file", writes, (*Backend).uploadPiece)
+	describeTargetStep   = newStep("import-target", reads, (*Importer).describeTarget)
+	findConversationStep = newStep("import-find-conversation", reads, (*Importer).findConversation)
+	writeHistoryStep     = newStep("import-history", writes, (*Importer).writeHistory)
+	uploadStep           = newStep("import-file", writes, (*Importer).uploadPiece)
 
-	conversationHereCall = regioncall.Declare(calls, "imported-conversation", (*Backend).conversationHere)
+	conversationHereCall = regioncall.Declare(calls, "imported-conversation", (*Importer).conversationHere)
 )
 
-// checkImportSupported returns an error unless all regions respond, and keep the mark of an imported event.
-func (b *Backend) checkImportSupported(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	bootstrap, err := b.Region.Shards()[0].Bootstrap(ctx)
-	if err != nil {
-		return err
-	}
-	if bootstrap.GetInUse() < state.VersionImport {
-		return &state.Refusal{Code: state.Unsupported, Message: "the upgrade of " + b.RegionName + " is not finalized"}
-	}
-	failures := b.Links.VersionErrors(ctx, state.VersionImport)
-	for _, name := range slices.Sorted(maps.Keys(failures)) {
-		err = errors.Join(err, fmt.Errorf("an import needs all regions: %s: %w", name, failures[name]))
-	}
-	return err
-}
-
-// ImportTarget describes the service that takes an import.
-type ImportTarget struct {
+// Target describes the service that takes an import.
+type Target struct {
 	Region          string            `json:"region"` // of the node
 	Regions         []string          `json:"regions"`
 	HasAccounts     bool              `json:"has_accounts"`
@@ -59,20 +39,20 @@ type ImportTarget struct {
 }
 
 // Target describes the service.
-func (im *Import) Target(ctx context.Context) (ImportTarget, error) {
-	return take(ctx, im, describeTargetStep, "", struct{}{})
+func (s *Session) Target(ctx context.Context) (Target, error) {
+	return take(ctx, s, describeTargetStep, "", struct{}{})
 }
 
-func (b *Backend) describeTarget(ctx context.Context, _ struct{}) (ImportTarget, error) {
-	periods, err := b.retention(ctx, RetentionRequest{Limit: 1})
-	public, listErr := b.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
-	t := ImportTarget{
-		Region:          b.RegionName,
-		Regions:         b.AllRegions(),
-		HasAccounts:     b.SignIn.HasAccounts(),
-		HasSingleSignOn: b.SignIn.IssuerURL() != "",
-		MaxFileBytes:    b.Files.MaxBytes(),
-		RetentionDays:   periods.Installation.Days,
+func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, error) {
+	days, err := im.RetentionDays(ctx)
+	public, listErr := im.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
+	t := Target{
+		Region:          im.RegionName,
+		Regions:         im.AllRegions(),
+		HasAccounts:     im.SignIn.HasAccounts(),
+		HasSingleSignOn: im.SignIn.IssuerURL() != "",
+		MaxFileBytes:    im.Files.MaxBytes(),
+		RetentionDays:   days,
 		PublicRooms:     make(map[string]string),
 	}
 	for _, room := range public.Rooms {
@@ -81,8 +61,8 @@ func (b *Backend) describeTarget(ctx context.Context, _ struct{}) (ImportTarget,
 	return t, cmp.Or(err, listErr)
 }
 
-// ImportedConversation says how far a conversation was imported. It is the zero value if no region has it.
-type ImportedConversation struct {
+// Conversation says how far a conversation was imported. It is the zero value if no region has it.
+type Conversation struct {
 	Exists     bool   `json:"exists,omitempty"`
 	IsDeleted  bool   `json:"deleted,omitempty"`
 	IsInUse    bool   `json:"in_use,omitempty"`    // it takes no more history
@@ -94,13 +74,13 @@ type ImportedConversation struct {
 }
 
 // FindConversation asks all regions for a conversation.
-func (im *Import) FindConversation(ctx context.Context, conv event.Conv) (ImportedConversation, error) {
-	return take(ctx, im, findConversationStep, "", conv.String())
+func (s *Session) FindConversation(ctx context.Context, conv event.Conv) (Conversation, error) {
+	return take(ctx, s, findConversationStep, "", conv.String())
 }
 
-func (b *Backend) findConversation(ctx context.Context, conv string) (found ImportedConversation, _ error) {
+func (im *Importer) findConversation(ctx context.Context, conv string) (found Conversation, _ error) {
 	var latest replicaProgress
-	for _, a := range conversationHereCall.Everywhere(ctx, listTimeout, b, conv) {
+	for _, a := range conversationHereCall.Everywhere(ctx, regionsTimeout, im, conv) {
 		if a.Err != nil {
 			return found, fmt.Errorf("%s: %w", a.From, a.Err)
 		}
@@ -121,17 +101,17 @@ func (b *Backend) findConversation(ctx context.Context, conv string) (found Impo
 
 // replicaProgress describes one region's copy of a conversation. Region is set if a member is at home there.
 type replicaProgress struct {
-	ImportedConversation
+	Conversation
 
 	Stamp event.Stamp `json:"stamp"` // the latest
 }
 
-func (b *Backend) conversationHere(ctx context.Context, id string) (x replicaProgress, _ error) {
+func (im *Importer) conversationHere(ctx context.Context, id string) (x replicaProgress, _ error) {
 	conv, err := event.ParseConv(id)
 	if err != nil {
 		return x, err
 	}
-	c, err := b.Region.ShardOf(conv).ConversationSnapshot(ctx, conv)
+	c, err := im.Region.ShardOf(conv).ConversationSnapshot(ctx, conv)
 	if err != nil || c == nil {
 		return x, err
 	}
@@ -140,23 +120,23 @@ func (b *Backend) conversationHere(ctx context.Context, id string) (x replicaPro
 	x.FirstKey = c.GetImported().GetFirstKey()
 	x.IsPublic, x.IsArchived = c.GetSettings().IsPublic(), c.GetSettings().IsArchived()
 	for _, m := range c.GetMemberships() {
-		if !m.GetLeft() && m.GetMember().GetHome() == b.RegionName {
-			x.Region = b.RegionName
+		if !m.GetLeft() && m.GetMember().GetHome() == im.RegionName {
+			x.Region = im.RegionName
 		}
 	}
 	return x, nil
 }
 
 // Write writes a part of a conversation in a region.
-func (im *Import) Write(ctx context.Context, region string, x *logpb.Import) error {
+func (s *Session) Write(ctx context.Context, region string, x *logpb.Import) error {
 	encoded, err := x.MarshalVT()
 	if err == nil {
-		_, err = take(ctx, im, writeHistoryStep, region, encoded)
+		_, err = take(ctx, s, writeHistoryStep, region, encoded)
 	}
 	return err
 }
 
-func (b *Backend) writeHistory(ctx context.Context, encoded []byte) (none struct{}, _ error) {
+func (im *Importer) writeHistory(ctx context.Context, encoded []byte) (none struct{}, _ error) {
 	x := &logpb.Import{}
 	if err := x.UnmarshalVT(encoded); err != nil {
 		return none, err
@@ -165,7 +145,7 @@ func (b *Backend) writeHistory(ctx context.Context, encoded []byte) (none struct
 	if err != nil {
 		return none, err
 	}
-	result, err := b.Region.ShardOf(conv).Execute(ctx, &logpb.Command{ImportHistory: x})
+	result, err := im.Region.ShardOf(conv).Execute(ctx, &logpb.Command{ImportHistory: x})
 	if r := result.Refusal; r != nil && r.Code == state.BacklogFull {
 		err = problem.Errorf(wire.CodeUnavailable, "%s", r.Message)
 	}
@@ -182,7 +162,7 @@ type filePiece struct {
 }
 
 // Upload stores a user's file in a region. If the region refuses it, the error has the code wire.CodeForbidden.
-func (im *Import) Upload(
+func (s *Session) Upload(
 	ctx context.Context, region, user string, file event.File, content io.Reader,
 ) (event.File, error) {
 	data := make([]byte, min(file.Size, files.PieceBytes))
@@ -190,7 +170,7 @@ func (im *Import) Upload(
 		data = data[:min(size-offset, files.PieceBytes)]
 		_, err := io.ReadFull(content, data)
 		if err == nil {
-			file, err = take(ctx, im, uploadStep, "", filePiece{region, user, file, offset, data})
+			file, err = take(ctx, s, uploadStep, "", filePiece{region, user, file, offset, data})
 		}
 		if err != nil {
 			return event.File{}, err
@@ -199,11 +179,11 @@ func (im *Import) Upload(
 	return file, nil
 }
 
-func (b *Backend) uploadPiece(ctx context.Context, p filePiece) (event.File, error) {
-	if b.Files == nil {
+func (im *Importer) uploadPiece(ctx context.Context, p filePiece) (event.File, error) {
+	if im.Files == nil {
 		return p.File, problem.Errorf(wire.CodeForbidden, "File storage is off.")
 	}
-	uploads, u, err := b.Files.UploadsTo(p.Region), files.Upload{File: p.File}, problem.CheckUser(p.User)
+	uploads, u, err := im.Files.UploadsTo(p.Region), files.Upload{File: p.File}, problem.CheckUser(p.User)
 	if err == nil && p.File.ID == "" {
 		u, err = uploads.Create(ctx, p.User, p.File)
 	}

@@ -1,4 +1,4 @@
-package admin
+package exporter
 
 import (
 	"net/http"
@@ -7,6 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -17,11 +20,11 @@ func TestAdministratorReadsOnlyWhatAllCurrentReplicasAllow(t *testing.T) {
 	private := replica{Conversation: room, IsCurrent: true}
 	wasOpen, wasPrivate := replica{Conversation: room, IsOpen: true}, replica{Conversation: room}
 	direct := replica{Conversation: archive.Conversation{Kind: event.ConvDM}, IsCurrent: true, IsOpen: true}
-	ann := recipient{user: "ann", isAdministrator: true}
+	ann := Recipient{User: "ann", IsAdministrator: true}
 	require.True(t, ann.mayRead([]replica{open, open, wasPrivate}))
 	for _, replicas := range [][]replica{{private}, {open, private}, {private, wasOpen}, {wasOpen}, {direct}} {
 		require.False(t, ann.mayRead(replicas), "%+v", replicas)
-		require.True(t, recipient{}.mayRead(replicas))
+		require.True(t, Recipient{}.mayRead(replicas))
 	}
 }
 
@@ -35,10 +38,9 @@ func TestExpiredMessagesAreNotExportedBeforeTheyAreDeleted(t *testing.T) {
 }
 
 func TestEachPersonHasOneExportAtATime(t *testing.T) {
-	b := &Backend{}
-	b.Start()
-	require.NoError(t, b.ownExports.TryAcquire("bob"))
-	w := httptest.NewRecorder()
-	b.ServeOwnExport(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/export", http.NoBody), "bob")
-	require.Equal(t, http.StatusTooManyRequests, w.Code)
+	ex := New(&regioncall.Host{}, Sources{})
+	require.NoError(t, ex.ownExports.TryAcquire("bob"))
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/export", http.NoBody)
+	err := ex.Send(httptest.NewRecorder(), r, Request{User: "bob"}, Recipient{User: "bob"})
+	require.Equal(t, wire.CodeRateLimited, problem.CodeOf(err))
 }

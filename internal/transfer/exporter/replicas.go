@@ -1,4 +1,4 @@
-package admin
+package exporter
 
 import (
 	"cmp"
@@ -20,12 +20,12 @@ import (
 // keep pinned rooms in their zones.
 
 var (
-	replicasCall = regioncall.Declare(calls, "export/replicas", (*Backend).replicasHere)
-	eventsCall   = regioncall.Declare(calls, "export/events", (*Backend).eventsHere)
+	replicasCall = regioncall.Declare(calls, "export/replicas", (*Exporter).replicasHere)
+	eventsCall   = regioncall.Declare(calls, "export/events", (*Exporter).eventsHere)
 )
 
-// exportPageEvents and exportPageBytes bound what is read at once.
-const exportPageEvents, exportPageBytes = 500, 1 << 20
+// pageEvents and pageBytes bound what is read at once.
+const pageEvents, pageBytes = 500, 1 << 20
 
 // replicasRequest selects a room, or else the conversations that any of the authors has ever joined.
 type replicasRequest struct {
@@ -58,19 +58,19 @@ func (r replica) zone() *logpb.Zone {
 	return &logpb.Zone{Name: r.Zone, Regions: r.ZoneRegions}
 }
 
-func (b *Backend) replicasHere(ctx context.Context, req replicasRequest) (list replicaList, err error) {
-	convs, err := b.selectConversations(ctx, req)
+func (ex *Exporter) replicasHere(ctx context.Context, req replicasRequest) (list replicaList, err error) {
+	convs, err := ex.selectConversations(ctx, req)
 	if err != nil {
 		return list, err
 	}
 	for _, conv := range convs {
-		v, err := b.Conversation(ctx, conv)
+		v, err := ex.Conversation(ctx, conv)
 		switch {
 		case err != nil:
 			return replicaList{}, err
 		case v == nil:
-		case b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone):
-			r, err := b.describeReplica(ctx, v, req)
+		case ex.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone):
+			r, err := ex.describeReplica(ctx, v, req)
 			if err != nil {
 				return replicaList{}, err
 			}
@@ -82,12 +82,12 @@ func (b *Backend) replicasHere(ctx context.Context, req replicasRequest) (list r
 	return list, nil
 }
 
-func (b *Backend) selectConversations(ctx context.Context, req replicasRequest) (convs []event.Conv, _ error) {
+func (ex *Exporter) selectConversations(ctx context.Context, req replicasRequest) (convs []event.Conv, _ error) {
 	if req.Room != "" {
 		conv, err := problem.ParseRoom(req.Room)
 		return []event.Conv{conv}, err
 	}
-	for _, sh := range b.Region.Shards() {
+	for _, sh := range ex.Region.Shards() {
 		for _, author := range req.Authors {
 			joined, err := joinedConversations(ctx, sh, author)
 			if err != nil {
@@ -120,7 +120,7 @@ func joinedConversations(ctx context.Context, sh shard.Shard, user string) (all 
 	}
 }
 
-func (b *Backend) describeReplica(ctx context.Context, v *state.View, req replicasRequest) (replica, error) {
+func (ex *Exporter) describeReplica(ctx context.Context, v *state.View, req replicasRequest) (replica, error) {
 	r := replica{
 		Conversation: archive.Conversation{
 			ID: v.ID.String(), Kind: v.Kind, Name: v.Name, Topic: v.Topic, Zone: v.Zone.GetName(),
@@ -134,7 +134,7 @@ func (b *Backend) describeReplica(ctx context.Context, v *state.View, req replic
 	for _, m := range v.DirectMembers {
 		r.Members = append(r.Members, archive.Member{User: m.User, Role: m.Role})
 	}
-	sh := b.Region.ShardOf(v.ID)
+	sh := ex.Region.ShardOf(v.ID)
 	if v.Kind == event.ConvDM && len(req.Authors) > 0 {
 		own, err := sh.View(ctx, v.ID, req.Authors[0])
 		r.Blocked = own != nil && own.HasBlocked
@@ -166,27 +166,28 @@ type eventPage struct {
 }
 
 // eventsHere reads a page from the commit log, the database or the history region, and returns what is to be exported.
-func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventPage, _ error) {
+func (ex *Exporter) eventsHere(ctx context.Context, req eventsRequest) (out eventPage, _ error) {
 	conv, convErr := event.ParseConv(req.Conv)
 	after, afterErr := event.ParseCursor(req.After)
 	upto, uptoErr := event.ParseCursor(req.Upto)
 	if err := cmp.Or(convErr, afterErr, uptoErr); err != nil {
 		return out, err
 	}
-	v, err := b.Conversation(ctx, conv)
+	v, err := ex.Conversation(ctx, conv)
 	if err != nil {
 		return out, err
 	}
-	if v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
-		return out, problem.Errorf(wire.CodeNotFound, "%s has no replica for %s", b.RegionName, regioncall.AskingRegion(ctx))
+	if v == nil || !ex.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
+		return out, problem.Errorf(wire.CodeNotFound,
+			"%s has no replica for %s", ex.RegionName, regioncall.AskingRegion(ctx))
 	}
-	q := history.Query{Forward: true, After: after, Upto: upto, Limit: exportPageEvents, Bytes: exportPageBytes}
+	q := history.Query{Forward: true, After: after, Upto: upto, Limit: pageEvents, Bytes: pageBytes}
 	q.IsForPerson = true
-	page, err := b.Region.History.Page(ctx, conv, q)
+	page, err := ex.Region.History.Page(ctx, conv, q)
 	if err != nil {
 		return out, err
 	}
-	latest, err := b.latestTexts(ctx, conv, &page)
+	latest, err := ex.latestTexts(ctx, conv, &page)
 	if err != nil {
 		return out, err
 	}
@@ -201,7 +202,7 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 		}
 		var edited *event.Event
 		if e.Kind == event.KindEdit && v.ExpiredBefore > 0 {
-			if edited, err = b.Region.ShardOf(conv).Event(ctx, conv, e.Ref); err != nil {
+			if edited, err = ex.Region.ShardOf(conv).Event(ctx, conv, e.Ref); err != nil {
 				return out, err
 			}
 		}
@@ -219,8 +220,8 @@ func (b *Backend) eventsHere(ctx context.Context, req eventsRequest) (out eventP
 
 // latestTexts returns the current text of the messages in a page, since their edits may be on a later one. It shortens
 // the page if these texts take too much room.
-func (b *Backend) latestTexts(ctx context.Context, conv event.Conv, page *history.Page) (map[event.ID]string, error) {
-	q := history.Query{Bytes: 2 * exportPageBytes}
+func (ex *Exporter) latestTexts(ctx context.Context, conv event.Conv, page *history.Page) (map[event.ID]string, error) {
+	q := history.Query{Bytes: 2 * pageBytes}
 	for _, e := range page.Events {
 		if e.Kind == event.KindMessage && !e.IsDeleted() && !conv.IsEncrypted() {
 			q.Messages = append(q.Messages, e.ID())
@@ -230,7 +231,7 @@ func (b *Backend) latestTexts(ctx context.Context, conv event.Conv, page *histor
 	if len(q.Messages) == 0 {
 		return texts, nil
 	}
-	latest, err := b.Region.History.Page(ctx, conv, q)
+	latest, err := ex.Region.History.Page(ctx, conv, q)
 	for _, e := range latest.Events {
 		texts[e.ID()] = e.Text
 	}

@@ -1,4 +1,4 @@
-package admin
+package exporter
 
 import (
 	"bufio"
@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	// exportPageTimeout is how long a region may take for a page, which it may have to fetch from a third.
-	exportPageTimeout = 20 * time.Second
-	// exportBuffer is how much of an archive is sent at once, in bytes.
-	exportBuffer = 64 << 10
+	// pageTimeout is how long a region may take for a page, which it may have to fetch from a third.
+	pageTimeout = 20 * time.Second
+	// bufferBytes is how much of an archive is sent at once, in bytes.
+	bufferBytes = 64 << 10
 )
 
 // write writes the archive that was planned.
 func (x *export) write(ctx context.Context, out io.Writer) error {
-	buffered := bufio.NewWriterSize(out, exportBuffer)
+	buffered := bufio.NewWriterSize(out, bufferBytes)
 	w := archive.NewWriter(buffered, x.manifest, x)
 	if a := x.account; a != nil {
 		if err := w.AddAccount(a.Account, a.Picture, a.PictureType); err != nil {
@@ -33,7 +33,7 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 		c := replicas[0].Conversation
 		if x.account != nil {
 			x.account.addSettings(&c)
-		} else if err := x.addMembers(ctx, &c, replicas[0]); err != nil {
+		} else if err := x.addMembers(ctx, &c, replicas[0].region); err != nil {
 			w.Missf("The list of members couldn't be read from %s.", replicas[0].region)
 		}
 		if err := w.AddConversation(ctx, c, x.events(ctx, replicas, &w.Omissions)); err != nil {
@@ -47,20 +47,13 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 }
 
 // addMembers adds the members of a room.
-func (x *export) addMembers(ctx context.Context, c *archive.Conversation, from replica) error {
-	req := MembersRequest{Room: c.ID, Limit: MaxPageSize}
-	for {
-		call, cancel := context.WithTimeout(ctx, exportPageTimeout)
-		page, err := membersCall.In(call, x.Backend, from.region, req)
+func (x *export) addMembers(ctx context.Context, c *archive.Conversation, from string) error {
+	for after := ""; ; {
+		call, cancel := context.WithTimeout(ctx, pageTimeout)
+		page, next, err := x.sources.Members(call, from, c.ID, after)
 		cancel()
-		if page == nil || err != nil {
+		if c.Members, after = append(c.Members, page...), next; err != nil || after == "" {
 			return err
-		}
-		for _, m := range page.Members {
-			c.Members = append(c.Members, archive.Member{User: m.User, Role: m.Role})
-		}
-		if req.After = page.Next; req.After == "" {
-			return nil
 		}
 	}
 }
@@ -103,14 +96,14 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 }
 
 func (x *export) readEvents(ctx context.Context, region string, req eventsRequest) (eventPage, error) {
-	ctx, cancel := context.WithTimeout(ctx, exportPageTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 	defer cancel()
-	return eventsCall.In(ctx, x.Backend, region, req)
+	return eventsCall.In(ctx, x.Exporter, region, req)
 }
 
 // DisplayNames implements archive.Source.
 func (x *export) DisplayNames(ctx context.Context, users []string) map[string]string {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := context.WithTimeout(ctx, usersTimeout)
 	defer cancel()
 	profiles, _ := x.Region.Directory.Profiles(ctx, users) // the pages have the usernames in any case
 	names := make(map[string]string, len(profiles))
@@ -127,7 +120,7 @@ func (x *export) OpenFile(ctx context.Context, id string) (io.ReadCloser, error)
 		return nil, errors.New("this region has no file storage")
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	stall := time.AfterFunc(exportStall, cancel)
+	stall := time.AfterFunc(maxStall, cancel)
 	defer stall.Stop()
 	_, content, err := x.Files.Open(ctx, id)
 	if err != nil {
@@ -138,7 +131,7 @@ func (x *export) OpenFile(ctx context.Context, id string) (io.ReadCloser, error)
 	return &impatientReader{content, stall, cancel}, nil
 }
 
-// impatientReader gives up on a read after exportStall.
+// impatientReader gives up on a read after maxStall.
 type impatientReader struct {
 	content io.ReadCloser
 	stall   *time.Timer // calls cancel
@@ -147,7 +140,7 @@ type impatientReader struct {
 
 // Read implements io.Reader.
 func (r *impatientReader) Read(p []byte) (int, error) {
-	r.stall.Reset(exportStall)
+	r.stall.Reset(maxStall)
 	defer r.stall.Stop()
 	return r.content.Read(p)
 }

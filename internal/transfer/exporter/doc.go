@@ -1,0 +1,19 @@
+// Package exporter gathers the data of a user or a room from all regions, and sends it as a ZIP archive.
+//
+// An export is planned first (plan.go): all regions list their replicas, and the exporting node selects those that the
+// Recipient may have. It then reads each conversation from the best replica while it writes (content.go).
+//
+// # Guarantees
+//
+//   - An administrator gets no direct conversation, and no private room that they aren't a member of.
+//   - A pinned room is exported only within its zone.
+//   - A download that fails is aborted, so that a client can't take a part for the whole.
+//
+// # Left to others
+//
+// Package archive has the format. Package admin authorizes and audits requests.
+//
+// # Ownership
+//
+// An Exporter is safe for concurrent use. Between requests, it keeps only the count of running exports.
+package exporter

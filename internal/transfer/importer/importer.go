@@ -1,0 +1,110 @@
+package importer
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/region/commitlog/state"
+)
+
+// Importer takes the steps of imports at a node.
+type Importer struct {
+	*regioncall.Host
+
+	SignIn SignIn
+	// RetentionDays returns the installation's retention period, or 0 for forever.
+	RetentionDays func(ctx context.Context) (uint32, error)
+	// Deactivate deactivates a user in all regions.
+	Deactivate func(ctx context.Context, user string) error
+}
+
+// SignIn describes how users currently sign in at a node.
+type SignIn interface {
+	// IssuerURL returns the OpenID provider, or "" without single sign-on.
+	IssuerURL() string
+	// HasAccounts reports whether built-in accounts are on.
+	HasAccounts() bool
+	// ClaimLink returns a one-time link with which a person claims an imported account.
+	ClaimLink(ctx context.Context, user string) (url string, expires time.Time, err error)
+}
+
+// AddCallsTo adds what other regions may ask of this node for their imports.
+func (im *Importer) AddCallsTo(handlers regioncall.Handlers) { calls.AddTo(handlers, im) }
+
+// Serve takes the steps in the body of a request, and answers each in the response. It returns an error only before
+// the response has begun.
+func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool) error {
+	controller := http.NewResponseController(w)
+	if err := errors.Join(im.checkSupported(r.Context()), controller.EnableFullDuplex()); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/x-ndjson")
+	encoder, lines := json.NewEncoder(w), bufio.NewScanner(r.Body)
+	send := func(answer stepAnswer) {
+		_ = errors.Join(encoder.Encode(answer), controller.Flush()) // the client may have disconnected
+	}
+	lines.Buffer(nil, maxStepBytes)
+	send(stepAnswer{})
+	for controller.SetReadDeadline(time.Now().Add(maxStepPause)) == nil && lines.Scan() {
+		var line stepLine
+		if json.Unmarshal(lines.Bytes(), &line) != nil {
+			break
+		}
+		if line.Step == endStep {
+			var last stepAnswer
+			_ = json.Unmarshal(line.Request, &last.Error) // otherwise there is none
+			send(last)
+			return nil
+		}
+		response, err := im.takeStep(r.Context(), line, isDryRun)
+		if err != nil {
+			p := problem.Of(err)
+			send(stepAnswer{Code: p.Code, Message: p.Message})
+		} else {
+			send(stepAnswer{Response: response})
+		}
+	}
+	send(stepAnswer{Error: "the import was interrupted"})
+	return nil
+}
+
+func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) (json.RawMessage, error) {
+	if effect, isKnown := stepEffects[line.Step]; !isKnown || isDryRun && effect == writes {
+		return nil, problem.Errorf(wire.CodeUnsupported, "step %.40q: not supported in this import", line.Step)
+	}
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	if line.Region == "" {
+		line.Region = im.RegionName
+	}
+	step := regioncall.Call[*Importer, json.RawMessage, json.RawMessage]{Name: line.Step, Serve: calls[line.Step]}
+	return step.In(ctx, im, line.Region, line.Request)
+}
+
+// checkSupported returns an error unless all regions respond, and keep the mark of an imported event.
+func (im *Importer) checkSupported(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, regionsTimeout)
+	defer cancel()
+	bootstrap, err := im.Region.Shards()[0].Bootstrap(ctx)
+	if err != nil {
+		return err
+	}
+	if bootstrap.GetInUse() < state.VersionImport {
+		return &state.Refusal{Code: state.Unsupported, Message: "the upgrade of " + im.RegionName + " is not finalized"}
+	}
+	failures := im.Links.VersionErrors(ctx, state.VersionImport)
+	for _, name := range slices.Sorted(maps.Keys(failures)) {
+		err = errors.Join(err, fmt.Errorf("an import needs all regions: %s: %w", name, failures[name]))
+	}
+	return err
+}
