@@ -1,6 +1,17 @@
 // Package cluster connects the nodes of a region. It sends requests to the leader of each shard, connects the voters
 // of the log, and shares the peer port between gRPC and Raft.
 //
+// # Packages
+//
+//	gossip              discovers the nodes of the region
+//	presence            who is online and on which node; typing, and the signals of calls
+//	internal/ring       the consistent hashing that gives each user's presence to a node
+//	internal/placement  plans which voters store and lead each shard
+//	encryption          chooses the key for encryption at rest
+//	latency             measures delivery, for SLO reports
+//	report              collects the region's status
+//	inventory           finds where a user's or a room's data is
+//
 // # Guarantees
 //
 //   - Any node can send a request to the leader of a shard. If the leader is lost, requests wait up to 5 s for the next

@@ -19,7 +19,9 @@ import (
 // layers lists directories from the top of the import graph to the bottom. A package belongs to the longest entry that
 // contains it, and may import its own layer and those below.
 var layers = [][]string{
-	{"cmd", "internal", "internal/slo/probe", "internal/slo/sloreport", "internal/slo/slorules", "packaging", "terraform"},
+	{"cmd", "internal", "packaging", "terraform"},
+	{"internal/server", "internal/terminal", "internal/transfer"},
+	{"internal/slo/probe", "internal/slo/sloreport", "internal/slo/slorules"},
 	{"edge"},
 	{"cluster"},
 	{
@@ -29,9 +31,9 @@ var layers = [][]string{
 	{"region"},
 	{"internal/util/share", "region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
-	{"config", "docs", "internal/test/programtest", "internal/slo", "region/keyring", "internal/transport"},
+	{"config", "docs", "internal/slo", "internal/transport", "region/keyring"},
 	{"region/commitlog/logpb", "region/storage"},
-	{"internal/text", "internal/util", "region/event"},
+	{"internal/test/programtest", "internal/text", "internal/util", "region/event"},
 }
 
 // goPackage is a package of this module, with paths relative to the module's root.
@@ -96,7 +98,8 @@ func TestImportsPointDownward(t *testing.T) {
 
 // A client that uses the public API links neither Raft nor Pebble.
 func TestPublicPackagesImportNothingOfTheServer(t *testing.T) {
-	allowed := append([]string{"edge/wire/wirepb", "internal/text/textfile", "internal/text/markdown"}, publicPackages...)
+	allowed := []string{"edge/wire/wirepb", "internal/text/textfile", "internal/text/markdown"}
+	allowed = append(allowed, publicPackages...)
 	for _, p := range packages(t) {
 		if slices.Contains(publicPackages, p.ImportPath) {
 			assert.Subset(t, allowed, p.Deps, p.ImportPath)
@@ -109,11 +112,11 @@ func TestPackagesAreInternalWhereGoAllowsIt(t *testing.T) {
 	// These directories are mostly not Go: a schema for integrators, the JavaScript client, and test scripts.
 	exempt := []string{"edge/wire/wirepb", "edge/client/js", "edge/client/conformance", "edge/web/browser"}
 	exempt = append(exempt, publicPackages...)
-	exempt = append(exempt, "internal/test/processtest", "terraform/awstest") // only tests, so nothing to import
+	exempt = append(exempt, "terraform/awstest") // only tests, so nothing to import
 	all := packages(t)
 	for _, p := range all {
 		top, _, _ := strings.Cut(p.ImportPath, "/")
-		if strings.Contains("/"+p.ImportPath, "/internal/") || slices.Contains(exempt, p.ImportPath) ||
+		if strings.Contains("/"+p.ImportPath+"/", "/internal/") || slices.Contains(exempt, p.ImportPath) ||
 			p.Name == "main" || len(p.GoFiles) == 0 {
 			continue
 		}
@@ -137,23 +140,44 @@ func TestTestsGetCommitLogsFromTheSharedFixtures(t *testing.T) {
 	}
 }
 
-// Generated code and test helpers are described together, by their suffixes.
-func TestCodeMapHasEveryPackage(t *testing.T) {
-	page, err := os.ReadFile("internals/architecture.md")
-	require.NoError(t, err)
-	_, codeMap, _ := strings.Cut(string(page), "\n## Code map\n")
-	codeMap, _, _ = strings.Cut(codeMap, "\n## ")
-	var mapped []string
-	for line := range strings.Lines(codeMap) {
-		if row, ok := strings.CutPrefix(line, "| `"); ok {
-			dir, _, _ := strings.Cut(row, "`")
-			mapped = append(mapped, dir)
-			assert.DirExists(t, "../"+dir)
+func TestCmdHoldsOnlyCommands(t *testing.T) {
+	for _, p := range packages(t) {
+		if isWithin(p.ImportPath, "cmd") {
+			assert.Equal(t, "main", p.Name, "move %s to internal", p.ImportPath)
+			assert.False(t, slices.ContainsFunc(p.Deps, func(dep string) bool { return isWithin(dep, "internal/test") }),
+				"%s contains test support", p.ImportPath)
 		}
 	}
-	for _, p := range packages(t) {
-		if len(p.GoFiles) > 0 && !strings.HasSuffix(p.Name, "pb") && !strings.HasSuffix(p.Name, "test") {
-			assert.True(t, slices.Contains(mapped, p.ImportPath), "the code map lacks %s", p.ImportPath)
-		}
+}
+
+// listedDirs returns the directories that a section of a file lists, relative to the module's root. A row's first
+// group is a directory relative to base, and the section ends with the next heading of its kind.
+func listedDirs(t *testing.T, file, heading, title, base string, row *regexp.Regexp) (dirs []string) {
+	t.Helper()
+	text, err := os.ReadFile("../" + file)
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(text), heading+title+"\n")
+	section, _, _ = strings.Cut(section, heading)
+	for _, match := range row.FindAllStringSubmatch(section, -1) {
+		dirs = append(dirs, path.Join(base, match[1]))
+		assert.DirExists(t, "../"+path.Join(base, match[1]), "%s lists it", file)
+	}
+	return dirs
+}
+
+// A package is in the code map, or in the list "Packages" in the doc.go of a directory above it. Generated code and
+// the tests of Terraform are left out.
+func TestEveryPackageIsListed(t *testing.T) {
+	mapRow, docRow := regexp.MustCompile("(?m)^\\| `(.+?)`"), regexp.MustCompile(`(?m)^//\t(\S+)`)
+	listed := listedDirs(t, "docs/internals/architecture.md", "\n## ", "Code map", ".", mapRow)
+	all := slices.DeleteFunc(packages(t), func(p goPackage) bool {
+		return len(p.GoFiles) == 0 || strings.HasSuffix(p.Name, "pb") || isWithin(p.ImportPath, "terraform")
+	})
+	for _, p := range all {
+		listed = append(listed, listedDirs(t, p.ImportPath+"/doc.go", "\n// # ", "Packages", p.ImportPath, docRow)...)
+	}
+	for _, p := range all {
+		assert.True(t, p.ImportPath == "internal" || slices.Contains(listed, p.ImportPath),
+			"add %s to the list of packages in the doc.go of its directory", p.ImportPath)
 	}
 }

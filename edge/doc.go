@@ -1,18 +1,41 @@
 // Package edge serves clients. It accepts their connections, signs them in, and gives each a session in its user's home
 // region. The frames of a roaming client are relayed to that region.
 //
-// A Server puts together the packages under edge/internal, which do the rest:
-//
-//   - connection reads and writes the frames of a WebSocket, a relay or an HTTP request.
-//   - tokens checks who the client is, and for how long.
-//   - request handles the frames of a session, one file per feature. It enforces their policy with the counters in
-//     limits.
-//   - hub reads the commit log, and passes each event to the sessions of members.
-//   - sendqueue holds what waits to be written to a client.
-//   - api serves the HTTP API, whose requests mostly become frames.
-//   - nearest recommends a region to clients that GeoDNS has misrouted.
-//
 // A new connection goes from connections.go to connect.go and hello.go, and then to session.go or relay.go.
+//
+// # Packages
+//
+// A Server puts these together:
+//
+//	internal/connection  reads and writes the frames of a WebSocket, a relay or an HTTP request
+//	internal/workers     reused goroutines for that I/O
+//	internal/tokens      checks who the client is, and for how long
+//	internal/request     handles the frames of a session, one file per feature
+//	internal/policy      who may send a request, and what it costs
+//	internal/limits      rate limits, overload and reconnect pacing
+//	internal/hub         reads the commit log, and passes each event to the sessions of members
+//	internal/sendqueue   holds what waits to be written to a client
+//	internal/api         the HTTP API, whose requests mostly become frames; event streams and webhooks
+//	internal/login       registration, passwords and passkeys
+//	signin               single sign-on, and the session cookie
+//	internal/recipients  unsubscribe links, and the service worker's requests
+//	internal/page        HTML pages outside the web client
+//
+// These lead a client to its nearest region:
+//
+//	geodns               writes the zone for PowerDNS
+//	internal/nearest     redirects clients that GeoDNS has misrouted
+//
+// These are the protocol and its clients:
+//
+//	wire                 the frames (public)
+//	auth                 tokens (public)
+//	client               the Go client (public)
+//	client/e2e           its end-to-end encryption (public)
+//	client/js            the JavaScript client
+//	client/conformance   the conformance test for clients
+//	web                  the web client
+//	web/browser          its tests in browsers
 //
 // # Guarantees
 //

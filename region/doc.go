@@ -1,17 +1,52 @@
 // Package region assembles the parts of a region that need more than one shard of its commit log, or other regions.
-// A Region holds one of each part and has no logic of its own:
-//
-//   - Package shard appends commands to one shard and queries it.
-//   - Package peers tracks the other regions, and internal/zones decides which of them may store a pinned room.
-//   - Package homes signs users in, moves them, and fails over to a standby.
-//   - Package accounts has deactivation, revocations, bindings, profiles and erasure.
-//   - Package history reads pages, searches, and backfills replicas.
-//   - Package internal/invitations finds, redeems and moves invitations.
-//   - Package removal removes a region.
-//   - Compactor removes rows from the commit log.
+// A Region holds one of each part, and has no logic of its own but the Compactor, which removes rows from the log.
 //
 // The parts do not import this package. Each takes the parts that it needs, and declares the requests that it sends to
 // other regions in an interface of its own. The doc.go of each states its guarantees.
+//
+// # Packages
+//
+// The commit log:
+//
+//	event                         events, IDs, cursors and stamps (public)
+//	commitlog                     Raft groups, feeds, snapshots and recovery
+//	commitlog/state               the state machine, one file per feature
+//	commitlog/internal/authority  resolves conflicting decisions about access
+//	commitlog/internal/raftlog    Raft's log on disk
+//	shard                         the client of a shard, and queries by feature
+//
+// The parts of a Region:
+//
+//	peers                         what a node knows about the other regions
+//	homes                         sign-in, moves, standbys and failover
+//	accounts                      accounts, revocations, profiles and erasure
+//	signup                        which regions a registration needs
+//	history                       history, search and activity across regions
+//	rooms                         the room directory, default rooms and deletion
+//	removal                       removes a region
+//	internal/invitations          invitations and joins
+//	internal/zones                which regions may store a pinned room
+//
+// Readers of the commit log, and other background work:
+//
+//	link                          replication, relays and detours between regions
+//	store                         the history database
+//	files                         file storage
+//	search                        the search index
+//	notify                        pushes, digests and the notification webhook
+//	export                        export targets
+//	backup                        scheduled backups
+//	purge                         scheduled purges
+//	retention                     deletes expired messages
+//
+// What they share:
+//
+//	job                           runs periodic jobs
+//	keyring                       keys for encryption at rest, and their rotation
+//	storage                       the zones of storage
+//	internal/disk                 full and failing disks
+//	internal/lsm                  purges a Pebble database
+//	internal/webhook              webhook signatures
 //
 // # Compaction
 //

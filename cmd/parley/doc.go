@@ -1,7 +1,7 @@
 // Command parley is Parley's binary: the server, its administration, and a chat client.
 //
-// This package only parses flags and prints results. The work is done under cmd/internal: node runs a node, dev runs
-// several, admin has the admin API and its client, and most of the other packages each serve one command.
+// This package only parses flags and prints results. The work is done under internal: server has the node and the admin
+// API, terminal the chat client, slo the reports, and tools what runs several nodes on one machine.
 //
 // The exit code is 0 on success, 1 on failure, and 2 for an invalid command line. Results go to standard output, and
 // progress, warnings and errors to standard error. The first interrupt stops a command gracefully, and a second one

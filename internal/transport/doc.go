@@ -3,6 +3,13 @@
 // TCP is the network of the operating system. TLS adds mutual TLS to any Network. The emulated wide-area network of
 // package wan and the networks of tests implement Network as well.
 //
+// # Packages
+//
+//	certs          creates the certificates of nodes
+//	rpc            gRPC settings
+//	wan            emulates a wide-area network in one process
+//	transporttest  networks for tests
+//
 // # Guarantees
 //
 //   - Dial returns after DialTimeout at the latest. Small writes are sent at once.

@@ -1,0 +1,15 @@
+// Package server has no code. Its packages make a running node of the edge, the cluster and the region. Start with node.
+//
+// # Packages
+//
+//	node           builds a node from its configuration
+//	admin          the admin API and its client
+//	regioncall     runs a part of an admin command in another region
+//	problem        the errors of admin commands
+//	status         parley status: tables, and the problems that need an operator
+//	setup          parley init: writes the directories of nodes
+//	acme           certificates from Let's Encrypt
+//	acme/acmetest  a certificate authority for tests
+//	turn           the TURN relay for calls
+//	tuning         settings of the Go runtime
+package server

@@ -1,0 +1,33 @@
+// Package test has no code. Its packages test the whole service, or are fixtures for the tests of other packages. The
+// binary contains none of them. docs/internals/testing.md says where a test belongs.
+//
+// # Packages
+//
+// These test the whole service:
+//
+//	simulation    random histories, checked against Parley's promises
+//	scenarios     logic across regions, in virtual time
+//	processtest   the binary, with nodes as real processes
+//
+// These run Parley, or a part of it:
+//
+//	worldtest     several regions in one test
+//	parleytest    builds and starts the binary
+//	regiontest    a commit log for the tests of one component
+//	keyringtest   keyrings with fixed keys
+//	purgetest     searches a node's files for text
+//
+// These provide other services:
+//
+//	storetest     PostgreSQL databases
+//	issuertest    an OpenID provider
+//	mailtest      a mail server
+//	pushtest      a push service
+//	rabbitmqtest  RabbitMQ
+//
+// These select tests, and install what they need:
+//
+//	slowtest      marks the tests that make test leaves out
+//	programtest   lists the programs that tests need
+//	suite         the command behind the Makefile's targets
+package test

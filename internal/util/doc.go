@@ -1,0 +1,14 @@
+// Package util has no code. Its packages are general helpers.
+//
+// # Packages
+//
+//	clock                copes with jumps of the wall clock
+//	clock/clocktest      runs tests in virtual time
+//	fanout               asks several regions, shards or nodes in parallel
+//	retry                backoff
+//	share                divides a node's resources fairly among users
+//	picture              image dimensions and thumbnails, within a budget for decoding
+//	picture/picturetest  builds images for tests
+//	s3                   the client for S3-compatible stores
+//	s3/s3test            such a store for tests
+package util
