@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -190,6 +191,15 @@ func TestRecordsConvergeInTheirAudienceAndNowhereElse(t *testing.T) {
 		}
 		require.False(t, bytes.Contains(slices.Concat(cc.log...), sharedPinnedRoom[:]), "cc got data of a pinned room")
 	})
+}
+
+func TestEveryKindSetsAllFields(t *testing.T) {
+	for i, k := range recordKinds {
+		v := reflect.ValueOf(k)
+		for f := range v.NumField() {
+			require.False(t, v.Field(f).IsZero(), "recordKinds[%d] lacks %s", i, v.Type().Field(f).Name)
+		}
+	}
 }
 
 func TestEveryCarriedFieldHasAKindAndAnExample(t *testing.T) {
