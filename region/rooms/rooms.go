@@ -43,10 +43,12 @@ type Rooms struct{ cfg Config }
 // New returns the Rooms of a region.
 func New(cfg Config) *Rooms { return &Rooms{cfg} }
 
-// CheckSupported returns a Refusal while this region or another one would ignore the settings of a room.
-func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv) error {
+// CheckSupported returns a Refusal while this region or another one would ignore the settings of a room, or a change
+// with one of these texts.
+func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv, settings ...string) error {
+	version := state.SettingsVersion(settings...)
 	b, err := r.cfg.Shards.Of(conv).Bootstrap(ctx)
-	if err != nil || b.GetInUse() >= state.VersionRooms && r.cfg.Peers.CheckVersions(state.VersionRooms) == nil {
+	if err != nil || b.GetInUse() >= version && r.cfg.Peers.CheckVersions(version) == nil {
 		return err
 	}
 	return &state.Refusal{
@@ -57,6 +59,9 @@ func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv) error {
 
 // Join adds a user to a public room. If another region has the room, its replica arrives here a moment later.
 func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member) error {
+	if err := r.CheckSupported(ctx, conv); err != nil {
+		return err
+	}
 	room, err := r.locate(ctx, logpb.RoomsQuery_PUBLIC, conv)
 	if err != nil {
 		return err
@@ -80,6 +85,9 @@ func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string)
 }
 
 func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.ConversationChange) error {
+	if err := r.CheckSupported(ctx, conv, change.GetSettings()...); err != nil {
+		return err
+	}
 	change.Administrator = shard.AdministratorOf(ctx)
 	room, err := r.locate(ctx, logpb.RoomsQuery_ALL, conv)
 	if err != nil {
@@ -98,9 +106,6 @@ func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.C
 
 // locate returns a room as the region with the most current copy lists it, or nil if none does.
 func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv event.Conv) (*logpb.ListedRoom, error) {
-	if err := r.CheckSupported(ctx, conv); err != nil {
-		return nil, err
-	}
 	q := &logpb.RoomsQuery{Scope: scope, Conv: conv[:], Limit: 1, Region: r.cfg.Region, Zones: r.cfg.Zones.Names()}
 	own, err := r.cfg.Shards.Of(conv).Rooms(ctx, q)
 	if err != nil {

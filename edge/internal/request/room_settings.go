@@ -6,6 +6,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/rooms"
 )
@@ -17,17 +18,7 @@ var roomSettingRecords = []declaration{
 }
 
 func configure(ctx context.Context, s *Session, f *wire.Configure) (wire.ServerFrame, error) {
-	var settings []string
-	add := func(isOn *bool, on, off string) {
-		if isOn != nil && *isOn {
-			settings = append(settings, on)
-		} else if isOn != nil {
-			settings = append(settings, off)
-		}
-	}
-	add(f.Public, event.SettingPublic, event.SettingPrivate)
-	add(f.Announcement, event.SettingAnnouncement, event.SettingDiscussion)
-	add(f.Archived, event.SettingArchived, event.SettingUnarchived)
+	settings := changedSettings(f)
 	if slices.Contains(settings, event.SettingPublic) || slices.Contains(settings, event.SettingUnarchived) {
 		v, err := s.view(ctx, f.Conv)
 		if err == nil && v.Role == event.RoleOwner && rooms.EntersDirectory(v.Settings, settings) {
@@ -40,6 +31,19 @@ func configure(ctx context.Context, s *Session, f *wire.Configure) (wire.ServerF
 	return configureRoom(ctx, s, f.ID, f.Conv, settings...)
 }
 
+// changedSettings returns the texts of the events that a frame asks for.
+func changedSettings(f *wire.Configure) (texts []string) {
+	add := func(setting string, isOn *bool) {
+		if isOn != nil {
+			texts = append(texts, state.SettingText(setting, *isOn))
+		}
+	}
+	add(event.SettingPublic, f.Public)
+	add(event.SettingAnnouncement, f.Announcement)
+	add(event.SettingArchived, f.Archived)
+	return texts
+}
+
 func deleteRoom(ctx context.Context, s *Session, f *wire.DeleteRoom) (wire.ServerFrame, error) {
 	return configureRoom(ctx, s, f.ID, f.Conv, event.SettingDeleted)
 }
@@ -47,7 +51,7 @@ func deleteRoom(ctx context.Context, s *Session, f *wire.DeleteRoom) (wire.Serve
 func configureRoom(
 	ctx context.Context, s *Session, id uint64, conv event.Conv, settings ...string,
 ) (wire.ServerFrame, error) {
-	if err := s.Region.Rooms.CheckSupported(ctx, conv); err != nil {
+	if err := s.Region.Rooms.CheckSupported(ctx, conv, settings...); err != nil {
 		return nil, err
 	}
 	change := &logpb.ConversationChange{Conv: conv[:], By: s.User, Settings: settings}
@@ -68,5 +72,5 @@ func firstSettings(ctx context.Context, s *Session, f *wire.Create, conv event.C
 	if settings == nil {
 		return nil, nil
 	}
-	return settings, s.Region.Rooms.CheckSupported(ctx, conv)
+	return settings, s.Region.Rooms.CheckSupported(ctx, conv, settings...)
 }

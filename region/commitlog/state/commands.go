@@ -1,6 +1,10 @@
 package state
 
-import "github.com/parley-chat/parley/region/commitlog/logpb"
+import (
+	"cmp"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
 
 // commands has one record for each command in logpb.Command: the first version of entries that can hold it, its field,
 // and the function that applies it. The version of a released command never changes. The table is searched in order,
@@ -119,8 +123,13 @@ func findCommand(cmd *logpb.Command, version uint32) *command {
 	return nil
 }
 
-// Supports reports whether entries of a version can hold a command.
-func Supports(version uint32, cmd *logpb.Command) bool { return findCommand(cmd, version) != nil }
+// Supports reports whether entries of a version can hold a command, and the room settings that it names. Entries
+// before VersionRooms create a room without its settings.
+func Supports(version uint32, cmd *logpb.Command) bool {
+	change := cmp.Or(
+		cmd.GetCreateConversation(), cmd.GetCreatePinnedRoom(), cmd.GetConfigureRoom(), cmd.GetAdministerRoom())
+	return findCommand(cmd, version) != nil && SettingsVersion(change.GetSettings()...) <= max(version, VersionRooms)
+}
 
 // applyCommand applies a command. It refuses one that is newer than its entry, as a voter that does not know it does.
 func (t *txn) applyCommand(cmd *logpb.Command) (Result, error) {

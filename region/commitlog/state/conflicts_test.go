@@ -322,6 +322,7 @@ func drawDecision(t *rapid.T, rs *testRegions, room event.Conv) {
 func (s *testRegion) requireVerdicts(t require.TestingT, room event.Conv) {
 	tx := s.newTxn()
 	defer func() { require.NoError(t, tx.close()) }()
+	tx.version = s.version
 	c, err := tx.loadConversation(room)
 	require.NoError(t, err)
 	decisions, err := tx.allDecisions(room)

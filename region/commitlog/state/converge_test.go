@@ -76,7 +76,8 @@ func expectedOf(said []*event.Event, told ...*event.Event) *expectedConversation
 			u.topic = e.Text
 		}
 		if e.Kind == event.KindSetting {
-			u.settings[pairOf(e.Text)[0]] = pairOf(e.Text)[0] == e.Text
+			on := SettingText(e.Text, true)
+			u.settings[on] = on == e.Text
 		}
 		if e.Kind == event.KindPin || e.Kind == event.KindUnpin {
 			u.pins[e.Text] = e.Kind == event.KindPin
@@ -208,8 +209,8 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 		require.Equal(t, u.name, c.name, "name in %s", s.region)
 	}
 	require.Equal(t, u.topic, c.topic.GetText(), "topic in %s", s.region)
-	for _, pair := range settingPairs {
-		require.Equal(t, u.settings[pair[0]], c.settings.Has(pair[0]), "%s in %s", pair[0], s.region)
+	for _, setting := range roomSettings {
+		require.Equal(t, u.settings[setting.on], c.settings.Has(setting.on), "%s in %s", setting.on, s.region)
 	}
 	listed, err := s.Rooms(&logpb.RoomsQuery{
 		Text: c.name + " " + u.topic, Limit: 10, Region: s.region, Zones: []string{c.zone.GetName()},

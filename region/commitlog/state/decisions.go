@@ -21,23 +21,14 @@ import (
 // maxSentDecisions is how many of a room's latest decisions a snapshot has.
 const maxSentDecisions = 2000
 
-// settingRights has the texts of the events that grant and restrict the right of each setting.
-var settingRights = map[logpb.Right][2]string{
-	logpb.Right_PUBLIC_ROOM:     {event.SettingPublic, event.SettingPrivate},
-	logpb.Right_DISCUSSION_ROOM: {event.SettingDiscussion, event.SettingAnnouncement},
-	logpb.Right_UNARCHIVED_ROOM: {event.SettingUnarchived, event.SettingArchived},
-	logpb.Right_DEFAULT_ROOM:    {event.SettingDefault, event.SettingOptional},
-	logpb.Right_UNDELETED_ROOM:  {event.SettingRestored, event.SettingDeleted},
-}
-
 func rightChange(right logpb.Right, user string, isGrant bool) *logpb.RightChange {
 	return &logpb.RightChange{Right: right, User: user, IsGrant: isGrant, WasHeld: !isGrant}
 }
 
 // changesIn returns the rights that an event of a room gives or takes.
-func changesIn(e *event.Event) (changes []*logpb.RightChange) {
+func (t *txn) changesIn(e *event.Event) (changes []*logpb.RightChange) {
 	if e.Kind == event.KindSetting && e.IsRoomChange() {
-		return changesInSetting(e.From, e.Text)
+		return t.changesInSetting(e.From, e.Text)
 	}
 	if !e.ServerMade() && (e.Kind != event.KindRole || !e.IsRoomChange()) {
 		return nil
@@ -54,13 +45,11 @@ func changesIn(e *event.Event) (changes []*logpb.RightChange) {
 	return changes
 }
 
-func changesInSetting(by, text string) (changes []*logpb.RightChange) {
+func (t *txn) changesInSetting(by, text string) (changes []*logpb.RightChange) {
 	user, isBanned := event.ParseBan(text)
 	if user == "" {
-		for right, texts := range settingRights {
-			if slices.Contains(texts[:], text) {
-				return []*logpb.RightChange{rightChange(right, "", text == texts[0])}
-			}
+		if s, ok := decidedSettingsIn(t.version).byText(text); ok {
+			return []*logpb.RightChange{rightChange(s.right, "", text == s.grant)}
 		}
 		return nil
 	}
@@ -89,7 +78,7 @@ func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
 	if t.version < VersionDecisions || c.kind != event.ConvRoom || e.Kind == event.KindMessage {
 		return nil
 	}
-	changes := changesIn(e)
+	changes := t.changesIn(e)
 	if len(changes) == 0 {
 		return nil
 	}

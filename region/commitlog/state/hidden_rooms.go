@@ -23,7 +23,7 @@ import (
 // MaxHidden is how long a deletion waits for confirmations. After that, any region makes it final.
 const MaxHidden = 24 * time.Hour
 
-// visibilityPair is like an element of settingPairs, but no request can name its texts.
+// visibilityPair has the texts under which a room's settings store the values of roomDeletion.
 var visibilityPair = [2]string{logpb.SettingHidden, event.SettingRestored}
 
 func hiddenRoomKey(id event.Conv) []byte { return append([]byte{tableHiddenRoom}, id[:]...) }

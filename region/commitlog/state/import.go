@@ -72,7 +72,7 @@ func (t *txn) importHistory(x *logpb.Import) (Result, error) {
 	t.importedAt = x.GetCreated()
 	defer func() { t.importedAt = 0 }()
 	if c == nil {
-		c = newImported(id, x)
+		c = t.newImported(id, x)
 	}
 	if result, err := t.importMembers(c, x); err != nil || result.Refusal != nil {
 		return result, err
@@ -126,12 +126,12 @@ func (t *txn) checkOriginalTime(ts int64) error {
 }
 
 // newImported returns a conversation without events.
-func newImported(id event.Conv, x *logpb.Import) *conversation {
+func (t *txn) newImported(id event.Conv, x *logpb.Import) *conversation {
 	c := &conversation{id: id, kind: x.GetKind()}
 	if c.kind == event.ConvRoom {
 		c.name = x.GetName()
 		for _, text := range initialSettings(x) { // as in createRoom
-			c.setSetting(&logpb.RoomSetting{Text: text})
+			t.setSetting(c, &logpb.RoomSetting{Text: text})
 		}
 	}
 	return c
@@ -235,8 +235,12 @@ func (t *txn) importMemberEvents(c *conversation, by, kind string, members []eve
 	return nil
 }
 
+// importSettings writes an event for each of some settings, unless the entry's version doesn't know it.
 func (t *txn) importSettings(c *conversation, texts ...string) error {
 	for _, text := range texts {
+		if SettingsVersion(text) > t.version {
+			continue
+		}
 		if _, err := t.writeSetting(c, event.Administrator, text); err != nil {
 			return err
 		}

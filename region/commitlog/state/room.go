@@ -71,7 +71,7 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) e
 		return t.applyPinEvent(c, e)
 	}
 	if e.Kind == event.KindSetting {
-		c.setSetting(&logpb.RoomSetting{Text: e.Text, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin})
+		t.setSetting(c, &logpb.RoomSetting{Text: e.Text, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin})
 		if err := t.applyVisibilityEvent(c, e, row); err != nil {
 			return err
 		}

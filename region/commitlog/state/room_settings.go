@@ -8,27 +8,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A room may be public, for announcements, archived, and a default for new users. Each change is an event and a
-// decision (decisions.go). A region enforces the settings that it knows, so a message from the other side of a partition
-// may follow the event that archived its room.
-
-// settingPairs has the texts of the events that turn each setting on and off.
-var settingPairs = [][2]string{
-	{event.SettingPublic, event.SettingPrivate},
-	{event.SettingAnnouncement, event.SettingDiscussion},
-	{event.SettingArchived, event.SettingUnarchived},
-	{event.SettingDefault, event.SettingOptional},
-}
-
-// pairOf returns the element of settingPairs that has a text, or the zero value.
-func pairOf(text string) [2]string {
-	for _, pair := range settingPairs {
-		if pair[0] == text || pair[1] == text {
-			return pair
-		}
-	}
-	return [2]string{}
-}
+// A room has the settings that setting_table.go declares. Each change is an event and a decision (decisions.go). A
+// region enforces the settings that it knows, so a message from the other side of a partition may follow the event that
+// archived its room.
 
 // isRoomChange reports whether an event changes a room in the current entry.
 func (t *txn) isRoomChange(e *event.Event) bool {
@@ -109,8 +91,8 @@ func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Resu
 		return Result{Refusal: refusal}, nil
 	}
 	for _, text := range texts {
-		isRecorded := t.mustRecord(c) && slices.ContainsFunc(changesInSetting(by, text), isRestriction)
-		if on := pairOf(text)[0]; c.settings.Has(on) == (text == on) && !isRecorded {
+		isRecorded := t.mustRecord(c) && slices.ContainsFunc(t.changesInSetting(by, text), isRestriction)
+		if s, _ := settingsIn(t.version).byText(text); c.settings.Has(s.on) == (text == s.on) && !isRecorded {
 			continue
 		}
 		if r, err = t.writeSetting(c, by, text); err != nil || r.Refusal != nil {
@@ -126,12 +108,13 @@ func (t *txn) writeSetting(c *conversation, by, text string) (Result, error) {
 
 // checkSettings refuses settings that a room cannot have.
 func (t *txn) checkSettings(c *conversation, texts []string) *Refusal {
-	if len(texts) > len(settingPairs) {
-		return refuse(BadRequest, "settings: %d at once: want at most %d", len(texts), len(settingPairs)).Refusal
+	known := settingsIn(t.version)
+	if len(texts) > len(known) {
+		return refuse(BadRequest, "settings: %d at once: want at most %d", len(texts), len(known)).Refusal
 	}
 	for _, text := range texts {
-		if pairOf(text)[0] == "" {
-			return refuse(BadRequest, "settings: %.80q: want one of %v", text, settingPairs).Refusal
+		if _, ok := known.byText(text); !ok {
+			return refuse(BadRequest, "settings: %.80q: want one of %v", text, known).Refusal
 		}
 		if text == event.SettingPublic && t.isEncrypted(c) {
 			return refuse(Forbidden, "An encrypted room can't be public.").Refusal
@@ -158,7 +141,7 @@ func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members [
 		return Result{Refusal: refusal}, nil
 	}
 	for _, text := range m.GetSettings() {
-		c.setSetting(&logpb.RoomSetting{Text: text})
+		t.setSetting(c, &logpb.RoomSetting{Text: text})
 	}
 	r, err := t.changeMembers(c, m.GetBy(), event.KindJoin, members)
 	if err != nil || r.Refusal != nil {
@@ -172,11 +155,11 @@ func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members [
 	return r, t.indexRoom(c)
 }
 
-// setSetting applies a change, unless there is a later one of the same setting. It ignores unknown settings. The caller
-// marks c as dirty.
-func (c *conversation) setSetting(s *logpb.RoomSetting) {
-	if pair := pairOf(s.GetText()); pair[0] != "" {
-		c.replaceSetting(pair, s)
+// setSetting applies a change, unless there is a later one of the same setting. It ignores settings that the
+// entry's version doesn't know. The caller marks c as dirty.
+func (t *txn) setSetting(c *conversation, s *logpb.RoomSetting) {
+	if setting, ok := settingsIn(t.version).byText(s.GetText()); ok {
+		c.replaceSetting([2]string{setting.on, setting.off}, s)
 	}
 }
 
@@ -205,7 +188,7 @@ func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
 		return
 	}
 	for _, s := range x.GetLatest() {
-		c.setSetting(s)
+		t.setSetting(c, s)
 		t.markDirty(c)
 	}
 }

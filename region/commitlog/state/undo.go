@@ -36,13 +36,13 @@ func (t *txn) stateOf(c *conversation, r authority.Right) (isHeld bool, since ev
 	case logpb.Right_UNDELETED_ROOM:
 		return !c.settings.IsHidden(), settingPlace(visibilityIn(c.settings)), nil
 	default:
-		texts := settingRights[r.Kind]
+		setting, _ := settingsIn(t.version).byRight(r.Kind) // an unknown right counts as held
 		for _, s := range c.settings.GetLatest() {
-			if slices.Contains(texts[:], s.GetText()) {
-				return s.GetText() == texts[0], settingPlace(s), nil
+			if setting.has(s.GetText()) {
+				return s.GetText() == setting.grant, settingPlace(s), nil
 			}
 		}
-		return pairOf(texts[0])[1] == texts[0], event.Place{}, nil // each setting is off at first
+		return setting.grant == setting.off, event.Place{}, nil
 	}
 }
 
@@ -100,11 +100,10 @@ func (u undoer) changeSetting(kind logpb.Right) error {
 	if !differs {
 		return err
 	}
-	text := settingRights[kind][1]
-	if want {
-		text = settingRights[kind][0]
-	}
-	return u.write(&event.Event{Kind: event.KindSetting, Text: text})
+	// A snapshot may restrict a right that the entry's version doesn't know. All binaries then write an event without
+	// a text, which changes nothing.
+	setting, _ := decidedSettingsIn(u.t.version).byRight(kind)
+	return u.write(&event.Event{Kind: event.KindSetting, Text: setting.textOf(want)})
 }
 
 // changeBans bans a user or lifts the ban. The sender says whose ban it is, and an administrator's lifting ends both.

@@ -159,8 +159,8 @@ func (s *testRegion) draw(t *rapid.T) *logpb.Command {
 	some := rapid.SliceOfNDistinct(rapid.SampledFrom(users), 1, 3, rapid.ID).Draw(t, "users")
 	switch {
 	case what == 14:
-		pair := rapid.SampledFrom(settingPairs).Draw(t, "setting")
-		return configure(conv, by, rapid.SampledFrom(pair[:]).Draw(t, "value"))
+		setting := rapid.SampledFrom(roomSettings).Draw(t, "setting")
+		return configure(conv, by, rapid.SampledFrom([]string{setting.on, setting.off}).Draw(t, "value"))
 	case what == 15:
 		return enter(conv, some...)
 	case what == 12:
