@@ -1,10 +1,11 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/fanout"
 )
 
 const (
@@ -172,34 +174,23 @@ func (c *clocks) updateWithoutMajority(now time.Time, others []clock.Offset) {
 // askNodes returns the clocks of other nodes in the region. Nodes that do not answer are away or run an older
 // version.
 func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
-	var (
-		mu  sync.Mutex
-		all []clock.Offset
-		wg  sync.WaitGroup
-	)
-	ctx, cancel := context.WithTimeout(ctx, clockTimeout)
-	defer cancel()
-	compared, answered := make(map[string]*slo.Clock), make(map[string]bool)
+	compared := make(map[string]*slo.Clock)
 	for _, n := range c.cluster.cfg.Members.Nodes() {
-		if n.Name == c.cluster.cfg.Node || len(compared) == maxClockPeers {
-			continue
+		if n.Name != c.cluster.cfg.Node && len(compared) < maxClockPeers {
+			compared[n.Name] = cmp.Or(c.nodes[n.Name], &slo.Clock{})
 		}
-		peerClock := c.nodes[n.Name]
-		if peerClock == nil {
-			peerClock = &slo.Clock{}
-		}
-		compared[n.Name] = peerClock
-		wg.Go(func() {
-			err := c.ask(ctx, n.Name, peerClock)
-			mu.Lock()
-			defer mu.Unlock()
-			answered[n.Name] = err == nil || status.Code(err) == codes.Unimplemented
-			if ahead, uncertainty, known := peerClock.Ahead(c.now()); known && err == nil {
-				all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
-			}
-		})
 	}
-	wg.Wait()
+	ask := func(ctx context.Context, node string) (struct{}, error) {
+		return struct{}{}, c.ask(ctx, node, compared[node])
+	}
+	var all []clock.Offset
+	answered := make(map[string]bool)
+	for _, a := range fanout.Stream(ctx, clockTimeout, slices.Collect(maps.Keys(compared)), ask) {
+		answered[a.From] = a.Err == nil || status.Code(a.Err) == codes.Unimplemented
+		if ahead, uncertainty, known := compared[a.From].Ahead(c.now()); known && a.Err == nil {
+			all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
+		}
+	}
 	c.nodes = compared
 	c.answered.Store(&answered)
 	return all

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -29,22 +30,23 @@ func (c *Cluster) IsLeaderless(ctx context.Context, number int) bool {
 	for _, v := range c.Placement().GetVoters() {
 		voters = append(voters, v.GetName())
 	}
-	return pollLeaderless(ctx, voters, func(ctx context.Context, voter string) leaderView {
+	return pollLeaderless(ctx, c.cfg.Log.ElectionTime(), voters, func(ctx context.Context, voter string) leaderView {
 		return c.askLeaderView(ctx, voter, number)
 	})
 }
 
 // pollLeaderless asks all voters in parallel. ask must return when its context ends.
-func pollLeaderless(ctx context.Context, voters []string, ask func(context.Context, string) leaderView) bool {
+func pollLeaderless(
+	ctx context.Context, timeout time.Duration, voters []string, ask func(context.Context, string) leaderView,
+) bool {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	views := make(chan leaderView, len(voters))
-	for _, voter := range voters {
-		go func() { views <- ask(ctx, voter) }()
-	}
+	views := fanout.Stream(ctx, timeout, voters, func(ctx context.Context, voter string) (leaderView, error) {
+		return ask(ctx, voter), nil
+	})
 	needed, responses := max((len(voters)+1)/2, 1), 0
-	for range voters {
-		switch <-views {
+	for _, view := range views {
+		switch view.Value {
 		case seesLeader:
 			return false
 		case seesNoLeader:

@@ -23,7 +23,8 @@ func TestShardIsLeaderlessOnlyIfHalfOfTheVotersSeeNoLeader(t *testing.T) {
 		clocktest.Bubble(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 			defer cancel()
-			got := pollLeaderless(ctx, strings.Fields(voters), func(ctx context.Context, voter string) leaderView {
+			names := strings.Fields(voters)
+			got := pollLeaderless(ctx, time.Minute, names, func(ctx context.Context, voter string) leaderView {
 				switch voter {
 				case "none":
 					return seesNoLeader

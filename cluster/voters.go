@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -332,29 +332,21 @@ func (c *Cluster) isLeadershipDeclined(shard int) bool {
 // absentVoters returns the voters that do not answer or have no log. It asks each voter, because gossip and Raft detect a
 // crashed voter only after a second or more.
 func (c *Cluster) absentVoters(ctx context.Context, shard int, names []string) []string {
-	ctx, cancel := context.WithTimeout(ctx, c.leaderTimeout()/5)
-	defer cancel()
-	present := make([]bool, len(names))
-	var wg sync.WaitGroup
-	for i, name := range names {
+	hasLog := func(ctx context.Context, name string) (bool, error) {
 		if name == c.cfg.Node {
-			present[i] = true
-			continue
+			return true, nil
 		}
-		wg.Go(func() {
-			client, err := c.client(name)
-			if err != nil {
-				return
-			}
-			reply, err := client.Found(ctx, &clusterpb.FoundRequest{Shard: uint32(shard)}) //nolint:gosec // a small number
-			present[i] = err == nil && reply.GetHas()
-		})
+		client, err := c.client(name)
+		if err != nil {
+			return false, err
+		}
+		reply, err := client.Found(ctx, &clusterpb.FoundRequest{Shard: uint32(shard)})
+		return reply.GetHas(), err
 	}
-	wg.Wait()
 	var absent []string
-	for i, name := range names {
-		if !present[i] {
-			absent = append(absent, name)
+	for _, a := range fanout.Each(ctx, c.leaderTimeout()/5, names, hasLog) {
+		if a.Err != nil || !a.Value {
+			absent = append(absent, a.From)
 		}
 	}
 	return absent

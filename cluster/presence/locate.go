@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
+	"github.com/parley-chat/parley/internal/util/fanout"
 )
 
 // callTimeout bounds a request to another node or region.
@@ -62,24 +63,16 @@ func (tr *Tracker) Online(ctx context.Context, users []string) (map[string]bool,
 		byOwner[node] = append(byOwner[node], user)
 	}
 	tr.mu.Unlock()
-	var (
-		mu     sync.Mutex
-		online = make(map[string]bool, len(users))
-		group  errgroup.Group
-	)
-	for node, users := range byOwner {
-		group.Go(func() error {
-			presences, err := tr.presencesAt(ctx, node, users)
-			mu.Lock()
-			defer mu.Unlock()
-			for _, p := range presences { // none from a node of an earlier version
-				online[p.GetUser()] = p.GetStatus() == Online
-			}
-			return err
-		})
+	ask := func(ctx context.Context, node string) ([]*presencepb.Presence, error) {
+		return tr.presencesAt(ctx, node, byOwner[node])
 	}
-	if err := group.Wait(); err != nil {
+	presences, err := fanout.Partial(ctx, callTimeout, slices.Collect(maps.Keys(byOwner)), ask)
+	if err != nil {
 		return nil, err
+	}
+	online := make(map[string]bool, len(users))
+	for _, p := range slices.Concat(presences...) { // none from a node of an earlier version
+		online[p.GetUser()] = p.GetStatus() == Online
 	}
 	return online, nil
 }
@@ -89,8 +82,6 @@ func (tr *Tracker) presencesAt(ctx context.Context, node string, users []string)
 	if node == tr.cfg.Node {
 		return tr.owner.locateAll(users), nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
 	client, err := tr.client(target{region: tr.cfg.Region, node: node})
 	if err != nil {
 		return nil, err
@@ -110,23 +101,16 @@ func (tr *Tracker) Disconnect(ctx context.Context, home, user string) (int, erro
 	if home != tr.cfg.Region {
 		return tr.disconnectAt(ctx, target{region: home}, user)
 	}
-	nodes := tr.cfg.Members.Nodes()
-	counts, errs := make([]int, len(nodes)), make([]error, len(nodes))
-	var group errgroup.Group
-	for i, n := range nodes {
-		group.Go(func() error {
-			if n.Name == tr.cfg.Node {
-				counts[i] = tr.host.Disconnect(user)
-				return nil
-			}
-			counts[i], errs[i] = tr.disconnectAt(ctx, target{home, n.Name}, user)
-			return nil
-		})
+	disconnect := func(ctx context.Context, n gossip.Node) (int, error) {
+		if n.Name == tr.cfg.Node {
+			return tr.host.Disconnect(user), nil
+		}
+		return tr.disconnectAt(ctx, target{home, n.Name}, user)
 	}
-	_ = group.Wait() // errors are in errs
+	var errs []error
 	total := 0
-	for _, n := range counts {
-		total += n
+	for _, a := range fanout.Each(ctx, callTimeout, tr.cfg.Members.Nodes(), disconnect) {
+		total, errs = total+a.Value, append(errs, a.Err)
 	}
 	return total, errors.Join(errs...)
 }

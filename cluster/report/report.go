@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +22,7 @@ import (
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -216,6 +216,9 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	return n
 }
 
+// regionTimeout bounds Region if its context has no earlier deadline.
+const regionTimeout = time.Minute
+
 // Region collects the status of all nodes in the region. It returns at the latest when ctx ends.
 func (r *Reporter) Region(ctx context.Context) Region {
 	members := r.members.Nodes()
@@ -223,37 +226,27 @@ func (r *Reporter) Region(ctx context.Context) Region {
 	reports := make(map[string]*reportpb.Node, len(members)) // by node that answered
 	clocks := make(map[string]clock.Offset, len(members))    // offsets from this node's clock
 	unread := make(map[string]bool)                          // nodes that run, but whose logs this node cannot read
-	var (
-		mu sync.Mutex
-		wg sync.WaitGroup
-	)
 	for i, m := range members {
 		names[i] = m.Name
 		nodes[i] = Node{Name: m.Name, Role: "edge", Version: m.Version, URL: m.Edge}
 		if m.Voter {
 			nodes[i].Role = "voter"
 		}
-		wg.Go(func() {
-			answer, clockOffset, err := r.queryNode(ctx, m.Name)
-			if err != nil {
-				nodes[i].Why = r.noAnswerReason(err)
-				if status.Code(err) == codes.Unavailable { // it runs, because gossip has it
-					mu.Lock()
-					defer mu.Unlock()
-					unread[m.Name] = true
-				}
-				return
-			}
-			nodes[i].setStatus(answer)
-			mu.Lock()
-			defer mu.Unlock()
-			reports[m.Name] = answer
-			if clockOffset != nil {
-				clocks[m.Name] = *clockOffset
-			}
-		})
 	}
-	wg.Wait()
+	for i, a := range fanout.Each(ctx, regionTimeout, names, r.queryNode) {
+		if a.Err != nil {
+			nodes[i].Why = r.noAnswerReason(a.Err)
+			if status.Code(a.Err) == codes.Unavailable { // it runs, because gossip has it
+				unread[a.From] = true
+			}
+			continue
+		}
+		nodes[i].setStatus(a.Value.status)
+		reports[a.From] = a.Value.status
+		if a.Value.offset != nil {
+			clocks[a.From] = *a.Value.offset
+		}
+	}
 	for name, share := range ring.New(names).Shares() {
 		nodes[slices.Index(names, name)].Ring = math.Round(1000*share) / 1000
 	}
@@ -371,34 +364,39 @@ func (r *Reporter) noAnswerReason(err error) string {
 	}
 }
 
-// queryNode returns the status of a node and the offset of its clock. The offset is nil if the node runs a version that
-// does not report its time.
-func (r *Reporter) queryNode(ctx context.Context, node string) (*reportpb.Node, *clock.Offset, error) {
+// nodeAnswer is what queryNode learns about a node.
+type nodeAnswer struct {
+	status *reportpb.Node
+	offset *clock.Offset // from this node's clock; nil if it is unknown
+}
+
+// queryNode asks a node, which may be this one, for its status.
+func (r *Reporter) queryNode(ctx context.Context, node string) (nodeAnswer, error) {
 	if node == r.node {
 		n, err := r.Tell(ctx, nil)
-		return n, &clock.Offset{}, err
+		return nodeAnswer{n, &clock.Offset{}}, err
 	}
 	sources := r.sources.Load()
 	if sources == nil {
-		return nil, nil, status.Error(codes.FailedPrecondition, "starting")
+		return nodeAnswer{}, status.Error(codes.FailedPrecondition, "starting")
 	}
 	conn, err := sources.Conn(node)
 	if err != nil {
-		return nil, nil, err
+		return nodeAnswer{}, err
 	}
 	sentAt := sources.Now()
 	n, err := reportpb.NewReportClient(conn).Tell(ctx, &reportpb.TellRequest{})
 	receivedAt := sources.Now()
 	if err != nil || n.GetAnswered() == 0 {
-		return n, nil, err
+		return nodeAnswer{status: n}, err
 	}
 	var c slo.Clock
 	c.Compare(node, sentAt, time.UnixMicro(n.GetAsked()), time.UnixMicro(n.GetAnswered()), receivedAt)
 	ahead, uncertainty, known := c.Ahead(receivedAt)
 	if !known {
-		return n, nil, nil
+		return nodeAnswer{status: n}, nil
 	}
-	return n, &clock.Offset{Ahead: ahead, Uncertainty: uncertainty}, nil
+	return nodeAnswer{n, &clock.Offset{Ahead: ahead, Uncertainty: uncertainty}}, nil
 }
 
 // shardsOf combines the answers of the voters. If they differ, the answer of the voter that has applied the most
