@@ -4,16 +4,19 @@ import (
 	"fmt"
 
 	"google.golang.org/grpc/encoding"
-	"google.golang.org/grpc/encoding/proto"
+	grpcproto "google.golang.org/grpc/encoding/proto"
 	"google.golang.org/grpc/mem"
+	"google.golang.org/protobuf/proto"
 )
 
-// codec encodes protobuf with the code that vtprotobuf generates, without reflection. The format is the same.
+// codec encodes protobuf with the code that vtprotobuf generates for hot paths, and other messages by reflection. The
+// format is the same, and neither requires strings to be UTF-8.
 type codec struct{}
 
 var _ encoding.CodecV2 = codec{}
 
-type message interface {
+// fastMessage is a message with code from vtprotobuf.
+type fastMessage interface {
 	SizeVT() int
 	MarshalToSizedBufferVT(buf []byte) (int, error)
 	UnmarshalVT(buf []byte) error
@@ -21,32 +24,42 @@ type message interface {
 
 // Marshal implements encoding.CodecV2.
 func (codec) Marshal(v any) (mem.BufferSlice, error) {
-	m, ok := v.(message)
-	if !ok {
-		return nil, fmt.Errorf("encode %T: want a generated message", v)
+	switch m := v.(type) {
+	case fastMessage:
+		pool := mem.DefaultBufferPool()
+		buf := pool.Get(m.SizeVT())
+		if _, err := m.MarshalToSizedBufferVT(*buf); err != nil {
+			pool.Put(buf)
+			return nil, fmt.Errorf("encode %T: %w", v, err)
+		}
+		return mem.BufferSlice{mem.NewBuffer(buf, pool)}, nil
+	case proto.Message:
+		data, err := marshal(m)
+		if err != nil {
+			return nil, fmt.Errorf("encode %T: %w", v, err)
+		}
+		return mem.BufferSlice{mem.SliceBuffer(data)}, nil
 	}
-	pool := mem.DefaultBufferPool()
-	buf := pool.Get(m.SizeVT())
-	if _, err := m.MarshalToSizedBufferVT(*buf); err != nil {
-		pool.Put(buf)
-		return nil, fmt.Errorf("encode %T: %w", v, err)
-	}
-	return mem.BufferSlice{mem.NewBuffer(buf, pool)}, nil
+	return nil, fmt.Errorf("encode %T: want a generated message", v)
 }
 
 // Unmarshal implements encoding.CodecV2. The message does not refer to data afterwards.
-func (codec) Unmarshal(data mem.BufferSlice, v any) error {
-	m, ok := v.(message)
-	if !ok {
-		return fmt.Errorf("decode %T: want a generated message", v)
-	}
+func (codec) Unmarshal(data mem.BufferSlice, v any) (err error) {
 	buf := data.MaterializeToBuffer(mem.DefaultBufferPool())
 	defer buf.Free()
-	if err := m.UnmarshalVT(buf.ReadOnlyData()); err != nil {
+	switch m := v.(type) {
+	case fastMessage:
+		err = m.UnmarshalVT(buf.ReadOnlyData())
+	case proto.Message:
+		err = unmarshal(buf.ReadOnlyData(), m)
+	default:
+		return fmt.Errorf("decode %T: want a generated message", v)
+	}
+	if err != nil {
 		return fmt.Errorf("decode %T: %w", v, err)
 	}
 	return nil
 }
 
 // Name implements encoding.CodecV2.
-func (codec) Name() string { return proto.Name }
+func (codec) Name() string { return grpcproto.Name }
