@@ -2,6 +2,7 @@ package report
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog"
 )
 
@@ -45,4 +47,31 @@ func TestTheReportDoesNotWaitForADiskThatHangs(t *testing.T) {
 	require.True(t, nodes[0].Ready, nodes[0].Why)
 	require.Equal(t, 7, nodes[0].Sessions)
 	require.Equal(t, []Certificate{{Setting: "peer.tls", Starts: ends.AddDate(-1, 0, 0), Ends: ends, Days: 100}}, nodes[0].Certificates)
+}
+
+// failingNode is a node that isn't ready.
+type failingNode struct{ err error }
+
+func (n failingNode) Ready() error { return n.err }
+
+func (failingNode) Sessions() int { return 0 }
+
+func TestStatusWithInvalidUTF8ReachesAnotherNode(t *testing.T) {
+	const why = "open /data/caf\xe9: permission denied"
+	listener, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
+	require.NoError(t, err)
+	server := rpc.NewServer()
+	defer server.Stop()
+	members := gossip.NewSolo(gossip.Node{Name: "a", Peer: listener.Addr().String()})
+	Register(server, "a", members).SetSources(Sources{
+		Self: failingNode{errors.New(why)}, Shards: func() []*commitlog.Shard { return nil },
+	})
+	go func() { _ = server.Serve(listener) }() // ends with Stop
+	conn, err := rpc.Dial(transport.TCP(), listener.Addr().String())
+	require.NoError(t, err)
+	defer func() { require.NoError(t, conn.Close()) }()
+
+	asker := Register(grpc.NewServer(), "b", members)
+	asker.SetSources(Sources{Conn: func(string) (grpc.ClientConnInterface, error) { return conn, nil }})
+	require.Equal(t, why, asker.Region(t.Context()).Nodes[0].Why)
 }

@@ -5,6 +5,8 @@
 // source: cluster/latency/latencypb/latency.proto
 
 // Delivery times, between nodes. Changes only add fields. Times are in microseconds since 1970.
+//
+// Read by reflection: no hot path needs the code of vtprotobuf.
 
 package latencypb
 

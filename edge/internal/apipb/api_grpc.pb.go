@@ -5,6 +5,8 @@
 // source: edge/internal/apipb/api.proto
 
 // What nodes of one region pass on for clients of the HTTP API. Fields are only ever added.
+//
+// Read by reflection: no hot path needs the code of vtprotobuf.
 
 package apipb
 

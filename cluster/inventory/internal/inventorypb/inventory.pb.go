@@ -5,6 +5,8 @@
 // source: cluster/inventory/internal/inventorypb/inventory.proto
 
 // Where a region stores the data of a user or a room, for operators. Changes only add fields.
+//
+// Read by reflection: no hot path needs the code of vtprotobuf.
 
 package inventorypb
 

@@ -5,6 +5,8 @@
 // source: cluster/report/internal/reportpb/report.proto
 
 // The status of nodes, as collected for operators. Changes only add fields.
+//
+// Read by reflection: no hot path needs the code of vtprotobuf.
 
 package reportpb
 

@@ -5,6 +5,8 @@
 // source: internal/server/regioncall/adminpb/admin.proto
 
 // The parts of admin commands that run in other regions. Changes only add fields.
+//
+// Read by reflection: no hot path needs the code of vtprotobuf.
 
 package adminpb
 

@@ -5,6 +5,8 @@
 // source: region/files/internal/filespb/files.proto
 
 // The requests for files between regions. Changes only add fields.
+//
+// Read by reflection: no hot path needs the code of vtprotobuf.
 
 package filespb
 
