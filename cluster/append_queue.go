@@ -34,7 +34,7 @@ type appendQueue struct {
 	hasAnswered   bool               // the leader has answered a command
 	hasLostLeader bool               // the leader was lost or does not answer
 	sendErr       error              // the leader did not accept the last command that was sent
-	leaderCtx     context.Context    //nolint:containedctx // ends when the leader is lost
+	leaderCtx     context.Context    // ends when the leader is lost
 	endLeaderCtx  context.CancelFunc // cancels leaderCtx
 }
 

@@ -75,7 +75,7 @@ func followAll(t *testing.T, r *nodes, isReleased bool) (client *countingClient,
 	var feeds []shard.ClientFeed
 	var waiting sync.Map // by user
 	for i, room := range r.rooms {
-		remote := &remoteShard{node: "a", client: client, shard: uint32(i)} //nolint:gosec // a small number
+		remote := &remoteShard{node: "a", client: client, shard: uint32(i)}
 		feed, err := remote.ClientFeed(t.Context(), 0, func() commitlog.Subscription {
 			return commitlog.Subscription{Conversations: []event.Conv{room}}
 		})

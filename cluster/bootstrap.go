@@ -149,7 +149,7 @@ func (p raftPeers) poll(ctx context.Context, shard int, voters []string, begin b
 			continue
 		}
 		pollCtx, cancel := context.WithTimeout(ctx, p.cluster.leaderTimeout())
-		reply, err := client.Found(pollCtx, &clusterpb.FoundRequest{Shard: uint32(shard), Begin: begin}) //nolint:gosec // a small number
+		reply, err := client.Found(pollCtx, &clusterpb.FoundRequest{Shard: uint32(shard), Begin: begin})
 		cancel()
 		othersHaveLog = othersHaveLog || reply.GetHas()
 		if err != nil || !reply.GetReady() {

@@ -337,7 +337,7 @@ var _ commitlog.Peers = raftPeers{}
 
 // Transport implements commitlog.Peers.
 func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.Transport {
-	l := &raftLayer{portListener: newPortListener(nodeAddr(p.cluster.cfg.Node)), region: p.cluster.cfg.Log.Region, shard: byte(shard), bootstrappedAt: bootstrappedAt, network: p.cluster.cfg.Network, find: p.cluster.address} //nolint:gosec // at most 64
+	l := &raftLayer{portListener: newPortListener(nodeAddr(p.cluster.cfg.Node)), region: p.cluster.cfg.Log.Region, shard: byte(shard), bootstrappedAt: bootstrappedAt, network: p.cluster.cfg.Network, find: p.cluster.address}
 	l.segments = &p.cluster.segments
 	p.cluster.port.mu.Lock()
 	p.cluster.port.rafts[l.shard] = l

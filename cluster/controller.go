@@ -113,7 +113,7 @@ func (p *controller) createTable(ctx context.Context) error {
 	if c.cfg.Replicas == 0 || p.local.Format().InUse < state.VersionPlacement {
 		return nil
 	}
-	table := &logpb.Placement{Replicas: uint32(c.cfg.Replicas)} //nolint:gosec // 3 or 5
+	table := &logpb.Placement{Replicas: uint32(c.cfg.Replicas)}
 	for _, name := range c.cfg.Voters {
 		addToPool(table, name)
 	}
@@ -240,7 +240,7 @@ func updatePool(table *logpb.Placement, nodes []gossip.Node) {
 	for _, n := range nodes {
 		if v := table.Voter(n.Name); v != nil {
 			v.Zone = n.AvailabilityZone
-			replicas = append(replicas, uint32(n.Replicas)) //nolint:gosec // a small number
+			replicas = append(replicas, uint32(n.Replicas))
 		}
 	}
 	replicas = slices.Compact(replicas)
@@ -274,7 +274,7 @@ func (p *controller) step(ctx context.Context, table *logpb.Placement, number in
 	if err != nil {
 		return nil, err
 	}
-	request := &clusterpb.StepRequest{Shard: uint32(number), Revision: table.GetRevision()} //nolint:gosec // a small number
+	request := &clusterpb.StepRequest{Shard: uint32(number), Revision: table.GetRevision()}
 	r, err := client.Step(ctx, request)
 	return r, fromStatus(err)
 }

@@ -18,7 +18,7 @@ func (c *Cluster) Copy(ctx context.Context, shard int) (parts io.ReadCloser, siz
 	ctx, cancel := context.WithCancel(ctx)
 	var stream grpc.ServerStreamingClient[clusterpb.CopyReply]
 	err = c.callLeader(ctx, c.callTimeout(), shard, func(leader clusterpb.NodeClient) error {
-		copyStream, err := leader.Copy(ctx, &clusterpb.CopyRequest{Shard: uint32(shard)}) //nolint:gosec // a small number
+		copyStream, err := leader.Copy(ctx, &clusterpb.CopyRequest{Shard: uint32(shard)})
 		if err != nil {
 			return fromStatus(err)
 		}

@@ -27,7 +27,7 @@ func (s *routedShard) find(ctx context.Context) (shard.Client, error) {
 		s.mu.Lock()
 		if s.search == nil {
 			s.search = &leaderSearch{done: make(chan struct{})}
-			go s.runSearch(s.search) //nolint:gosec // it serves all waiting requests, and ends after leaderTimeout at the latest
+			go s.runSearch(s.search)
 		}
 		search := s.search
 		s.mu.Unlock()
@@ -113,7 +113,7 @@ func (s *routedShard) askVoters(ctx context.Context) (shard.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := &remoteShard{node: name, client: client, shard: uint32(s.number)} //nolint:gosec // a small number
+	found := &remoteShard{node: name, client: client, shard: uint32(s.number)}
 	return s.useLeader(found), nil
 }
 
@@ -186,7 +186,7 @@ func (c *Cluster) askIfLeading(ctx context.Context, node string, shardNum int, l
 		leaders <- ""
 		return
 	}
-	r := shard.Shard{Client: &remoteShard{node: node, client: client, shard: uint32(shardNum)}} //nolint:gosec // a small number
+	r := shard.Shard{Client: &remoteShard{node: node, client: client, shard: uint32(shardNum)}}
 	if _, err = r.LastRow(ctx); err != nil {
 		leaders <- ""
 	}

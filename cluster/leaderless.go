@@ -70,7 +70,7 @@ func (c *Cluster) askLeaderView(ctx context.Context, voter string, number int) l
 	} else if client, dialErr := c.client(voter); dialErr != nil {
 		return noResponse
 	} else {
-		remote := &remoteShard{node: voter, client: client, shard: uint32(number)} //nolint:gosec // a small number
+		remote := &remoteShard{node: voter, client: client, shard: uint32(number)}
 		_, err = shard.Shard{Client: remote}.LastRow(ctx)
 	}
 	var notLeader *commitlog.NotLeader

@@ -47,7 +47,7 @@ type moveTrap struct {
 // severableNetwork is a network whose outgoing connections can be cut for good.
 type severableNetwork struct {
 	transport.Network
-	severed context.Context //nolint:containedctx // ends with the network
+	severed context.Context // ends with the network
 	sever   context.CancelFunc
 }
 

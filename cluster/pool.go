@@ -40,7 +40,7 @@ func (c *Cluster) placedVoters(ctx context.Context, table *logpb.Placement) []Vo
 	shards := table.GetShards()
 	ask := func(ctx context.Context, i int) (voters Voters, _ error) {
 		err := c.callLeader(ctx, c.cfg.Log.ElectionTime(), i, func(leader clusterpb.NodeClient) error {
-			r, err := leader.Voters(ctx, &clusterpb.VotersRequest{Shard: uint32(i)}) //nolint:gosec // a small number
+			r, err := leader.Voters(ctx, &clusterpb.VotersRequest{Shard: uint32(i)})
 			voters = toVoters(r)
 			return fromStatus(err)
 		})

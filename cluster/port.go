@@ -70,7 +70,7 @@ func (p *port) dispatch(conn net.Conn) {
 	if err == nil && first[0] == raftMark {
 		head := make([]byte, 9)
 		_, err = io.ReadFull(conn, head)
-		to, first = p.raftListener(head[0], int64(binary.BigEndian.Uint64(head[1:]))), nil //nolint:gosec // as it was written
+		to, first = p.raftListener(head[0], int64(binary.BigEndian.Uint64(head[1:]))), nil
 		if err == nil {
 			err = p.access.Check(transport.IdentityOf(conn), raftCall, nil)
 		}
@@ -191,7 +191,7 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	if err := transport.IdentityOf(conn).CheckVoter(); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	if _, err := conn.Write(binary.BigEndian.AppendUint64([]byte{raftMark, l.shard}, uint64(l.bootstrappedAt()))); err != nil { //nolint:gosec // a time
+	if _, err := conn.Write(binary.BigEndian.AppendUint64([]byte{raftMark, l.shard}, uint64(l.bootstrappedAt()))); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil

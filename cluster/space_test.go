@@ -96,14 +96,14 @@ func (s *listenerWithoutDescriptors) Accept() (net.Conn, error) {
 
 // The peer port accepts connections again after a lack of file descriptors.
 func TestPeerPortAcceptsAgainAfterErrors(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // nothing to wait for
+	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	from := &listenerWithoutDescriptors{Listener: l}
 	from.left.Store(5)
 	p := newPort(from, Access{}, slog.New(slog.DiscardHandler))
 	ended := make(chan struct{})
 	go func() { defer close(ended); p.run() }()
-	conn, err := net.Dial("tcp", l.Addr().String()) //nolint:noctx // it is there
+	conn, err := net.Dial("tcp", l.Addr().String())
 	require.NoError(t, err)
 	_, err = conn.Write([]byte("PRI"))
 	require.NoError(t, err)

@@ -139,7 +139,7 @@ func (r *pacedReader) Read(p []byte) (int, error) {
 		r.due = time.Now()
 	}
 	n, err := r.from.Read(p)
-	r.count.Add(uint64(n)) //nolint:gosec // not negative
+	r.count.Add(uint64(n))
 	r.due = r.due.Add(time.Duration(n) * time.Second / copyBytesPerSecond)
 	return n, err
 }

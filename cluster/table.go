@@ -155,7 +155,7 @@ func saveTable(dir string, table *logpb.Placement) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err
 	}
-	f, err := os.Create(name + ".new") //nolint:gosec // in the directory that the configuration names
+	f, err := os.Create(name + ".new")
 	if err != nil {
 		return err
 	}

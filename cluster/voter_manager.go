@@ -214,7 +214,7 @@ func (c *Cluster) canLead(ctx context.Context, node string, number int, s *commi
 	if err != nil {
 		return false, err
 	}
-	reply, err := client.Found(ctx, &clusterpb.FoundRequest{Shard: uint32(number)}) //nolint:gosec // a small number
+	reply, err := client.Found(ctx, &clusterpb.FoundRequest{Shard: uint32(number)})
 	if err != nil {
 		return false, fromStatus(err)
 	}
@@ -228,7 +228,7 @@ func (c *Cluster) admit(ctx context.Context, shard int, lost bool, last uint64) 
 	if err != nil {
 		return nil, err
 	}
-	r, err := client.Admit(ctx, &clusterpb.AdmitRequest{Shard: uint32(shard), Node: c.cfg.Node, Lost: lost, Last: last}) //nolint:gosec // a small number
+	r, err := client.Admit(ctx, &clusterpb.AdmitRequest{Shard: uint32(shard), Node: c.cfg.Node, Lost: lost, Last: last})
 	if status.Code(err) == codes.NotFound {
 		return nil, commitlog.ErrNoVoter
 	}

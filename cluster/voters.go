@@ -58,7 +58,7 @@ func (c *Cluster) askLeaderForVoters(ctx context.Context, shard int, committed b
 	if err != nil {
 		return nil, err
 	}
-	r, err := client.Voters(ctx, &clusterpb.VotersRequest{Shard: uint32(shard), Committed: committed}) //nolint:gosec // a small number
+	r, err := client.Voters(ctx, &clusterpb.VotersRequest{Shard: uint32(shard), Committed: committed})
 	return r, fromStatus(err)
 }
 
@@ -105,7 +105,7 @@ func (c *Cluster) RemoveVoter(ctx context.Context, node string) ([]Voters, error
 func (c *Cluster) voters(ctx context.Context, newRequest func(shard uint32) *clusterpb.VotersRequest) ([]Voters, error) {
 	all := make([]Voters, len(c.shards))
 	for i := range all {
-		request, timeout := newRequest(uint32(i)), c.callTimeout() //nolint:gosec // a small number
+		request, timeout := newRequest(uint32(i)), c.callTimeout()
 		if request.GetAdd() != "" || request.GetRemove() != "" {
 			timeout = c.changeTimeout()
 		}

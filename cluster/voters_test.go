@@ -29,7 +29,7 @@ import (
 // nodes has the nodes of a region in one process. Its log has three shards.
 type nodes struct {
 	t     *testing.T
-	ctx   context.Context //nolint:containedctx // ends when the test has taken so long that it would never end
+	ctx   context.Context // ends when the test has taken so long that it would never end
 	dir   string
 	first []string // nodes that bootstrapped the log
 	all   map[string]*Cluster

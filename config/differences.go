@@ -34,7 +34,7 @@ func (c *Config) FileDigests() map[string][sha256.Size]byte {
 	add := func(key string, files ...string) {
 		sum := sha256.New()
 		for _, file := range files {
-			text, _ := os.ReadFile(file) //nolint:gosec,errcheck // the operator names the file
+			text, _ := os.ReadFile(file)
 			part := sha256.Sum256(text)
 			sum.Write(part[:])
 		}

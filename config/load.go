@@ -18,7 +18,7 @@ import (
 //
 // Relative file names become absolute. They are relative to the file, or to the working directory if they come from a variable.
 func Load(file string, environ []string) (*Config, error) {
-	data, err := os.ReadFile(file) //nolint:gosec // the operator names the file
+	data, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -97,7 +97,7 @@ func TestManualNamesSettingsThatExist(t *testing.T) {
 	require.NoError(t, err)
 	pages = append(pages, "../docs/alerts.md")
 	for _, page := range pages {
-		manual, err := os.ReadFile(page) //nolint:gosec // a page of the manual
+		manual, err := os.ReadFile(page)
 		require.NoError(t, err)
 		for _, match := range named.FindAllStringSubmatch(string(manual), -1) {
 			if name := match[1]; !slices.Contains([]string{".key", ".pem", ".json"}, path.Ext(name)) { // not a file

@@ -136,7 +136,7 @@ func LoadObjectives(file string) (*Objectives, error) {
 	if file == "" {
 		return ParseObjectives("slo.yaml", SLO())
 	}
-	data, err := os.ReadFile(file) //nolint:gosec // the operator names the file
+	data, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -278,5 +278,5 @@ func Days(text string) time.Duration {
 	if err != nil {
 		return 0
 	}
-	return time.Duration(n) * units[text[len(text)-1]] //nolint:gosec // 16 bits
+	return time.Duration(n) * units[text[len(text)-1]]
 }

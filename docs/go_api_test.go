@@ -42,7 +42,7 @@ func TestPublicAPIStaysCompatible(t *testing.T) {
 	}
 	if *update {
 		all := slices.Compact(slices.Sorted(slices.Values(append(listed, current...))))
-		if err := os.WriteFile(apiFile, []byte(strings.Join(all, "\n")+"\n"), 0o600); err != nil { //nolint:gosec // a constant path
+		if err := os.WriteFile(apiFile, []byte(strings.Join(all, "\n")+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		return

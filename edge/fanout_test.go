@@ -114,7 +114,7 @@ func newFanOut(b *testing.B) *fanOut {
 // event returns an event of a separate log.
 func (f *fanOut) event(n int) *event.Event {
 	return &event.Event{
-		Conv: f.room, Origin: "us-east.k3f9ab", Seq: uint64(n), Stamp: event.Stamp{TS: 1_790_000_000_000}, //nolint:gosec // a count
+		Conv: f.room, Origin: "us-east.k3f9ab", Seq: uint64(n), Stamp: event.Stamp{TS: 1_790_000_000_000},
 		From: guest(0), Key: "k", Kind: event.KindMessage, Text: strings.Repeat("x", 256),
 	}
 }

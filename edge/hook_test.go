@@ -37,7 +37,7 @@ func TestWebhookRespondsOKAndMentions(t *testing.T) {
 	t.Parallel()
 	hook, ben := start(t, nil).hookRoom()
 	post := func(payload string) (int, string) {
-		r, err := http.Post(hook, "application/json", strings.NewReader(payload)) //nolint:gosec // the test's own server
+		r, err := http.Post(hook, "application/json", strings.NewReader(payload))
 		require.NoError(t, err)
 		body, err := io.ReadAll(r.Body)
 		require.NoError(t, err)

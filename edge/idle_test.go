@@ -55,7 +55,7 @@ func benchmarkIdle(b *testing.B, start func(testing.TB, func(*Config)) *node) {
 	})
 	for b.Loop() {
 		before := resident(b)
-		clients := exec.CommandContext(b.Context(), os.Args[0])                                               //nolint:gosec // this test
+		clients := exec.CommandContext(b.Context(), os.Args[0])
 		clients.Env = append(os.Environ(), idleClients+"=ws"+strings.TrimPrefix(n.http.URL, "http")+"/v1/ws") // or wss
 		clients.Stderr = os.Stderr
 		in, err := clients.StdinPipe()

@@ -51,7 +51,7 @@ func (n *node) command(text string) *exec.Cmd {
 	n.t.Helper()
 	home := n.t.TempDir()
 	require.NoError(n.t, os.WriteFile(filepath.Join(home, ".curlrc"), []byte("silent\nshow-error\nfail-with-body\nmax-time = 60\n"), 0o600))
-	c := exec.CommandContext(n.t.Context(), "bash", "-euo", "pipefail", "-c", text) //nolint:gosec // from the manual
+	c := exec.CommandContext(n.t.Context(), "bash", "-euo", "pipefail", "-c", text)
 	c.Env = append(os.Environ(), "HOME="+home, "CURL_HOME="+home, "URL="+n.http.URL, "TOKEN="+token(n.t, "alice"))
 	return c
 }
@@ -264,7 +264,7 @@ func startAlertmanager(t *testing.T, binary, hook string) (setAlert func(until t
 	require.NoError(t, err)
 	address := l.Addr().String()
 	require.NoError(t, l.Close())
-	c := exec.CommandContext(t.Context(), binary, "--config.file="+filepath.Join(dir, "alertmanager.yml"), //nolint:gosec // the manual's configuration
+	c := exec.CommandContext(t.Context(), binary, "--config.file="+filepath.Join(dir, "alertmanager.yml"),
 		"--storage.path="+dir, "--web.listen-address="+address, "--cluster.listen-address=")
 	require.NoError(t, c.Start())
 	t.Cleanup(func() { _ = c.Wait() }) // ends with the test's context

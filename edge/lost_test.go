@@ -28,7 +28,7 @@ func TestLostEventsLeaveNoHole(t *testing.T) {
 		require.Nil(t, r.Refusal)
 	}
 	said := func(seq uint64) *logpb.ReplicationItem {
-		return &logpb.ReplicationItem{Event: &logpb.Event{Conv: room[:], Origin: "eu-west.1", Seq: seq, Ts: 1_000 * int64(seq), From: "ben", Key: fmt.Sprint(seq), Kind: event.KindMessage}} //nolint:gosec // small
+		return &logpb.ReplicationItem{Event: &logpb.Event{Conv: room[:], Origin: "eu-west.1", Seq: seq, Ts: 1_000 * int64(seq), From: "ben", Key: fmt.Sprint(seq), Kind: event.KindMessage}}
 	}
 	lost := func(upto uint64) *logpb.ReplicationItem {
 		return &logpb.ReplicationItem{Lost: &logpb.LostEvents{Conv: room[:], Heads: []*logpb.Pos{{Origin: "eu-west.1", Seq: upto}}}}
@@ -40,7 +40,7 @@ func TestLostEventsLeaveNoHole(t *testing.T) {
 	kinds := []string{event.KindLost, event.KindLost, event.KindMessage}
 	for i, kind := range kinds {
 		e := next[*wire.Event](ann).Event
-		require.Equal(t, event.ID{Origin: "eu-west.1", Seq: uint64(i + 2)}, e.ID()) //nolint:gosec // small
+		require.Equal(t, event.ID{Origin: "eu-west.1", Seq: uint64(i + 2)}, e.ID())
 		require.Equal(t, kind, e.Kind)
 	}
 

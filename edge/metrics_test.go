@@ -44,7 +44,7 @@ func TestMetricsCountFrames(t *testing.T) {
 	require.NotZero(t, testutil.ToFloat64(m.traffic.BytesRead))
 	require.NotZero(t, testutil.ToFloat64(m.traffic.BytesWritten))
 	require.NoError(t, ann.ws.Close())
-	for n.server.connections() > 0 { //nolint:revive // until the server has noticed
+	for n.server.connections() > 0 {
 	}
 	require.InDelta(t, 1, testutil.ToFloat64(m.closes.WithLabelValues("0")), 0)
 }

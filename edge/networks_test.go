@@ -30,9 +30,9 @@ func TestWelcomeNamesANearerRegion(t *testing.T) {
 	want := nearest.MisroutedNetwork{Network: netip.MustParsePrefix("127.0.0.0/16"), Nearest: "eu-west", Clients: 3}
 	require.Equal(t, []nearest.MisroutedNetwork{want}, n.server.Misrouted())
 
-	response, err := http.Get(n.http.URL + "/v1/locate") //nolint:noctx // ends with the server
+	response, err := http.Get(n.http.URL + "/v1/locate")
 	require.NoError(t, err)
-	defer response.Body.Close() //nolint:errcheck // it was read
+	defer response.Body.Close()
 	var located struct{ Regions []regionLocation }
 	require.NoError(t, json.NewDecoder(response.Body).Decode(&located))
 	require.Len(t, located.Regions, 2)

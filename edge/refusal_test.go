@@ -156,6 +156,6 @@ func TestConnectionsPerAddressAreLimited(t *testing.T) {
 	ben.send(&wire.Ping{ID: 5})
 	next[*wire.Pong](ben)
 	require.NoError(t, first.ws.Close())
-	for n.try(nil) != http.StatusSwitchingProtocols { //nolint:revive // until the server has noticed
+	for n.try(nil) != http.StatusSwitchingProtocols {
 	}
 }

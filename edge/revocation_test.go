@@ -96,7 +96,7 @@ func TestRevocationClosesRoamingClientThatDoesNotRead(t *testing.T) {
 	ben.send(&wire.Create{ID: 2, Kind: event.ConvDM, Members: []string{"ann"}})
 	conv := answer[*wire.Conversation](ben, 2).ID
 	for i := range 100 { // more than the buffers on the way can hold
-		ben.send(&wire.Send{ID: uint64(i + 3), Conv: conv, Key: fmt.Sprint(i), Kind: event.KindMessage, Text: strings.Repeat("x", event.MaxText)}) //nolint:gosec // small
+		ben.send(&wire.Send{ID: uint64(i + 3), Conv: conv, Key: fmt.Sprint(i), Kind: event.KindMessage, Text: strings.Repeat("x", event.MaxText)})
 	}
 	answer[*wire.Sent](ben, 102)
 	n.revoke(&logpb.Revocation{User: "ann", Upto: time.Now().Unix()})

@@ -30,7 +30,7 @@ type Server struct {
 	rules   atomic.Pointer[Rules]
 	cutOff  atomic.Pointer[cutOff] // nil while the node reaches its region; set with mu held
 	leaders []leaderCheck          // by shard
-	ctx     context.Context        //nolint:containedctx // ends with the server
+	ctx     context.Context        // ends with the server
 	cancel  context.CancelFunc
 	// background counts the goroutines that end with the server, and serving the open connections.
 	background, serving sync.WaitGroup

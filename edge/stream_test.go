@@ -35,7 +35,7 @@ func (u *apiUser) stream(method, path, body string, header ...string) *events {
 		name, value, _ := strings.Cut(line, ": ")
 		r.Header.Set(name, value)
 	}
-	response, err := http.DefaultClient.Do(r) //nolint:bodyclose // ends with the context
+	response, err := http.DefaultClient.Do(r)
 	require.NoError(u.t, err)
 	require.Equal(u.t, http.StatusOK, response.StatusCode)
 	require.Equal(u.t, "text/event-stream", response.Header.Get("Content-Type"))

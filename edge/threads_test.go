@@ -125,7 +125,7 @@ func TestWebhookRepliesInAThread(t *testing.T) {
 	hook, ben := start(t, nil).hookRoom()
 	post := func(fields string) *event.Event {
 		payload := strings.NewReader(`{"text":"full",` + fields + `}`)
-		r, err := http.Post(hook, "application/json", payload) //nolint:gosec // the test's own server
+		r, err := http.Post(hook, "application/json", payload)
 		require.NoError(t, err)
 		require.NoError(t, r.Body.Close())
 		require.Equal(t, http.StatusOK, r.StatusCode)

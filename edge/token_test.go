@@ -21,7 +21,7 @@ func TestHelloRenewsTheToken(t *testing.T) {
 	for id, c := range []struct{ token, code string }{
 		{token(t, "ben"), wire.CodeForbidden}, {longer + "x", wire.CodeUnauthenticated}, {longer, ""},
 	} {
-		re := uint64(id + 2) //nolint:gosec // small
+		re := uint64(id + 2)
 		renewed.send(&wire.Hello{ID: re, Token: c.token})
 		if c.code != "" {
 			require.Equal(t, c.code, answer[*wire.Error](renewed, re).Code)

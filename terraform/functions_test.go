@@ -147,7 +147,7 @@ func integer(v cty.Value) *big.Int {
 func object(pairs ...any) cty.Value {
 	all := make(map[string]cty.Value)
 	for i := 0; i < len(pairs); i += 2 {
-		all[pairs[i].(string)] = pairs[i+1].(cty.Value) //nolint:errcheck // written like this above
+		all[pairs[i].(string)] = pairs[i+1].(cty.Value)
 	}
 	return cty.ObjectVal(all)
 }

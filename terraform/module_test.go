@@ -35,7 +35,7 @@ func readModule(dir string) (*module, error) {
 		if diags.HasErrors() {
 			return nil, diags
 		}
-		body := parsed.Body.(*hclsyntax.Body) //nolint:errcheck // that is what the parser makes of this syntax
+		body := parsed.Body.(*hclsyntax.Body)
 		for _, block := range body.Blocks {
 			key := strings.Join(append([]string{block.Type}, block.Labels...), ".")
 			switch block.Type {
@@ -374,7 +374,7 @@ func indexed(to hcl.Traversal) (name, output string) {
 	if _, is := to[2].(hcl.TraverseIndex); !is {
 		return "", ""
 	}
-	return to[1].(hcl.TraverseAttr).Name, to[3].(hcl.TraverseAttr).Name //nolint:errcheck // nothing else can stand there
+	return to[1].(hcl.TraverseAttr).Name, to[3].(hcl.TraverseAttr).Name
 }
 
 // output returns one output of each instance of a module that has a count.

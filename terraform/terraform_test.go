@@ -189,7 +189,7 @@ func TestMistakesAreFoundAndNamed(t *testing.T) {
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)
 			require.Contains(t, string(text), c.right)
-			require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), c.right, c.wrong, 1)), 0o600)) //nolint:gosec // the test's own
+			require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), c.right, c.wrong, 1)), 0o600))
 			require.ErrorContains(t, open(t, filepath.Join(dir, "region"), region(t, "us-east", "cockroach", database)).all(), c.want)
 		})
 	}

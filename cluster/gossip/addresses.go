@@ -41,7 +41,7 @@ func openAddressBook(file string, log *slog.Logger) *addressBook {
 	if file == "" {
 		return b
 	}
-	data, err := os.ReadFile(file) //nolint:gosec // in the node's own folder
+	data, err := os.ReadFile(file)
 	if err == nil {
 		err = json.Unmarshal(data, &b.nodes)
 	}

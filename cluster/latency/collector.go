@@ -83,7 +83,7 @@ func rowOf(r *state.Row, read int64) row {
 	}
 }
 
-func micros(n uint64) int64 { return int64(min(n, 1<<50)) } //nolint:gosec // bounded
+func micros(n uint64) int64 { return int64(min(n, 1<<50)) }
 
 // addReport applies a node's report of delivery times. The reply says from which row the node must continue. It
 // returns false if this node does not lead the shard.

@@ -61,7 +61,7 @@ func (d *testCollector) counted() (times []int, bad int) {
 	d.countReported(d.there)
 	for _, c := range d.aggregator.Drain() {
 		if c.What == slo.Delivery {
-			bad += int(c.Bad) //nolint:gosec // a few
+			bad += int(c.Bad)
 			c.Times.ForEach(func(value, count float64) bool {
 				for range int(count) {
 					times = append(times, int(1000*value+.5))

@@ -114,4 +114,4 @@ func (e exemplars) moveTo(m *logpb.Measurements) {
 	clear(e)
 }
 
-func unsigned(n int64) uint64 { return uint64(max(0, n)) } //nolint:gosec // not below 0
+func unsigned(n int64) uint64 { return uint64(max(0, n)) }

@@ -79,7 +79,7 @@ func (rec *Recorder) readFromLeader(
 		return err
 	}
 	q := &latencypb.RecordRequest{From: from, Upto: before, SingleShard: true}
-	q.Shard = uint32(shard) //nolint:gosec // a small number
+	q.Shard = uint32(shard)
 	return receiveRecord(ctx, conn, q, handle)
 }
 

@@ -85,7 +85,7 @@ type Recorder struct {
 	createdAt time.Time // a monotonic reading
 
 	// Set by Start.
-	ctx           context.Context //nolint:containedctx // ends with Close, after the last report
+	ctx           context.Context // ends with Close, after the last report
 	cancel        context.CancelFunc
 	stopReporting context.CancelFunc // ends the reports to leaders
 	reporting     sync.WaitGroup

@@ -69,8 +69,8 @@ func (r *reporter) reportOnce(ctx context.Context) (accepted int, err error) {
 	q := &latencypb.TellRequest{}
 	q.First, q.After, r.times = deliveries.timesAfter(r.reportedUpTo, maxReportedRows, r.times[:0])
 	ahead, uncertainty, _ := r.clock.Ahead(r.recorder.cfg.Now())
-	q.Skew = uint64(uncertainty.Microseconds()) //nolint:gosec // not below 0
-	before := int64(0)                          // the request has the difference of each time from the previous one
+	q.Skew = uint64(uncertainty.Microseconds())
+	before := int64(0) // the request has the difference of each time from the previous one
 	for _, at := range r.times {
 		if at != noClient {
 			at += ahead.Microseconds()
@@ -80,11 +80,11 @@ func (r *reporter) reportOnce(ctx context.Context) (accepted int, err error) {
 	}
 	after := r.reportedUpTo
 	err = r.send(ctx, q)
-	return int(int64(r.reportedUpTo - after)), err //nolint:gosec // below 0 if the leader wants earlier rows again
+	return int(int64(r.reportedUpTo - after)), err
 }
 
 func (r *reporter) send(ctx context.Context, q *latencypb.TellRequest) error {
-	q.Shard, q.Node = uint32(r.shard), r.recorder.cfg.Node //nolint:gosec // a small number
+	q.Shard, q.Node = uint32(r.shard), r.recorder.cfg.Node
 	sentAt := r.recorder.cfg.Now()
 	reply, err := r.recorder.askLeader(ctx, r.leader, q)
 	if err != nil {

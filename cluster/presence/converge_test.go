@@ -25,7 +25,7 @@ type guest struct {
 func TestWatchersHearHowEverybodyIs(t *testing.T) {
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			runRegions(t, three, func(t *testing.T, w *testRegions) { comeAndGo(t, w, rand.New(rand.NewPCG(seed, 0))) }) //nolint:gosec // the same in every run
+			runRegions(t, three, func(t *testing.T, w *testRegions) { comeAndGo(t, w, rand.New(rand.NewPCG(seed, 0))) })
 		})
 	}
 }

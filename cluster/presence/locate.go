@@ -133,8 +133,8 @@ func (s *service) Disconnect(ctx context.Context, q *presencepb.DisconnectReques
 		return nil, err
 	}
 	if q.GetLocalOnly() {
-		return &presencepb.DisconnectReply{Sessions: uint32(s.tracker.host.Disconnect(q.GetUser()))}, nil //nolint:gosec // a count
+		return &presencepb.DisconnectReply{Sessions: uint32(s.tracker.host.Disconnect(q.GetUser()))}, nil
 	}
 	n, err := s.tracker.Disconnect(ctx, s.tracker.cfg.Region, q.GetUser())
-	return &presencepb.DisconnectReply{Sessions: uint32(n)}, err //nolint:gosec // a count
+	return &presencepb.DisconnectReply{Sessions: uint32(n)}, err
 }

@@ -22,7 +22,7 @@ type publisher struct {
 	target  target
 	log     *slog.Logger
 	outbox  *outbox[*presencepb.Registration]
-	ctx     context.Context //nolint:containedctx // ends with the publisher
+	ctx     context.Context // ends with the publisher
 	cancel  context.CancelFunc
 
 	// Guarded by Tracker.mu.

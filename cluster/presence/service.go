@@ -72,7 +72,7 @@ type streamPeer interface {
 // acceptedStream is the receiving end of a stream: Send processes a request of the peer, and Recv returns the next reply
 // to it. It implements stream.
 type acceptedStream struct {
-	ctx    context.Context //nolint:containedctx // as a gRPC stream has one
+	ctx    context.Context // as a gRPC stream has one
 	log    *slog.Logger
 	from   streamPeer
 	outbox *outbox[*presencepb.Presence]

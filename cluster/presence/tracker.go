@@ -51,7 +51,7 @@ type Tracker struct {
 	dropped atomic.Uint64 // signals
 
 	// Set by Start.
-	ctx     context.Context //nolint:containedctx // ends with Close
+	ctx     context.Context // ends with Close
 	cancel  context.CancelFunc
 	nodes   ConnFunc // to nodes of this region
 	regions ConnFunc
@@ -213,7 +213,7 @@ func (tr *Tracker) Signal(users map[string][]string, s *presencepb.Signal) {
 }
 
 // CountDropped counts signals that the host has dropped.
-func (tr *Tracker) CountDropped(n int) { tr.dropped.Add(uint64(n)) } //nolint:gosec // a count
+func (tr *Tracker) CountDropped(n int) { tr.dropped.Add(uint64(n)) }
 
 // Dropped returns how many signals this node has dropped, because a queue was full or they had waited too long.
 func (tr *Tracker) Dropped() uint64 { return tr.dropped.Load() }

@@ -32,9 +32,9 @@ func encodeMisrouted(networks []MisroutedNetwork) *reportpb.Misrouted {
 	}
 	m := &reportpb.Misrouted{}
 	for i, n := range networks {
-		m.Clients += uint64(n.Clients) //nolint:gosec // a count
+		m.Clients += uint64(n.Clients)
 		if i < maxMisroutedNetworks {
-			m.Networks = append(m.Networks, &reportpb.MisroutedNetwork{Network: n.Network, Nearest: n.Nearest, Clients: uint64(n.Clients)}) //nolint:gosec // a count
+			m.Networks = append(m.Networks, &reportpb.MisroutedNetwork{Network: n.Network, Nearest: n.Nearest, Clients: uint64(n.Clients)})
 		}
 	}
 	return m
@@ -44,9 +44,9 @@ func encodeMisrouted(networks []MisroutedNetwork) *reportpb.Misrouted {
 func sumMisrouted(reports map[string]*reportpb.Node) *Misrouted {
 	sum := &Misrouted{}
 	for _, n := range reports {
-		sum.Clients += int(n.GetMisrouted().GetClients()) //nolint:gosec // a count
+		sum.Clients += int(n.GetMisrouted().GetClients())
 		for _, at := range n.GetMisrouted().GetNetworks() {
-			clients := int(at.GetClients()) //nolint:gosec // a count
+			clients := int(at.GetClients())
 			i := slices.IndexFunc(sum.Networks, func(m MisroutedNetwork) bool { return m.Network == at.GetNetwork() && m.Nearest == at.GetNearest() })
 			if i >= 0 {
 				sum.Networks[i].Clients += clients

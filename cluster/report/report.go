@@ -138,7 +138,7 @@ func (r *Reporter) Tell(ctx context.Context, _ *reportpb.TellRequest) (*reportpb
 }
 
 func (sources *Sources) status(ctx context.Context) *reportpb.Node {
-	n := &reportpb.Node{Sessions: uint32(sources.Self.Sessions())} //nolint:gosec // a count
+	n := &reportpb.Node{Sessions: uint32(sources.Self.Sessions())}
 	if err := sources.Self.Ready(); err != nil {
 		n.NotReady = err.Error()
 	}
@@ -164,7 +164,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	n.Certificates = encodeCertificates(sources.Certificates())
 	if sources.Backups != nil {
 		if b, ok := sources.Backups(); ok {
-			n.Backup = &reportpb.Backup{Name: b.Last.Name, Bytes: uint64(b.Last.Bytes), Every: int64(b.Every.Seconds())} //nolint:gosec // not negative
+			n.Backup = &reportpb.Backup{Name: b.Last.Name, Bytes: uint64(b.Last.Bytes), Every: int64(b.Every.Seconds())}
 			if b.Last.Name != "" {
 				n.Backup.Began = b.Last.Began.Unix()
 			}
@@ -191,7 +191,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 				n.Shards = append(n.Shards, &reportpb.Shard{Absent: true, Format: &reportpb.Format{}})
 			}
 			free, reserve := s.DiskSpace()
-			n.Disk = &reportpb.Disk{Free: free, Reserve: reserve, SlowPercent: uint32(sources.SlowPercent())} //nolint:gosec // 0 to 100
+			n.Disk = &reportpb.Disk{Free: free, Reserve: reserve, SlowPercent: uint32(sources.SlowPercent())}
 		}
 		at, format := s.Status(), s.Format()
 		n.NoVote = n.NoVote || !at.HasVote

@@ -35,7 +35,7 @@ func writeJSON(out io.Writer, value any) error {
 
 // writeFile creates a file and passes it to write.
 func writeFile(name string, write func(io.Writer) error) error {
-	f, err := os.Create(name) //nolint:gosec // the user names it
+	f, err := os.Create(name)
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func writeAtomically(file string, write func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	err = errors.Join(write(to), to.Chmod(0o644), to.Close()) //nolint:gosec // a page to be read by all
+	err = errors.Join(write(to), to.Chmod(0o644), to.Close())
 	if err == nil {
 		err = os.Rename(to.Name(), file)
 	}

@@ -26,7 +26,6 @@ the key, every user has to turn notifications on again. An existing file is neve
 			if err != nil {
 				return err
 			}
-			//nolint:gosec // the operator names it
 			f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)

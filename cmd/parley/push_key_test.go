@@ -13,10 +13,10 @@ func TestPushKeyIsNotReplaced(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "push.key")
 	made := parley(t, "push-key", "--out", file)
 	require.Zero(t, made.Code, made.Errors)
-	key, err := os.ReadFile(file) //nolint:gosec // of this test
+	key, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.NotZero(t, parley(t, "push-key", "--out", file).Code)
-	again, err := os.ReadFile(file) //nolint:gosec // of this test
+	again, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.Equal(t, key, again)
 }

@@ -74,7 +74,7 @@ func writeAlertmanagerRules(file string, cfg slorules.Config) error {
 	if err := slorules.WriteAlertmanager(&text, cfg); err != nil {
 		return err
 	}
-	old, err := os.ReadFile(file) //nolint:gosec // the user names it
+	old, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

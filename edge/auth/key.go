@@ -43,7 +43,7 @@ func ReadSecret(file string) ([]byte, error) {
 
 // ReadKey reads a key whose secret is in a file, like ReadSecret.
 func ReadKey(id, file string) (Key, error) {
-	data, err := os.ReadFile(file) //nolint:gosec // the operator names the file
+	data, err := os.ReadFile(file)
 	if err != nil {
 		return Key{}, fmt.Errorf("read secret: %w", err)
 	}

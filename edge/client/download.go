@@ -23,7 +23,7 @@ func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.R
 		ctx: ctx, cancel: cancel, client: c, web: &http.Client{Transport: httpTransport(&c.cfg)},
 		path: "/v1/conversations/" + conv.String() + "/files/" + id,
 	}
-	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil) //nolint:bodyclose // the caller closes it
+	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil)
 	if err != nil {
 		cancel()
 		d.web.CloseIdleConnections()

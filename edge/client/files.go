@@ -126,7 +126,7 @@ func (c *Client) askForFile(ctx context.Context, web *http.Client, method, path 
 	if answer.StatusCode < http.StatusBadRequest {
 		return answer, nil
 	}
-	defer answer.Body.Close() //nolint:errcheck // it is only read
+	defer answer.Body.Close()
 	problem := struct {
 		Code, Detail string
 		RetryMS      int64 `json:"retry_ms"`

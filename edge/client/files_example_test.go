@@ -18,7 +18,7 @@ func ExampleClient_Upload() {
 		if err != nil {
 			return err
 		}
-		defer file.Close() //nolint:errcheck // it is only read
+		defer file.Close()
 		info, err := file.Stat()
 		if err != nil {
 			return err

@@ -166,7 +166,7 @@ func (l *connection) get(web *http.Client, url, path string, answer any) error {
 	if err != nil {
 		return err
 	}
-	defer a.Body.Close() //nolint:errcheck // it was read
+	defer a.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(a.Body, 1<<20))
 	if err == nil && a.StatusCode != http.StatusOK {
 		err = fmt.Errorf("HTTP %s", a.Status)

@@ -22,7 +22,7 @@ import (
 // eventStream carries frames over HTTP where WebSockets are blocked: the server's as server-sent events, the client's
 // in requests.
 type eventStream struct {
-	ctx    context.Context //nolint:containedctx // ends with the stream
+	ctx    context.Context // ends with the stream
 	cancel context.CancelCauseFunc
 	web    *http.Client
 	base   string // URL of /v1/stream
@@ -89,7 +89,7 @@ func (s *eventStream) open(hello []byte) error {
 		s.lines.Buffer(nil, readLimit)
 		return nil
 	}
-	defer r.Body.Close() //nolint:errcheck // it was read
+	defer r.Body.Close()
 	var problem struct {
 		Code, Detail string
 		RetryMS      int64 `json:"retry_ms"`
@@ -155,7 +155,7 @@ func (s *eventStream) postFrames(body []byte) error {
 	if err != nil {
 		return err
 	}
-	defer r.Body.Close() //nolint:errcheck // it has no content
+	defer r.Body.Close()
 	if _, err := io.Copy(io.Discard, r.Body); err != nil {
 		return err
 	}

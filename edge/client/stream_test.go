@@ -52,7 +52,7 @@ func startNginx(t *testing.T, to string) (at string, cut func()) {
 	file := filepath.Join(dir, "nginx.conf")
 	require.NoError(t, os.WriteFile(file, []byte(config+"}\n"), 0o600))
 	start := func() *exec.Cmd {
-		c := exec.CommandContext(t.Context(), nginx, "-e", "stderr", "-c", file) //nolint:gosec // written above
+		c := exec.CommandContext(t.Context(), nginx, "-e", "stderr", "-c", file)
 		c.Stderr = t.Output()
 		require.NoError(t, c.Start())
 		return c

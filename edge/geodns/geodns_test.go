@@ -32,14 +32,14 @@ func TestWriteMatchesGoldenFiles(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, files, 2)
 	for _, file := range files {
-		got, err := os.ReadFile(file) //nolint:gosec // written above
+		got, err := os.ReadFile(file)
 		require.NoError(t, err)
 		got = []byte(strings.ReplaceAll(string(got), dir, "/etc/powerdns/pdns.d"))
 		golden := filepath.Join("testdata", filepath.Base(file))
 		if *update {
-			require.NoError(t, os.WriteFile(golden, got, 0o600)) //nolint:gosec // ours
+			require.NoError(t, os.WriteFile(golden, got, 0o600))
 		}
-		want, err := os.ReadFile(golden) //nolint:gosec // ours
+		want, err := os.ReadFile(golden)
 		require.NoError(t, err)
 		require.Equal(t, string(want), string(got))
 	}

@@ -23,7 +23,7 @@ type session struct{ Token, Page string }
 
 // setCookie sets a cookie that scripts cannot read. An empty value removes it.
 func setCookie(w http.ResponseWriter, name, value string, life time.Duration, site http.SameSite) {
-	c := &http.Cookie{Name: name, Value: value, Path: "/", MaxAge: int(life.Seconds()), HttpOnly: true, Secure: true, SameSite: site} //nolint:gosec // callers pass Lax or Strict
+	c := &http.Cookie{Name: name, Value: value, Path: "/", MaxAge: int(life.Seconds()), HttpOnly: true, Secure: true, SameSite: site}
 	if value == "" {
 		c.MaxAge = -1
 	}

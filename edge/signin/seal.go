@@ -57,7 +57,7 @@ func (s Sealer) Seal(purpose string, value any, life time.Duration) (string, err
 	if err != nil {
 		return "", fmt.Errorf("seal: %w", err)
 	}
-	return base64.RawURLEncoding.EncodeToString(s[0].Seal(nil, nil, text, []byte(purpose))), nil //nolint:gosec // the cipher adds a random nonce
+	return base64.RawURLEncoding.EncodeToString(s[0].Seal(nil, nil, text, []byte(purpose))), nil
 }
 
 // errSealed means that a value has expired, or was not sealed for this purpose.

@@ -84,7 +84,7 @@ func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 		refuse(w, wire.CodeInternal, err.Error())
 		return
 	}
-	http.Redirect(w, r, strings.TrimSuffix(to, "/")+acceptPath+"?ticket="+url.QueryEscape(sealed), http.StatusSeeOther) //nolint:gosec // to a region of the configuration
+	http.Redirect(w, r, strings.TrimSuffix(to, "/")+acceptPath+"?ticket="+url.QueryEscape(sealed), http.StatusSeeOther)
 }
 
 // accept takes over a session from the host of another region.

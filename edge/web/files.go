@@ -99,7 +99,7 @@ var compressors = sync.Pool{New: func() any {
 
 // compress returns content in the gzip format.
 func compress(content []byte) []byte {
-	z := compressors.Get().(*gzip.Writer) //nolint:errcheck,forcetypeassert // the pool has nothing else
+	z := compressors.Get().(*gzip.Writer)
 	defer compressors.Put(z)
 	var zipped bytes.Buffer
 	z.Reset(&zipped)

@@ -117,14 +117,14 @@ func (r *reader) integer(name string, low, high, def int64) int64 {
 // positive reads a required whole number of at least 1.
 func (r *reader) positive(name string) uint64 {
 	r.need(name)
-	return uint64(r.integer(name, 1, MaxInt, 0)) //nolint:gosec // from 0
+	return uint64(r.integer(name, 1, MaxInt, 0))
 }
 
 // number reads a count or a time. It returns 0 if the field is missing.
 func (r *reader) number(name string) int64 { return r.integer(name, 0, MaxInt, 0) }
 
 // optRe reads the re of a frame that may answer no request.
-func (r *reader) optRe() uint64 { return uint64(r.number("re")) } //nolint:gosec // from 0
+func (r *reader) optRe() uint64 { return uint64(r.number("re")) }
 
 // limit reads the size of a requested page.
 func (r *reader) limit() int { return int(r.integer("limit", 1, MaxPage, DefaultPage)) }

@@ -251,7 +251,7 @@ func (r *reader) stamp() event.Stamp {
 	r.need("n")
 	return event.Stamp{
 		TS:    r.number("ts"),
-		N:     uint16(r.integer("n", 0, 1<<16-1, 0)),            //nolint:gosec // within 16 bits
-		Epoch: uint16(r.integer("epoch", 0, event.MaxEpoch, 0)), //nolint:gosec // within 16 bits
+		N:     uint16(r.integer("n", 0, 1<<16-1, 0)),
+		Epoch: uint16(r.integer("epoch", 0, event.MaxEpoch, 0)),
 	}
 }

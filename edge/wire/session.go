@@ -190,7 +190,7 @@ func (f *Welcome) decode(r reader) *Error {
 	f.Region = r.str("region", anySize)
 	f.Home = r.str("home", anySize)
 	f.Node = r.str("node", anySize)
-	f.HeartbeatMS = int64(r.positive("heartbeat_ms")) //nolint:gosec // up to MaxInt
+	f.HeartbeatMS = int64(r.positive("heartbeat_ms"))
 	f.Conversations = objects(&r, "conversations", nested[Conversation])
 	f.More = r.boolean("more")
 	f.Limits = object(&r, "limits", r.opt("limits"), (*reader).limits)

@@ -39,7 +39,7 @@ func (a *Aggregate) addToBurst(start time.Time, took time.Duration, stage string
 		a.seconds = make(map[burstKey]Burst)
 	}
 	second := start.Second()
-	key := burstKey{stage: stage, magnitude: bits.Len64(uint64(took)), second: second} //nolint:gosec // not below 0
+	key := burstKey{stage: stage, magnitude: bits.Len64(uint64(took)), second: second}
 	b := a.seconds[key]
 	a.seconds[key] = Burst{First: second, Last: second, Count: b.Count + 1, Longest: max(b.Longest, took), Stage: stage}
 }

@@ -27,7 +27,7 @@ func (s *Sum) Add(m *logpb.Minute) error {
 			return err
 		}
 		aggregate.Bad += x.GetBad()
-		aggregate.Skew = max(aggregate.Skew, time.Duration(x.GetSkew())*time.Microsecond) //nolint:gosec // as it was written
+		aggregate.Skew = max(aggregate.Skew, time.Duration(x.GetSkew())*time.Microsecond)
 	}
 	return nil
 }

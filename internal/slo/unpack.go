@@ -13,7 +13,7 @@ func Unpack(m *logpb.Minute) ([]Aggregate, error) {
 	for i, x := range m.GetCells() {
 		aggregates[i] = Aggregate{
 			Minute: time.Unix(m.GetMinute()*60, 0).UTC(), What: x.GetWhat(), From: x.GetFrom(), To: x.GetTo(), Times: newSketch(), Bad: x.GetBad(),
-			Skew:   time.Duration(x.GetSkew()) * time.Microsecond, //nolint:gosec // as it was written
+			Skew:   time.Duration(x.GetSkew()) * time.Microsecond,
 			Bursts: unpackBursts(x.GetBursts()),
 		}
 		if err := aggregates[i].Times.DecodeAndMergeWith(x.GetTimes()); err != nil {

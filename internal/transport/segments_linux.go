@@ -13,7 +13,7 @@ func readTCPCounters(conn syscall.RawConn) (tcpCounters, error) {
 		infoErr error
 	)
 	err := conn.Control(func(fd uintptr) {
-		info, infoErr = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) //nolint:gosec // a descriptor
+		info, infoErr = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
 	})
 	if err := cmp.Or(err, infoErr); err != nil {
 		return tcpCounters{}, err

@@ -16,7 +16,7 @@ const maxHandshakes = 256
 type tlsListener struct {
 	net.Listener // accepts the connections without TLS
 	network      *TLSNetwork
-	ctx          context.Context //nolint:containedctx // ends with the listener
+	ctx          context.Context // ends with the listener
 	cancel       context.CancelFunc
 	running      sync.WaitGroup
 	slots        chan struct{} // one element for each handshake

@@ -78,7 +78,7 @@ func (d *Directory) findWords(ctx context.Context, words []string, limit int) ([
 		return nil, nil
 	}
 	return d.profiles(ctx, fanout.Numbers(len(d.shards)), func(int) *querypb.ProfilesQuery {
-		return &querypb.ProfilesQuery{Words: words, Limit: uint32(limit)} //nolint:gosec // a small count
+		return &querypb.ProfilesQuery{Words: words, Limit: uint32(limit)}
 	})
 }
 

@@ -31,7 +31,7 @@ func MatchUsers(name string, users []string) []string {
 // ignores the directory's visibility, and so does its error.
 func (bs *Bindings) ResolveUser(ctx context.Context, name string) (string, error) {
 	if event.CheckUser(name) != nil {
-		return name, nil //nolint:nilerr // nobody has it
+		return name, nil // nobody has it
 	}
 	q := &logpb.BindingsQuery{Name: name} // selects all spellings, bound or not
 	isExact := func(b *logpb.Binding) bool { return b.GetUser() == name }

@@ -35,7 +35,7 @@ func EncryptShard(
 		return nil, 0, err
 	}
 	if primary != keyring.Plaintext {
-		label := binary.BigEndian.AppendUint64(nil, uint64(began.Unix())) //nolint:gosec // it is only compared
+		label := binary.BigEndian.AppendUint64(nil, uint64(began.Unix()))
 		content, size = io.MultiReader(bytes.NewReader(label), content), size+labelBytes
 	}
 	return keys.EncryptObject(primary, content, size, associatedData(region, shard))

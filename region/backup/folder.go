@@ -75,11 +75,11 @@ func (f Folder) Replace(ctx context.Context, name, file string, content io.Reade
 		}
 	}
 	temp := filepath.Join(dir, prefix+"-"+rand.Text())
-	out, err := os.Create(temp) //nolint:gosec // the operator names the folder
+	out, err := os.Create(temp)
 	if err != nil {
 		return err
 	}
-	defer os.Remove(temp)                                      //nolint:errcheck // it is gone after a success
+	defer os.Remove(temp)
 	defer context.AfterFunc(ctx, func() { _ = out.Close() })() // ends the copy
 	n, err := io.Copy(out, content)
 	if err == nil && n != size {
@@ -114,7 +114,7 @@ func (f Folder) Files(region string, create bool) (files.Bucket, error) {
 	_, err := os.Stat(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		if !create {
-			return nil, nil //nolint:nilnil // as promised
+			return nil, nil
 		}
 		err = os.Mkdir(dir, 0o750)
 	}

@@ -112,7 +112,7 @@ func (s *Schedule) rewriteShard(ctx context.Context, x storedShard) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close() //nolint:errcheck // it was only read
+	defer c.Close()
 	if !c.hasSize(x.recorded) {
 		return fmt.Errorf("%d bytes, want %d: the backup is corrupt", c.size, x.recorded)
 	}

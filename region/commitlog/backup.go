@@ -166,7 +166,7 @@ func WriteBackup(dir, region string, shards int, copyOf CopyOf) (b Backup, err e
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(unfinished)) }()
 	b, err = PutBackup(region, shards, copyOf, func(name string, content io.Reader, _ int64) error {
-		f, err := os.Create(filepath.Join(unfinished, name)) //nolint:gosec // the operator names the folder
+		f, err := os.Create(filepath.Join(unfinished, name))
 		if err != nil {
 			return err
 		}

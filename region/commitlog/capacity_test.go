@@ -54,7 +54,7 @@ func BenchmarkCapacity(b *testing.B) {
 				var m runtime.MemStats
 				runtime.GC()
 				runtime.ReadMemStats(&m)
-				return int64(m.HeapAlloc) //nolint:gosec // far below
+				return int64(m.HeapAlloc)
 			}
 			before, held := size(), heap()
 			var answered sync.WaitGroup

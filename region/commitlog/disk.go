@@ -46,7 +46,7 @@ func makeDir(dir string) error {
 
 // writeFile writes a file atomically and durably.
 func writeFile(name string, data []byte) error {
-	f, err := os.Create(name + ".new") //nolint:gosec // the caller names it
+	f, err := os.Create(name + ".new")
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func writeFile(name string, data []byte) error {
 
 // syncDir makes the names in a folder durable.
 func syncDir(dir string) error {
-	f, err := os.Open(dir) //nolint:gosec // the caller names it
+	f, err := os.Open(dir)
 	if err != nil {
 		return err
 	}

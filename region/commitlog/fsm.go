@@ -88,7 +88,7 @@ func (s *Shard) recordWriteTimes(rows []*state.Row) {
 			continue
 		}
 		trace := added.Trace
-		elapsed := uint64(max(1, now-trace.GetAcceptedAt()-int64(trace.GetCommit()+trace.GetLink()))) //nolint:gosec // far from the limits
+		elapsed := uint64(max(1, now-trace.GetAcceptedAt()-int64(trace.GetCommit()+trace.GetLink())))
 		if event.RegionOf(added.Event.Origin) == s.region {
 			trace.Commit, trace.Leader = elapsed, s.name
 		} else {

@@ -39,7 +39,7 @@ type Leader struct {
 	LeaderView
 
 	term   uint64
-	ctx    context.Context //nolint:containedctx // ends with the leadership
+	ctx    context.Context // ends with the leadership
 	cancel context.CancelFunc
 
 	transfersEnded uint64 // Shard.transfersEnded before the Leader began
@@ -261,7 +261,7 @@ func (s *Shard) bootstrap(meta *logpb.Meta) error {
 	now := s.stamps.Now()
 	bootstrappedAt := time.UnixMilli(max(now.UnixMilli(), former.BootstrappedAt+1)) // a later bootstrap must have a later time
 	e := &logpb.Entry{Version: s.version(), Now: now.UnixMilli(), Bootstrap: &logpb.Bootstrap{
-		Origin: event.NewOrigin(s.region, bootstrappedAt), Shard: uint32(s.number), Shards: uint32(s.shards), FirstOrigin: former.FirstOrigin, Version: state.Version, //nolint:gosec // small counts
+		Origin: event.NewOrigin(s.region, bootstrappedAt), Shard: uint32(s.number), Shards: uint32(s.shards), FirstOrigin: former.FirstOrigin, Version: state.Version,
 	}}
 	data, err := e.MarshalVT()
 	if err != nil {

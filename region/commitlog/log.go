@@ -151,7 +151,7 @@ type Log struct {
 	manifest atomic.Pointer[manifest] // nil unless the log is sparse
 	writing  sync.Mutex               // serializes changes of shards and manifest
 	changing [maxShards]sync.Mutex    // held while a shard is added or dropped; taken before writing
-	closed   context.Context          //nolint:containedctx // ends with Close, and with it AddShard
+	closed   context.Context          // ends with Close, and with it AddShard
 	cancel   context.CancelFunc
 }
 
@@ -304,7 +304,7 @@ func (l *Log) Close() error {
 	l.cancel()
 	for i := range l.changing { // waits for AddShard and DropShard; later calls find the log closed
 		l.changing[i].Lock()
-		defer l.changing[i].Unlock() //nolint:gocritic // all are held until the log is closed
+		defer l.changing[i].Unlock() // all are held until the log is closed
 	}
 	shards := l.Shards()
 	errs := make([]error, len(shards))

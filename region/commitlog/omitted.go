@@ -19,9 +19,9 @@ const PlacementFile = "placement"
 
 // ReadPlacement returns the table in the PlacementFile of a directory, or nil if there is none.
 func ReadPlacement(dir string) (*logpb.Placement, error) {
-	data, err := os.ReadFile(filepath.Join(dir, PlacementFile)) //nolint:gosec // the configuration names the directory
+	data, err := os.ReadFile(filepath.Join(dir, PlacementFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

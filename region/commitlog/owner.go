@@ -46,7 +46,7 @@ func checkOwner(cfg Config) (known bool, err error) {
 
 // ownerOf returns the node to which the log in a directory belongs, or "" if that is unknown.
 func ownerOf(dir string) string {
-	data, _ := os.ReadFile(filepath.Join(dir, ownerFile)) //nolint:gosec // the configuration names the directory
+	data, _ := os.ReadFile(filepath.Join(dir, ownerFile))
 	if fields := strings.Fields(string(data)); len(fields) > 1 {
 		return fields[1]
 	}

@@ -118,9 +118,9 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 
 // readRecovery returns the recovery in progress in a folder, or nil.
 func readRecovery(dir string) (*recovery, error) {
-	data, err := os.ReadFile(filepath.Join(dir, recoveryFile)) //nolint:gosec // the folder that the configuration names
+	data, err := os.ReadFile(filepath.Join(dir, recoveryFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

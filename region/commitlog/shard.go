@@ -79,7 +79,7 @@ type Shard struct {
 	pendingSpace *semaphore.Weighted // counts the bytes of unanswered requests
 	running      sync.WaitGroup
 	stop         context.CancelFunc
-	stopped      context.Context //nolint:containedctx // ends with the shard, whatever the caller's context
+	stopped      context.Context // ends with the shard, whatever the caller's context
 	closing      sync.RWMutex    // read-locked while the state is in use, see acquire
 }
 

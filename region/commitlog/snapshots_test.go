@@ -29,7 +29,7 @@ type voters struct {
 	admittedAt uint64 // BootstrapPlan.Committed for voters that are admitted
 
 	t    testing.TB
-	ctx  context.Context //nolint:containedctx // ends when the test has taken so long that it would never end
+	ctx  context.Context // ends when the test has taken so long that it would never end
 	dir  string
 	conv event.Conv
 	said []string // accepted messages

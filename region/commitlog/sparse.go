@@ -40,9 +40,9 @@ func IsSparse(dir string) bool {
 // readManifest returns the manifest in a directory, or nil if the directory has no sparse log.
 func readManifest(dir string) (*manifest, error) {
 	name := filepath.Join(dir, manifestFile)
-	data, err := os.ReadFile(name) //nolint:gosec // the directory that the configuration names
+	data, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

@@ -46,7 +46,7 @@ func (c *candidate) lastIndex() uint64 { return max(c.applied, c.last.Index) }
 // bestCandidate returns the copy of a shard that loses the least, or nil if there is none.
 func bestCandidate(all []*candidate) (*candidate, error) {
 	if len(all) == 0 {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	first := all[0] // a voter's, if there is one
 	for _, c := range all {

@@ -41,7 +41,7 @@ func BenchmarkTailMemory(b *testing.B) {
 				fill(b, shard, conv, rows/members+10)
 				shard.shard.tail.reset(shard.LastRow())
 				write = func(conv event.Conv, i int) *logpb.Command {
-					return &logpb.Command{ReadMark: &logpb.ReadMark{Conv: conv[:], User: "user-" + strconv.Itoa(i%members), Upto: []*logpb.Pos{{Origin: origin, Seq: uint64(i/members + 3)}}}} //nolint:gosec // a count
+					return &logpb.Command{ReadMark: &logpb.ReadMark{Conv: conv[:], User: "user-" + strconv.Itoa(i%members), Upto: []*logpb.Pos{{Origin: origin, Seq: uint64(i/members + 3)}}}}
 				}
 			}
 			for i := range rows {

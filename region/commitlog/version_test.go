@@ -53,7 +53,7 @@ func TestVersionOutlastsCrash(t *testing.T) {
 	require.NoError(t, l.WaitLeadership(t.Context()))
 	room(t, l)
 
-	crashed := files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))}) //nolint:gosec // keeps all data
+	crashed := files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
 	s, err := state.Open(state.Config{Region: "us-east", Dir: filepath.Join(dir, shardDir(0), "state"), FS: crashed, Logger: discard})
 	require.NoError(t, err)
 	require.Equal(t, uint32(state.Version), s.Version())

@@ -256,7 +256,7 @@ type KeyHash [16]byte
 func HashKey(conv Conv, from, key string) KeyHash {
 	buf := make([]byte, 0, 16+2+MaxUser+MaxKey)
 	buf = append(buf, conv[:]...)
-	buf = binary.BigEndian.AppendUint16(buf, uint16(len(from))) //nolint:gosec // at most MaxUser
+	buf = binary.BigEndian.AppendUint16(buf, uint16(len(from)))
 	buf = append(buf, from...)
 	buf = append(buf, key...)
 	sum := sha256.Sum256(buf)

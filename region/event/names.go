@@ -64,12 +64,12 @@ func (c Conv) Shard(shards int) int {
 	if c.IsEncryptedDirect() { // a block in either conversation of two users holds in both
 		c, _ = c.DirectPair()
 	}
-	return int(xxhash.Sum64(c[:]) % uint64(shards)) //nolint:gosec // shards is at least 1
+	return int(xxhash.Sum64(c[:]) % uint64(shards))
 }
 
 // UserShard returns the shard of the log that contains a user's data, in a region with the given number of shards.
 func UserShard(user string, shards int) int {
-	return int(xxhash.Sum64String(user) % uint64(shards)) //nolint:gosec // shards is at least 1
+	return int(xxhash.Sum64String(user) % uint64(shards))
 }
 
 // NewRoom returns a random identifier for a new room.

@@ -35,7 +35,7 @@ func Unpack(packed int64, n uint16) Stamp {
 	if packed < 0 || packed > MaxTS {
 		return Stamp{TS: packed, N: n} // Check refuses it
 	}
-	return Stamp{TS: packed & (1<<epochBit - 1), N: n, Epoch: uint16(packed >> epochBit)} //nolint:gosec // at most MaxEpoch
+	return Stamp{TS: packed & (1<<epochBit - 1), N: n, Epoch: uint16(packed >> epochBit)}
 }
 
 // Next returns the smallest stamp after s. If N exceeds 65535, TS is increased.
@@ -44,7 +44,7 @@ func (s Stamp) Next() Stamp { return s.Plus(1) }
 // Plus returns the n-th stamp after s, or before s if n is negative.
 func (s Stamp) Plus(n int64) Stamp {
 	n += int64(s.N)
-	return Stamp{TS: s.TS + n>>16, N: uint16(n), Epoch: s.Epoch} //nolint:gosec // the lower 16 bits
+	return Stamp{TS: s.TS + n>>16, N: uint16(n), Epoch: s.Epoch}
 }
 
 // Compare returns -1, 0 or 1 if s is lower than, equal to or higher than t. It compares the epochs first. Both stamps

@@ -95,7 +95,7 @@ func (r *testRegion) say(conv event.Conv, text string) event.ID {
 // replicate writes the first event of region bb.
 func (r *testRegion) replicate(conv event.Conv, e *logpb.Event) {
 	r.t.Helper()
-	shard := uint32(conv.Shard(len(r.Shards()))) //nolint:gosec // a small number
+	shard := uint32(conv.Shard(len(r.Shards())))
 	for _, batch := range []*logpb.ReplicationBatch{{Reconciliation: &logpb.Reconciliation{Done: true}}, {Upto: 1, Items: []*logpb.ReplicationItem{{Event: e}}}} {
 		batch.Origin, batch.Shard = e.GetOrigin(), shard
 		result, err := r.ShardOf(conv).Replicate(r.t.Context(), batch)

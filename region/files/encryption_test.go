@@ -53,7 +53,7 @@ func download(ctx context.Context, f *Files, id string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	return io.ReadAll(content)
 }
 
@@ -540,7 +540,7 @@ func BenchmarkEncryption(b *testing.B) {
 		f := New(rpc.NewServer(), Config{
 			Region: us,
 			Bucket: NewFolder(b.TempDir(), 0),
-			Keys:   keyringtest.New(b, byte(key)), //nolint:gosec // 0 or 1
+			Keys:   keyringtest.New(b, byte(key)),
 			Logger: slog.New(slog.DiscardHandler),
 		})
 		write := func(b *testing.B) {

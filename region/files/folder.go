@@ -106,7 +106,7 @@ func (f *Folder) createTemp(to string, size int64) (*os.File, error) {
 	if err := f.check(); err != nil {
 		return nil, err
 	}
-	if usage, err := vfs.Default.GetDiskUsage(f.dir); err == nil && usage.AvailBytes < f.reserve+uint64(max(size, 0)) { //nolint:gosec // not negative
+	if usage, err := vfs.Default.GetDiskUsage(f.dir); err == nil && usage.AvailBytes < f.reserve+uint64(max(size, 0)) {
 		return nil, fmt.Errorf(
 			"%s: %d MiB free, but uploads must leave %d MiB free: free up space or use a larger disk",
 			f.dir, usage.AvailBytes>>20, f.reserve>>20)
@@ -119,7 +119,7 @@ func (f *Folder) createTemp(to string, size int64) (*os.File, error) {
 
 // syncDir makes the names in a folder durable.
 func syncDir(name string) error {
-	dir, err := os.Open(name) //nolint:gosec // a folder of this bucket
+	dir, err := os.Open(name)
 	if err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ type localObject struct {
 
 // localFile is an open file whose reads and writes return when a context ends. It is not for concurrent reads or writes.
 type localFile struct {
-	ctx    context.Context //nolint:containedctx // of the request that uses it
+	ctx    context.Context // of the request that uses it
 	calls  *calls
 	file   *os.File
 	buffer []byte // a call that hangs keeps it, and not the memory of its caller

@@ -49,7 +49,7 @@ func TestRequestsEndWhileTheFolderHangs(t *testing.T) {
 	}
 	require.NoError(t, content.Close())
 
-	writer, err := os.OpenFile(pipe, os.O_RDWR, 0) //nolint:gosec // of this test
+	writer, err := os.OpenFile(pipe, os.O_RDWR, 0)
 	require.NoError(t, err)
 	require.Eventually(t, func() bool { return len(folder.calls.running) == 0 }, time.Minute, time.Millisecond)
 	require.NoError(t, writer.Close())

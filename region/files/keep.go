@@ -214,7 +214,7 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 	if err != nil {
 		return err
 	}
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	// Today's date, because nodes remember the charges of past days.
 	d = description{File: d.File, User: x.owner(), Uploaded: f.cfg.Now().UnixMilli(), Convs: sorted(x.convsFor(f.cfg.Region))}
 	if err := f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {

@@ -75,7 +75,7 @@ var errPiecesChanged = fmt.Errorf("%w: another request is modifying the upload",
 
 // pieceReader reads the pieces of an upload one after the other.
 type pieceReader struct {
-	ctx     context.Context //nolint:containedctx // of the assembly that reads it
+	ctx     context.Context // of the assembly that reads it
 	vault   vault
 	pieces  []piece
 	onPiece func() // called for each piece that it begins

@@ -45,7 +45,7 @@ func (f *Files) measure(ctx context.Context, file event.File) (image.Point, erro
 	if err != nil {
 		return image.Point{}, err
 	}
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	return picture.Size(content, file.Size)
 }
 

@@ -20,7 +20,7 @@ import (
 
 func sample(t testing.TB, name string) []byte {
 	t.Helper()
-	content, err := os.ReadFile("testdata/" + name) //nolint:gosec // a name in a test
+	content, err := os.ReadFile("testdata/" + name)
 	require.NoError(t, err)
 	return content
 }

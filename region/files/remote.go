@@ -111,7 +111,7 @@ func (p *parts) Close() error {
 
 // remoteFile is the content of a file that is read from another region, without a copy.
 type remoteFile struct {
-	ctx    context.Context //nolint:containedctx // of the request that reads it
+	ctx    context.Context // of the request that reads it
 	cancel func()          // ends ctx, also while http.ServeContent is still reading
 	files  *Files
 	file   event.File

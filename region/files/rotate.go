@@ -138,7 +138,7 @@ func (v vault) keyOf(ctx context.Context, name string) (keyring.ID, error) {
 	if err != nil {
 		return 0, err
 	}
-	defer object.Close() //nolint:errcheck // it was only read
+	defer object.Close()
 	header, err := (&source{Object: object}).header()
 	key, hasHeader := keyring.StreamKey(header)
 	switch {
@@ -233,7 +233,7 @@ func (p *Pass) rewriteOrphan(ctx context.Context, name string, done func(former 
 // replace writes an object again with the primary key, unless it has that, and closes content. If the object other is
 // missing afterward, the file was removed meanwhile, and replace removes what it has written.
 func (p *Pass) replace(ctx context.Context, name string, content plaintext, other string, done func(keyring.ID)) error {
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	if content.key == p.primary {
 		return nil
 	}

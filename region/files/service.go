@@ -111,7 +111,7 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 	if err != nil {
 		return toStatus(err)
 	}
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	if !q.GetIsUsed() {
 		if err := s.files.checkUnpinned(to.Context(), file); err != nil {
 			return toStatus(err)
@@ -147,7 +147,7 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 func (s *service) Used(ctx context.Context, q *filespb.UsedRequest) (*filespb.UsedReply, error) {
 	conv, err := event.ConvFromBytes(q.GetConv())
 	if err != nil {
-		return &filespb.UsedReply{}, nil //nolint:nilerr // no message can have it
+		return &filespb.UsedReply{}, nil // no message can have it
 	}
 	err = s.files.checkUse(ctx, conv, q.GetId(), q.GetAskedRegions())
 	if errors.Is(err, ErrNotFound) {

@@ -56,7 +56,7 @@ func (f *Files) makeThumbnail(ctx context.Context, file event.File) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	data := make([]byte, file.Size)
 	if _, err := io.ReadFull(content, data); err != nil {
 		return nil, f.bucketError(err)

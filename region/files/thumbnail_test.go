@@ -38,7 +38,7 @@ func lateAPNG(t *testing.T) []byte {
 	data := bytes.Clone(out.Bytes()[:headerBytes])
 	comment := "tEXtComment\x00" + strings.Repeat("a", sniffBytes)
 	for _, chunk := range []string{comment, "acTL\x00\x00\x00\x02\x00\x00\x00\x00"} {
-		data = binary.BigEndian.AppendUint32(data, uint32(len(chunk)-4)) //nolint:gosec // it fits
+		data = binary.BigEndian.AppendUint32(data, uint32(len(chunk)-4))
 		data = binary.BigEndian.AppendUint32(append(data, chunk...), crc32.ChecksumIEEE([]byte(chunk)))
 	}
 	return append(data, out.Bytes()[headerBytes:]...)

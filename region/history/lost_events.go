@@ -31,7 +31,7 @@ func addLostEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query, 
 				Conv:   c.ID,
 				Origin: origin,
 				Seq:    next,
-				Stamp:  at.Plus(int64(next - seq)), //nolint:gosec // a difference
+				Stamp:  at.Plus(int64(next - seq)),
 				From:   lostSender,
 				Kind:   event.KindLost,
 			}
@@ -57,7 +57,7 @@ func addLostEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query, 
 		last = last.Max(e.Stamp)
 	}
 	for _, p := range upto {
-		addLost(p.Origin, p.Seq, last.Plus(int64(p.Seq))) //nolint:gosec // at most event.MaxSeq
+		addLost(p.Origin, p.Seq, last.Plus(int64(p.Seq)))
 	}
 	return Page{Events: events, More: !have.Covers(upto)}, nil
 }

@@ -278,7 +278,7 @@ func (p Page) ReplyCounts() []uint32 {
 	}
 	counts := make([]uint32, len(p.Events))
 	for i, e := range p.Events {
-		counts[i] = uint32(p.Replies[e.ID()]) //nolint:gosec // a count
+		counts[i] = uint32(p.Replies[e.ID()])
 	}
 	return counts
 }

@@ -34,7 +34,7 @@ func threadsOf(
 	}
 	for _, v := range views {
 		root := logpb.ToID(v.GetRoot())
-		v.Replies = max(v.GetReplies(), uint32(page.Replies[root])) //nolint:gosec // a count
+		v.Replies = max(v.GetReplies(), uint32(page.Replies[root]))
 		for _, older := range page.Threads {
 			if logpb.ToID(older.GetRoot()) == root {
 				addOlderReplies(v, older)

@@ -159,7 +159,7 @@ type StandbyProgress struct {
 // Progress counts the users of this region. Without a standby it returns nil.
 func (s *Standby) Progress(ctx context.Context) (*StandbyProgress, error) {
 	if s.standby == "" {
-		return nil, nil //nolint:nilnil // there is no standby
+		return nil, nil
 	}
 	if last := s.progress.Load(); last != nil && time.Since(last.at) < progressAge {
 		return last.StandbyProgress, nil

@@ -28,7 +28,7 @@ func ReadKeys(file string) (Keys, error) {
 
 // Create writes a new key file that only its owner can read. It fails if the file exists.
 func (ks Keys) Create(file string) error {
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // the operator names it
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}

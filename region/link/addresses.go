@@ -26,7 +26,7 @@ type addressRotation struct {
 	connectedAt time.Time
 	unreachable bool // no address answers
 	// reachable ends when unreachable is next set. It is nil until a request needs it.
-	reachable    context.Context //nolint:containedctx // a lifetime
+	reachable    context.Context // a lifetime
 	endReachable context.CancelFunc
 }
 

@@ -24,7 +24,7 @@ func TestOneAlarmTellsOfARegionWhoseClockIsAhead(t *testing.T) {
 		t.Helper()
 		for i := range 100 {
 			e := &event.Event{
-				Conv: event.NewRoom(), Origin: region + ".1", Seq: 1, Stamp: event.Stamp{TS: now.Add(ahead).UnixMilli(), Epoch: uint16(i)}, //nolint:gosec // small
+				Conv: event.NewRoom(), Origin: region + ".1", Seq: 1, Stamp: event.Stamp{TS: now.Add(ahead).UnixMilli(), Epoch: uint16(i)},
 				From: "ann", Key: fmt.Sprint(i), Kind: event.KindMessage, Text: "hello",
 			}
 			require.NoError(t, r.check([]*logpb.ReplicationItem{{Event: logpb.FromEvent(e)}}))

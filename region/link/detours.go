@@ -95,7 +95,7 @@ func (d detour) newPath(to string, nodes int, pace *pace) (*path, error) {
 		labels[i] = fmt.Sprintf("node %d of %s via %s", i+1, to, d.via.to)
 	}
 	network := transport.Through(links.cfg.Network, func(ctx context.Context, label string) (net.Conn, error) {
-		skip := uint32(slices.Index(labels, label)) //nolint:gosec // a small index
+		skip := uint32(slices.Index(labels, label))
 		return dialTunnel(ctx, d.via.direct.conn, &linkpb.TunnelRequest{Region: links.probeSender(), To: to, Skip: skip}, label)
 	})
 	return newPath(network, to, d.via.to, labels, pace)

@@ -330,7 +330,7 @@ func (l *Links) Erase(ctx context.Context, name, user string, onlyCount bool) (i
 	}
 	defer cancel()
 	reply, err := p.client.Erase(ctx, &linkpb.EraseRequest{User: user, OnlyCount: onlyCount})
-	return int(reply.GetEvents()), p.fromStatus(err) //nolint:gosec // a count
+	return int(reply.GetEvents()), p.fromStatus(err)
 }
 
 // LastRows implements peers.Links.
@@ -421,7 +421,7 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 	request := &linkpb.PageRequest{
 		Conv: conv[:], Forward: q.Forward, After: logpb.FromCursor(q.After), Upto: logpb.FromCursor(q.Upto), Bounded: q.Upto != nil,
 		BeforeTs: q.BeforeAt.Stamp.Packed(), BeforeN: uint32(q.BeforeAt.Stamp.N), BeforeOrigin: q.BeforeAt.Origin,
-		Limit: uint32(q.Limit), Bytes: uint32(q.Bytes), AskedRegions: q.AskedRegions, LocalOnly: q.LocalOnly, //nolint:gosec // small positive numbers
+		Limit: uint32(q.Limit), Bytes: uint32(q.Bytes), AskedRegions: q.AskedRegions, LocalOnly: q.LocalOnly,
 		ThreadOrigin: q.Thread.Origin, ThreadSeq: q.Thread.Seq, CountReplies: q.CountReplies, Messages: logpb.FromIDs(q.Messages),
 	}
 	request.Region, request.Zones = p.ownRegion()

@@ -185,7 +185,7 @@ func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string,
 	ctx, stop := context.WithTimeout(ctx, heardTimeout)
 	defer stop()
 	heard, err := p.client.Heard(ctx, &linkpb.HeardRequest{
-		Region: r.Name(), Shard: uint32(w.shard), Shards: uint32(len(r.Shards())), //nolint:gosec // small counts
+		Region: r.Name(), Shard: uint32(w.shard), Shards: uint32(len(r.Shards())),
 		Lost: lost,
 	})
 	if err != nil || heard.GetOrigin() == "" {

@@ -29,7 +29,7 @@ type peer struct {
 	clock   slo.Clock // how far the clock of the node that answers is ahead of this node's
 	conn    *router
 	client  linkpb.RegionClient
-	ctx     context.Context //nolint:containedctx // ends with the link to the region
+	ctx     context.Context // ends with the link to the region
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 

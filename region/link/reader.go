@@ -183,7 +183,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	defer cancel()
 	via := r.peer.conn.route().via // the stream ends when the route changes
 	stream, rows, err := r.peer.startReading(readCtx, &linkpb.ReadRequest{
-		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), //nolint:gosec // small counts
+		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones,
 	})
 	if err != nil {
@@ -261,7 +261,7 @@ func (r *reader) writeItems(ctx context.Context, rows *linkpb.Rows, upto uint64,
 		if !slices.ContainsFunc(items, (*logpb.ReplicationItem).GetReconcile) { // a batch with Reconcile must not be divided
 			n = countForEntry(items)
 		}
-		batch := &logpb.ReplicationBatch{Origin: rows.GetOrigin(), Shard: uint32(r.shard), After: rows.GetAfter(), Upto: rows.GetAfter(), Items: items[:n]} //nolint:gosec // a small count
+		batch := &logpb.ReplicationBatch{Origin: rows.GetOrigin(), Shard: uint32(r.shard), After: rows.GetAfter(), Upto: rows.GetAfter(), Items: items[:n]}
 		if items = items[n:]; len(items) == 0 {
 			batch.Upto = upto
 		}

@@ -38,7 +38,7 @@ func (r *reader) sendPositions(ctx context.Context, stopReading func(), sent *lo
 		}
 		if err == nil && position.GetRow() != sent.GetRow() {
 			_, err = r.peer.client.Reached(ctx, &linkpb.ReachedRequest{
-				Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), //nolint:gosec // small counts
+				Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
 				Origin: position.GetOrigin(), Row: position.GetRow(),
 			})
 		}

@@ -75,7 +75,7 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 	}
 	stream, err := r.peer.client.Compare(ctx, &linkpb.CompareRequest{
 		Zones:  r.zones,
-		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), Origin: &formerOrigin, //nolint:gosec // small counts
+		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), Origin: &formerOrigin,
 		Lost: r.lost,
 	})
 	if err != nil {
@@ -122,7 +122,7 @@ func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBa
 	if err := r.check(items); err != nil {
 		return err
 	}
-	batch := &logpb.ReplicationBatch{Origin: source.GetOrigin(), Shard: uint32(r.shard), Items: items, Reconciliation: &logpb.Reconciliation{Done: isLast}} //nolint:gosec // a small count
+	batch := &logpb.ReplicationBatch{Origin: source.GetOrigin(), Shard: uint32(r.shard), Items: items, Reconciliation: &logpb.Reconciliation{Done: isLast}}
 	batch.Reconciliation.Zones = r.zones
 	batch.Reconciliation.KeepsPosition = r.lost != ""
 	if isLast {

@@ -49,7 +49,7 @@ func (rc *RoamingClient) Close(c CloseError) error {
 		return nil
 	}
 	defer rc.sending.Unlock()
-	return rc.stream.Send(&linkpb.RelayedFrames{Close: uint32(c.Code), Reason: c.Reason, Draining: c.Draining}) //nolint:gosec // a close code
+	return rc.stream.Send(&linkpb.RelayedFrames{Close: uint32(c.Code), Reason: c.Reason, Draining: c.Draining})
 }
 
 // closeTrailer is the gRPC trailer with the arguments of Close: code, reason, and whether the node drains.
@@ -77,7 +77,7 @@ type Relay struct {
 	peer        *peer
 	conn        *relayConn
 	stream      grpc.BidiStreamingClient[linkpb.RelayedFrames, linkpb.RelayedFrames]
-	ctx         context.Context //nolint:containedctx // of the stream
+	ctx         context.Context // of the stream
 	cancel      context.CancelFunc
 	firstFrames [][]byte // the answer to the hello, until Receive has returned it
 }

@@ -63,7 +63,7 @@ func (l *Links) Confirm(
 	ctx context.Context, name string, number, count int, upto *logpb.LinkPosition,
 ) (end *logpb.LinkPosition, err error) {
 	q := &linkpb.ConfirmRequest{Region: event.RegionOf(upto.GetOrigin()), Origin: upto.GetOrigin(), Row: upto.GetRow()}
-	q.Shard, q.Shards = uint32(number), uint32(count) //nolint:gosec // small counts
+	q.Shard, q.Shards = uint32(number), uint32(count)
 	err = l.callRegion(ctx, name, func(ctx context.Context, client linkpb.RegionClient) (err error) {
 		end, err = client.Confirm(ctx, q)
 		return err

@@ -30,7 +30,7 @@ type route struct {
 	since time.Time
 	// replaced ends when the router chooses another path. ended follows at once if this one is broken, and otherwise
 	// after routeDrainTime. Their cause is ErrRerouted, unless the link is closed.
-	replaced, ended context.Context //nolint:containedctx // the lifetime of the route
+	replaced, ended context.Context // the lifetime of the route
 	replace, end    context.CancelCauseFunc
 }
 
@@ -98,7 +98,7 @@ func (r *router) NewStream(
 type routedStream struct {
 	grpc.ClientStream
 
-	ctx context.Context //nolint:containedctx // of the stream
+	ctx context.Context // of the stream
 }
 
 // RecvMsg implements grpc.ClientStream.

@@ -250,7 +250,7 @@ func (s *Service) Erase(ctx context.Context, q *linkpb.EraseRequest) (*linkpb.Er
 		return nil, err
 	}
 	n, err := s.region.Eraser.EraseLocal(ctx, q.GetUser(), q.GetOnlyCount())
-	return &linkpb.EraseReply{Events: uint64(n)}, toStatus(err) //nolint:gosec // a count
+	return &linkpb.EraseReply{Events: uint64(n)}, toStatus(err)
 }
 
 // Arrived implements the gRPC service. It returns how far this region has processed a move.
@@ -269,7 +269,7 @@ func (s *Service) Arrived(ctx context.Context, q *linkpb.ArrivedRequest) (*linkp
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	reply := &linkpb.ArrivedReply{HomeApplied: a.HomeApplied, Backfilling: uint32(a.Backfilling)} //nolint:gosec // a count
+	reply := &linkpb.ArrivedReply{HomeApplied: a.HomeApplied, Backfilling: uint32(a.Backfilling)}
 	for conv, heads := range a.Complete {
 		reply.Complete = append(reply.Complete, &linkpb.CompleteConversation{Conv: conv[:], Heads: logpb.FromCursor(heads)})
 	}

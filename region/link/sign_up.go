@@ -26,7 +26,7 @@ func (l *Links) SignUp(ctx context.Context, name string, shard int) (*logpb.Sign
 	}
 	defer cancel()
 	reply, err := p.client.SignUp(ctx, &logpb.SignUpRequest{
-		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())), //nolint:gosec // small
+		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())),
 	})
 	return reply, p.fromStatus(err)
 }
@@ -59,7 +59,7 @@ func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 	silenceTimer := time.AfterFunc(maxSilence, cancel)
 	defer silenceTimer.Stop()
 	stream, err := p.client.Compare(ctx, &linkpb.CompareRequest{
-		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())), //nolint:gosec // small
+		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())),
 		Lost: noRegion,
 	})
 	if err != nil {

@@ -46,7 +46,7 @@ func (s *Service) traceOf(shard int, r *state.EventAdded) *logpb.DeliveryTrace {
 	if s.LeaderClockAhead != nil {
 		ahead, uncertainty := s.LeaderClockAhead(shard)
 		trace.AcceptedAt -= ahead.Microseconds()
-		trace.Skew = uint64(uncertainty.Microseconds()) //nolint:gosec // not below 0
+		trace.Skew = uint64(uncertainty.Microseconds())
 	}
 	return trace
 }
@@ -89,8 +89,8 @@ func (p *peer) addLinkTimes(items []*logpb.ReplicationItem) {
 			continue
 		}
 		trace.AcceptedAt -= ahead.Microseconds()
-		trace.Link = uint64(max(0, now.UnixMicro()-trace.GetAcceptedAt()-int64(trace.GetCommit()))) //nolint:gosec // far from the limits
-		trace.Skew += uint64(uncertainty.Microseconds())                                            //nolint:gosec // not below 0
+		trace.Link = uint64(max(0, now.UnixMicro()-trace.GetAcceptedAt()-int64(trace.GetCommit())))
+		trace.Skew += uint64(uncertainty.Microseconds())
 	}
 }
 

@@ -41,14 +41,14 @@ type meteredConn struct {
 // Read implements net.Conn.
 func (c *meteredConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	c.meter.received.Add(uint64(max(0, n))) //nolint:gosec // not below 0
+	c.meter.received.Add(uint64(max(0, n)))
 	return n, err
 }
 
 // Write implements net.Conn.
 func (c *meteredConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
-	c.meter.sent.Add(uint64(max(0, n))) //nolint:gosec // not below 0
+	c.meter.sent.Add(uint64(max(0, n)))
 	return n, err
 }
 

@@ -140,7 +140,7 @@ func (l *Links) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net
 	ctx, cancel := context.WithTimeout(ctx, tunnelOpenTimeout)
 	defer cancel()
 	addresses := p.conn.direct.addresses.fromConnected()
-	first := int(q.GetSkip() % uint32(len(addresses))) //nolint:gosec // a small count
+	first := int(q.GetSkip() % uint32(len(addresses)))
 	network := transport.DialFunc(p.conn.meter.dial)
 	return (&addressRotation{network: network, addresses: addresses, next: first}).Dial(ctx, "")
 }

@@ -59,7 +59,7 @@ func (r *testRegion) waitForNotice(conv event.Conv, user string, isWanted func(*
 // setQuiet begins quiet hours that end in an hour.
 func (r *testRegion) setQuiet(user string) {
 	now := r.cfg.Now().UTC()
-	minute := uint32(now.Hour()*60 + now.Minute()) //nolint:gosec // of a day
+	minute := uint32(now.Hour()*60 + now.Minute())
 	r.change(&logpb.NotificationChange{User: user, Quiet: &logpb.QuietHours{From: (minute + 1380) % 1440, To: (minute + 60) % 1440, Zone: "UTC"}})
 }
 
@@ -153,7 +153,7 @@ func TestMentionFromBeforeALongCutNotifiesWhenItArrives(t *testing.T) {
 	items := make([]*logpb.ReplicationItem, 1+MaxCount)
 	for i := range items {
 		e := &event.Event{
-			Conv: room, Origin: origin, Seq: uint64(i) + 1, Stamp: event.Stamp{TS: r.cfg.Now().Add(-time.Minute).UnixMilli()}, //nolint:gosec // small
+			Conv: room, Origin: origin, Seq: uint64(i) + 1, Stamp: event.Stamp{TS: r.cfg.Now().Add(-time.Minute).UnixMilli()},
 			From: "ann", Key: event.NewRoom().String(), Kind: event.KindMessage, Text: "noise",
 		}
 		if i == 0 {

@@ -36,7 +36,7 @@ func (w *worker) lastRowBefore(l commitlog.LeaderView, since int64) (uint64, err
 	for end > oldest {
 		start, found := max(oldest, end-min(end, firstRowsStep)), uint64(0)
 		for at := start; at < end; {
-			rows, err := l.Rows(at, int(end-at)) //nolint:gosec // at most firstRowsStep
+			rows, err := l.Rows(at, int(end-at))
 			if err != nil || len(rows) == 0 {
 				return end, err
 			}

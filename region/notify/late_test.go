@@ -18,7 +18,7 @@ func (r *testRegion) arrive(conv event.Conv, origin string, ago time.Duration, t
 	items := make([]*logpb.ReplicationItem, len(texts))
 	for i, text := range texts {
 		items[i] = &logpb.ReplicationItem{Event: logpb.FromEvent(&event.Event{
-			Conv: conv, Origin: origin, Seq: uint64(i) + 1, //nolint:gosec // small
+			Conv: conv, Origin: origin, Seq: uint64(i) + 1,
 			Stamp: event.Stamp{TS: r.cfg.Now().Add(-ago).UnixMilli() + int64(i)},
 			From:  "ann", Key: event.NewRoom().String(), Kind: event.KindMessage, Text: text, Mentions: []string{"bob"},
 		})}

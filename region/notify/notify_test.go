@@ -117,7 +117,7 @@ func (r *testRegion) say(conv event.Conv, text string, mentions ...string) event
 // replicate writes a batch from another region to the shard of conv.
 func (r *testRegion) replicate(conv event.Conv, batch *logpb.ReplicationBatch) {
 	r.t.Helper()
-	batch.Shard = uint32(conv.Shard(len(r.Shards()))) //nolint:gosec // a small number
+	batch.Shard = uint32(conv.Shard(len(r.Shards())))
 	result, err := r.ShardOf(conv).Replicate(r.t.Context(), batch)
 	require.NoError(r.t, err)
 	require.Nil(r.t, result.Refusal)
@@ -272,7 +272,7 @@ func TestQuietHoursDelayNotifications(t *testing.T) {
 	r.startFirst()
 	phone := r.subscribe("bob")
 	now := time.Now().UTC()
-	minute := uint32(now.Hour()*60 + now.Minute()) //nolint:gosec // of a day
+	minute := uint32(now.Hour()*60 + now.Minute())
 	r.change(&logpb.NotificationChange{User: "bob", Quiet: &logpb.QuietHours{From: (minute + 1380) % 1440, To: (minute + 60) % 1440, Zone: "UTC"}})
 	r.say(conv, "one")
 	r.say(conv, "two")

@@ -102,7 +102,7 @@ func (p *Push) send(
 	}, &webpush.Options{
 		HTTPClient: p.client, Subscriber: p.contact, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
 		TTL: int(ttl.Seconds()), Topic: base64.RawURLEncoding.EncodeToString(conv[:]), Urgency: urgency,
-		RecordSize: uint32(size), //nolint:gosec // a few thousand
+		RecordSize: uint32(size),
 	})
 	if errors.Is(err, errNotPublic) {
 		return fmt.Errorf("%w: %w", errRefused, err)

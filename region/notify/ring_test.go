@@ -61,7 +61,7 @@ func TestCallRingsOnlyThoseWhoWantIt(t *testing.T) {
 	for _, user := range silent {
 		received = append(received, r.subscribe(user).Received)
 	}
-	muted, minute := convs["muted"], uint32(time.Now().Unix()/60) //nolint:gosec // positive
+	muted, minute := convs["muted"], uint32(time.Now().Unix()/60)
 	r.change(&logpb.NotificationChange{User: "muted", Level: "none", Conv: muted[:]})
 	quiet := &logpb.QuietHours{From: (minute - 60) % 1440, To: (minute + 60) % 1440, Zone: "UTC"}
 	r.change(&logpb.NotificationChange{User: "quiet", Quiet: quiet})

@@ -32,7 +32,7 @@ type vapidToken struct {
 // Do implements webpush.HTTPClient.
 func (c *vapidClient) Do(r *http.Request) (*http.Response, error) {
 	r.Header.Set("Authorization", c.reuse(r.URL.Scheme+"://"+r.URL.Host, r.Header.Get("Authorization")))
-	return c.client.Do(r) //nolint:gosec // hosts.client checks the address
+	return c.client.Do(r)
 }
 
 // reuse returns the current token for a push service. If there is none, fresh becomes that token.

@@ -142,7 +142,7 @@ type mailpitMessage struct {
 }
 
 func (m mailbox) get(path string, into any) bool {
-	response, err := http.Get(m.url + path) //nolint:noctx // a server of this test
+	response, err := http.Get(m.url + path)
 	if err != nil {
 		return false
 	}
@@ -164,7 +164,7 @@ func (m mailbox) wait(n int) (latest mailpitMessage) {
 func TestDigestsArriveAtARealMailServer(t *testing.T) {
 	slowtest.Mark(t, "check-notifications")
 	address := func() string {
-		l, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // closed at once
+		l, err := net.Listen("tcp", "127.0.0.1:0")
 		require.NoError(t, err)
 		defer func() { require.NoError(t, l.Close()) }()
 		return l.Addr().String()

@@ -14,17 +14,17 @@ func FromViews(views []*state.View) []*View {
 			continue
 		}
 		x := &View{
-			Id: v.ID[:], Kind: v.Kind, Name: v.Name, Topic: v.Topic, Members: uint32(v.MemberCount), DirectMembers: logpb.FromMembers(v.DirectMembers), //nolint:gosec // a count
+			Id: v.ID[:], Kind: v.Kind, Name: v.Name, Topic: v.Topic, Members: uint32(v.MemberCount), DirectMembers: logpb.FromMembers(v.DirectMembers),
 			Head: logpb.FromCursor(v.Head), HistoryStart: logpb.FromCursor(v.HistoryStart), HistoryRegion: v.HistoryRegion, NeedsBackfill: v.NeedsBackfill, NeedsReplica: v.NeedsReplica, IsKept: v.IsKept, HistoryStartTs: v.HistoryStartStamp.Packed(), HistoryStartN: uint32(v.HistoryStartStamp.N),
 			ActiveTs: v.Active.Packed(), ActiveN: uint32(v.Active.N), Read: logpb.FromCursor(v.Read), Role: v.Role, Hidden: v.Hidden, HasBlocked: v.HasBlocked, IsBlocked: v.IsBlocked,
 			Zone: v.Zone, Settings: v.Settings,
 		}
 		x.RetentionDays, x.ExpiredBefore = v.RetentionDays, v.ExpiredBefore
 		if u := v.Unread; u != nil {
-			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More} //nolint:gosec // counts
+			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More}
 
-			x.Unread.InThreads = uint32(u.InThreads)                 //nolint:gosec // a count
-			x.Unread.MentionsInThreads = uint32(u.MentionsInThreads) //nolint:gosec // a count
+			x.Unread.InThreads = uint32(u.InThreads)
+			x.Unread.MentionsInThreads = uint32(u.MentionsInThreads)
 		}
 		if v.Last != nil {
 			x.Last = logpb.FromEvent(v.Last)

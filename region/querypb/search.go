@@ -12,7 +12,7 @@ import (
 func FromSearch(s commitlog.Search) *SearchQuery {
 	return &SearchQuery{
 		User: s.User, Query: s.Query, Convs: fromConvs(s.Convs), Best: s.Best, After: s.After,
-		Limit: uint32(max(0, s.Limit)), AskedRegions: s.AskedRegions, //nolint:gosec // a count
+		Limit: uint32(max(0, s.Limit)), AskedRegions: s.AskedRegions,
 	}
 }
 

@@ -284,7 +284,7 @@ func (a *attempt) eachPage(
 		for number := range a.own.Shards {
 			q.Start = nil
 			for more := true; more; {
-				request := &querypb.RemovalRequest{Step: step, Shard: uint32(number), Page: q} //nolint:gosec // small
+				request := &querypb.RemovalRequest{Step: step, Shard: uint32(number), Page: q}
 				reply, err := a.ask(ctx, name, request)
 				if err == nil {
 					err = visit(name, reply)

@@ -47,7 +47,7 @@ func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
 		Scope:  q.Scope,
 		Text:   q.Text,
 		After:  after.position,
-		Limit:  uint32(min(cmp.Or(max(q.Limit, 0), maxPage), maxPage)), //nolint:gosec // at most maxPage
+		Limit:  uint32(min(cmp.Or(max(q.Limit, 0), maxPage), maxPage)),
 		User:   q.User,
 		Region: r.cfg.Region,
 		Zones:  r.cfg.Zones.Names(),

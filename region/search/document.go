@@ -19,9 +19,9 @@ const placeBytes = 10
 // placeOf returns the place of a message in the index of its conversation, which has the latest message first. A place is the
 // stamp, and two bytes of a hash that tell messages of other regions or epochs apart.
 func placeOf(e *event.Event) []byte {
-	p := binary.BigEndian.AppendUint64(make([]byte, 0, placeBytes), ^(uint64(e.Stamp.TS)<<16 | uint64(e.Stamp.N))) //nolint:gosec // not negative
+	p := binary.BigEndian.AppendUint64(make([]byte, 0, placeBytes), ^(uint64(e.Stamp.TS)<<16 | uint64(e.Stamp.N)))
 	hash := xxhash.Sum64String(e.Origin) ^ uint64(e.Stamp.Epoch)*0x9e3779b97f4a7c15
-	return binary.BigEndian.AppendUint16(p, uint16(hash>>48)) //nolint:gosec // the upper 16 bits
+	return binary.BigEndian.AppendUint16(p, uint16(hash>>48))
 }
 
 // timePrefix returns the bytes with which the places of all messages of a time begin, in Unix milliseconds. Earlier messages
@@ -144,7 +144,7 @@ func (d *document) terms() []term {
 		text, from := order[begin].text, len(places)
 		places = binary.AppendUvarint(places, uint64(len(d.words)))
 		for ; begin < len(order) && order[begin].text == text; begin++ {
-			places = binary.AppendUvarint(places, uint64(order[begin].at)) //nolint:gosec // not negative
+			places = binary.AppendUvarint(places, uint64(order[begin].at))
 		}
 		terms = append(terms, term{text, places[from:len(places):len(places)]})
 	}
@@ -154,11 +154,11 @@ func (d *document) terms() []term {
 // addPlaces puts a word at its places among the words of a document, which it returns. The others are empty.
 func addPlaces(words []string, word string, places []byte) ([]string, error) {
 	count, n := binary.Uvarint(places)
-	if n <= 0 || count > maxDocumentWords || len(words) > 0 && len(words) != int(count) { //nolint:gosec // checked
+	if n <= 0 || count > maxDocumentWords || len(words) > 0 && len(words) != int(count) {
 		return nil, errDamaged
 	}
 	if len(words) == 0 {
-		words = slices.Grow(words, int(count))[:count] //nolint:gosec // checked
+		words = slices.Grow(words, int(count))[:count]
 		clear(words)
 	}
 	for places = places[n:]; len(places) > 0; places = places[n:] {

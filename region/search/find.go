@@ -159,7 +159,7 @@ func (h *hit) message(r state.Reader, user string) (*commitlog.FoundMessage, err
 		return nil, err
 	}
 	if err := r.CheckMember(h.conv, user); errors.As(err, new(*state.Refusal)) {
-		return nil, nil //nolint:nilnil // there is none for this user
+		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}

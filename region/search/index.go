@@ -54,7 +54,7 @@ type index struct {
 	meta   atomic.Pointer[meta]
 	damage atomic.Pointer[error] // what a reader or Pebble has found damaged, or nil
 
-	inUse  context.Context //nolint:containedctx // ends before the index is closed, and with it a purge
+	inUse  context.Context // ends before the index is closed, and with it a purge
 	endUse context.CancelFunc
 }
 
@@ -298,7 +298,7 @@ func (b *batch) commit(m meta) error {
 func (x *index) document(key []byte) (*document, error) {
 	value, closer, err := x.db.Get(key)
 	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

@@ -89,7 +89,7 @@ func BenchmarkLargeIndex(b *testing.B) {
 		}
 		slices.Sort(times)
 		for i, at := range slices.Backward(times) {
-			e := &event.Event{Conv: v.ID, Origin: "us-east.k3f9ab", Seq: uint64(i + 1), From: "everywhere", Stamp: event.Stamp{TS: at}} //nolint:gosec // a count
+			e := &event.Event{Conv: v.ID, Origin: "us-east.k3f9ab", Seq: uint64(i + 1), From: "everywhere", Stamp: event.Stamp{TS: at}}
 			if i > 0 && times[i-1] == at {
 				continue // so that the places are in order
 			}
@@ -154,7 +154,7 @@ func newTexts(r *rand.Rand) *texts {
 	for i := range t.vocabulary {
 		letters := make([]byte, 2+r.IntN(8))
 		for j := range letters {
-			letters[j] = byte('a' + r.IntN(26)) //nolint:gosec // a letter
+			letters[j] = byte('a' + r.IntN(26))
 		}
 		t.vocabulary[i] = string(letters)
 	}

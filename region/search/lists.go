@@ -205,7 +205,7 @@ func (s *scan) listOf(c clause) (list, error) {
 		}
 	}
 	if len(s.lists) == maxLists {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	if c.bytes < maxBytes {
 		if l, err := s.load(c); err != nil || l != nil {
@@ -213,7 +213,7 @@ func (s *scan) listOf(c clause) (list, error) {
 		}
 	}
 	if c.isPrefix {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	low, high := c.keys()
 	it, err := s.snapshot.NewIter(&pebble.IterOptions{LowerBound: low, UpperBound: high})
@@ -251,7 +251,7 @@ func (s *scan) load(c clause) (*loadedList, error) {
 		}
 		from := len(l.places)
 		l.places = append(l.places, places...)
-		l.entries = append(l.entries, entry{[convBytes + placeBytes]byte(key), int32(len(l.terms) - 1), int32(from), int32(len(l.places))}) //nolint:gosec // limited
+		l.entries = append(l.entries, entry{[convBytes + placeBytes]byte(key), int32(len(l.terms) - 1), int32(from), int32(len(l.places))})
 	}
 	if err := it.Close(); err != nil || len(l.entries) > s.limits.entries {
 		return nil, err

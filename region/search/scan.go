@@ -24,7 +24,7 @@ func (h *hit) place() []byte { return h.sortKey[len(h.sortKey)-len(h.conv)-place
 
 // scan finds the messages that match a query, conversation by conversation.
 type scan struct {
-	ctx      context.Context //nolint:containedctx // of one request
+	ctx      context.Context // of one request
 	q        *query
 	isRanked bool
 	convs    []*state.View // the latest active first

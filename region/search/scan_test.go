@@ -24,7 +24,7 @@ func TestSearchFindsWhatReadingAllMessagesFinds(t *testing.T) {
 	nextWord := rand.NewZipf(r, 1.1, 2, 39)
 	word := func() string {
 		n := nextWord.Uint64()
-		return []string{"te", "a", "公园", "tea", "b"}[n%5] + strings.Repeat("t", int(n/5)) //nolint:gosec // small
+		return []string{"te", "a", "公园", "tea", "b"}[n%5] + strings.Repeat("t", int(n/5))
 	}
 	words := func(n int) string {
 		text := word()
@@ -42,7 +42,7 @@ func TestSearchFindsWhatReadingAllMessagesFinds(t *testing.T) {
 	}
 	b := x.batch()
 	put := func(v *state.View, seq uint64, isDeleted bool) {
-		at := event.Stamp{TS: 3_600_000 * int64(1+seq*7%hours), N: uint16(seq / hours)} //nolint:gosec // small
+		at := event.Stamp{TS: 3_600_000 * int64(1+seq*7%hours), N: uint16(seq / hours)}
 		e := &event.Event{Conv: v.ID, Origin: "us-east.k3f9ab", Seq: seq, From: users[seq%3], Stamp: at}
 		text := words(r.IntN(12))
 		if seq%5 == 0 {
@@ -60,7 +60,7 @@ func TestSearchFindsWhatReadingAllMessagesFinds(t *testing.T) {
 	}
 	for range 2 { // the second time, each message is edited or deleted
 		for i, v := range views {
-			for seq := range uint64(4 + i*i) { //nolint:gosec // small
+			for seq := range uint64(4 + i*i) {
 				put(v, seq, r.IntN(9) == 0)
 			}
 		}

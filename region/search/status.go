@@ -94,7 +94,7 @@ func (s *Status) add(ix *indexer) {
 		return
 	}
 	m := ix.index.meta.Load()
-	s.Messages += uint64(max(0, m.Messages)) //nolint:gosec // not negative
+	s.Messages += uint64(max(0, m.Messages))
 	s.Bytes += ix.index.bytes()
 	if last := ix.lastRow.Load(); last > m.Row {
 		s.MissingRows += last - m.Row

@@ -62,4 +62,4 @@ func first[T any](all []*T) *T {
 	return all[0]
 }
 
-func toUint32(n int) uint32 { return uint32(n) } //nolint:gosec // a small count
+func toUint32(n int) uint32 { return uint32(n) }

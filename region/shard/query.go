@@ -40,7 +40,7 @@ type query[A, R any] struct {
 type leader struct {
 	commitlog.LeaderView
 
-	ctx context.Context //nolint:containedctx // lives for one read
+	ctx context.Context // lives for one read
 }
 
 // noArgs is the argument of a query that has none.

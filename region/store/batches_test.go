@@ -76,7 +76,7 @@ func TestStatementsOfLargeRoomsStayBelow16MiB(t *testing.T) {
 		c.members[memberID{room, user}] = &event.Member{User: user, Home: "us-east", Role: event.RoleMember}
 	}
 	for i := range 100 { // texts count too
-		e := &event.Event{Conv: room, Origin: "us-east.1", Seq: uint64(i + 1), Kind: event.KindMessage, Text: strings.Repeat("x", 200_000)} //nolint:gosec // small
+		e := &event.Event{Conv: room, Origin: "us-east.1", Seq: uint64(i + 1), Kind: event.KindMessage, Text: strings.Repeat("x", 200_000)}
 		e.Stamp.TS = int64(i)
 		c.events[eventID{room, e.ID()}] = e
 	}
@@ -151,7 +151,7 @@ func TestManyRowsAreUpdatedInBatches(t *testing.T) {
 	defer func() { require.NoError(t, st.Close()) }()
 
 	c := newChanges("us-east")
-	deletion := &event.Event{Conv: room, Origin: "us-east.1", Seq: uint64(n + 1), Kind: event.KindDelete, Ref: event.ID{Origin: "us-east.1", Seq: 1}} //nolint:gosec // small
+	deletion := &event.Event{Conv: room, Origin: "us-east.1", Seq: uint64(n + 1), Kind: event.KindDelete, Ref: event.ID{Origin: "us-east.1", Seq: 1}}
 	c.events[eventID{room, deletion.ID()}] = deletion
 	c.withDeletions = append(c.withDeletions, room)
 	c.homes["ann"] = &logpb.UserHome{User: "ann", Home: "eu-west", Moves: 1}

@@ -266,7 +266,7 @@ func (c *changes) queueMarks(b *pgx.Batch, queries map[string]string) {
 	var seqs []int64
 	for id, read := range c.marks {
 		for _, p := range read {
-			convs, users, origins, seqs = append(convs, id.conv), append(users, id.user), append(origins, p.Origin), append(seqs, int64(p.Seq)) //nolint:gosec // at most event.MaxSeq
+			convs, users, origins, seqs = append(convs, id.conv), append(users, id.user), append(origins, p.Origin), append(seqs, int64(p.Seq))
 		}
 	}
 	size := func(i int) int { return columnBytes + len(users[i]) + len(origins[i]) }
@@ -340,7 +340,7 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		if sealed = append(sealed, c.sealed.events[id]); c.sealed.events[id] != nil {
 			e = withoutContent(e)
 		}
-		convs, origins, seqs = append(convs, e.Conv), append(origins, e.Origin), append(seqs, int64(e.Seq)) //nolint:gosec // at most event.MaxSeq
+		convs, origins, seqs = append(convs, e.Conv), append(origins, e.Origin), append(seqs, int64(e.Seq))
 		ts, ns = append(ts, e.Stamp.Packed()), append(ns, int32(e.Stamp.N))
 		authors, keys, kinds, data = append(authors, e.From), append(keys, e.Key), append(kinds, e.Kind), append(data, e.Data)
 		text := withoutNUL(e.Text)
@@ -352,7 +352,7 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		var refOrigin *string
 		var refSeq *int64
 		if !e.Ref.IsZero() {
-			seq := int64(e.Ref.Seq) //nolint:gosec // at most event.MaxSeq
+			seq := int64(e.Ref.Seq)
 			refOrigin, refSeq = &e.Ref.Origin, &seq
 		}
 		refOrigins, refSeqs, members = append(refOrigins, refOrigin), append(refSeqs, refSeq), append(members, encodeDetails(e))

@@ -138,15 +138,15 @@ func newCutter(t *testing.T, server string) *cutter {
 
 // pass serves one connection until either side closes it or it is cut.
 func (c *cutter) pass(client net.Conn) {
-	defer client.Close()                      //nolint:errcheck // either side may have gone
-	server, err := net.Dial("unix", c.server) //nolint:noctx // local
+	defer client.Close()
+	server, err := net.Dial("unix", c.server)
 	if err != nil {
 		return
 	}
 	var lost atomic.Bool // the server's answers are dropped from now on
 	var answers sync.WaitGroup
 	answers.Go(func() {
-		defer client.Close() //nolint:errcheck // as above
+		defer client.Close()
 		relay(client, server, func([]byte) bool { return !lost.Load() })
 	})
 	relay(server, client, func(data []byte) bool {

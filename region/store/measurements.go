@@ -97,8 +97,8 @@ func (s *Store) writeMinutes(ctx context.Context, from, upto int64, readMeasurem
 	p50, p99, longest, skew := make([]float64, n), make([]float64, n), make([]float64, n), make([]float64, n)
 	for i, c := range cells {
 		minutes[i], measures[i], sources[i] = c.Minute, c.What, c.From
-		good[i], bad[i], skew[i] = int64(c.Times.GetCount()), int64(c.Bad), 1000*c.Skew.Seconds() //nolint:gosec // a count
-		if at, err := c.Times.GetValuesAtQuantiles([]float64{.5, .99, 1}); err == nil {           // fails if there are no values
+		good[i], bad[i], skew[i] = int64(c.Times.GetCount()), int64(c.Bad), 1000*c.Skew.Seconds()
+		if at, err := c.Times.GetValuesAtQuantiles([]float64{.5, .99, 1}); err == nil { // fails if there are no values
 			p50[i], p99[i], longest[i] = 1000*at[0], 1000*at[1], 1000*at[2]
 		}
 		times[i] = []byte{}

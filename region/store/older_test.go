@@ -60,7 +60,7 @@ func introduced(t *testing.T, url string, said ...event.Event) (us *testRegion, 
 
 // far returns an event of the other region.
 func far(room event.Conv, seq int, e event.Event) *event.Event {
-	e.Conv, e.Origin, e.Seq, e.Stamp, e.From, e.Key = room, origin, uint64(seq), event.Stamp{TS: int64(seq)}, "eva", event.NewRoom().String() //nolint:gosec // small
+	e.Conv, e.Origin, e.Seq, e.Stamp, e.From, e.Key = room, origin, uint64(seq), event.Stamp{TS: int64(seq)}, "eva", event.NewRoom().String()
 	return &e
 }
 

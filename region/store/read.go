@@ -26,7 +26,7 @@ func (s *Store) Contents(ctx context.Context, conv event.Conv, ids []event.ID) (
 	defer cancel()
 	origins, seqs := make([]string, len(ids)), make([]int64, len(ids))
 	for i, id := range ids {
-		origins[i], seqs[i] = id.Origin, int64(id.Seq) //nolint:gosec // at most event.MaxSeq
+		origins[i], seqs[i] = id.Origin, int64(id.Seq)
 	}
 	found := make(map[event.ID]history.Content, len(ids))
 	encrypted := make(map[event.ID][]byte)

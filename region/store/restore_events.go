@@ -26,7 +26,7 @@ func (w *writer) restoreEvents(
 	var origins []string
 	var after []int64
 	for _, p := range seen {
-		origins, after = append(origins, p.Origin), append(after, int64(p.Seq)) //nolint:gosec // at most event.MaxSeq
+		origins, after = append(origins, p.Origin), append(after, int64(p.Seq))
 	}
 	for last := (event.Place{}); ; {
 		page, err := queryPage(ctx, w.s, "restore_events", scanEvent,
@@ -128,12 +128,12 @@ func scanEvent(row pgx.CollectableRow) (storedEvent, error) {
 	if err != nil {
 		return e, err
 	}
-	e.Stamp = logpb.ToStamp(ts, uint32(n)) //nolint:gosec // as it was written
+	e.Stamp = logpb.ToStamp(ts, uint32(n))
 	if raw != nil {
 		e.Text = string(raw)
 	}
 	if refOrigin != nil && refSeq != nil {
-		e.Ref = event.ID{Origin: *refOrigin, Seq: uint64(*refSeq)} //nolint:gosec // as it was written
+		e.Ref = event.ID{Origin: *refOrigin, Seq: uint64(*refSeq)}
 	}
 	members, other, err := decodeDetails(details)
 	e.Members, e.Files, e.Forwarded = members, other.Files, other.Forwarded

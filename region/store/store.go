@@ -71,7 +71,7 @@ type Store struct {
 
 	writers atomic.Pointer[[]*writer] // by shard; nil before Follow
 
-	ctx     context.Context //nolint:containedctx // ends with the store
+	ctx     context.Context // ends with the store
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }

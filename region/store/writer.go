@@ -276,7 +276,7 @@ func (w *writer) checkPlace(ctx context.Context) error {
 
 // queuePosition adds the statement that moves the position. It changes no row if another node has moved the position.
 func (w *writer) queuePosition(b *pgx.Batch, queries map[string]string, at, next position) {
-	b.Queue(queries["written"], w.s.cfg.Region, w.number, next.origin, int64(next.row), at.origin, int64(at.row)) //nolint:gosec // counts
+	b.Queue(queries["written"], w.s.cfg.Region, w.number, next.origin, int64(next.row), at.origin, int64(at.row))
 }
 
 // signalOlderEvents wakes copyOlderEvents if the changes add older events to copy.

@@ -51,7 +51,7 @@ func newWorld(t *testing.T) *world {
 	regions := w.dir + "/terraform/local/world.auto.tfvars"
 	text, err := os.ReadFile(regions)
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(regions, []byte(elsewhere.Replace(string(text))), 0o600)) //nolint:gosec // the copy
+	require.NoError(t, os.WriteFile(regions, []byte(elsewhere.Replace(string(text))), 0o600))
 	t.Cleanup(func() {
 		w.shell(`for pid in "$0"/terraform/local/world/*/pid; do if [ -e "$pid" ]; then kill -9 "$(cat "$pid")"; fi; done`)
 	})

@@ -37,7 +37,7 @@ func Next(table *logpb.Placement, observed Observed) *logpb.ReplicaMove {
 		return nil
 	}
 	return &logpb.ReplicaMove{
-		Shard: uint32(m.shard), //nolint:gosec // a small number
+		Shard: uint32(m.shard),
 		From:  nameOf(table, m.from),
 		To:    nameOf(table, m.to),
 	}

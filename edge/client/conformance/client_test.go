@@ -18,7 +18,7 @@ import (
 var command = flag.String("client", "", "the command that runs a client, from the root of the repository")
 
 // token names alice. Nobody has signed it.
-const token = "e30.eyJzdWIiOiJhbGljZSJ9.none" //nolint:gosec // no secret
+const token = "e30.eyJzdWIiOiJhbGljZSJ9.none"
 
 // client is the client under test.
 type client struct {
@@ -49,7 +49,7 @@ func run(t *testing.T, command, url string) *client {
 		})
 		c.in, out = toClient, fromClient
 	} else {
-		program := exec.CommandContext(t.Context(), "sh", "-c", "exec "+command) //nolint:gosec // from the developer
+		program := exec.CommandContext(t.Context(), "sh", "-c", "exec "+command)
 		program.Dir = "../../.."
 		program.Env = append(os.Environ(), "PARLEY_URL="+url, "PARLEY_TOKEN="+token)
 		program.Stderr = t.Output()

@@ -124,7 +124,7 @@ type peer struct {
 
 func (p *peer) read() {
 	defer close(p.frames)
-	defer p.ws.Close() //nolint:errcheck // the client may have closed it
+	defer p.ws.Close()
 	for {
 		var f frame
 		if p.ws.ReadJSON(&f) != nil {

@@ -213,7 +213,7 @@ func TestDirectoryIsPrivateAndBelongsToOneUser(t *testing.T) {
 			assert.Zero(t, must(e.Info()).Mode().Perm()&0o077, path)
 		}
 		if !e.IsDir() {
-			assert.NotContains(t, string(must(os.ReadFile(path))), "secret words") //nolint:gosec // the test owns it
+			assert.NotContains(t, string(must(os.ReadFile(path))), "secret words")
 		}
 		return err
 	}))

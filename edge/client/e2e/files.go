@@ -54,8 +54,8 @@ func (d *Device) UploadWithProgress(
 	if err != nil {
 		return File{}, err
 	}
-	defer os.Remove(spool.Name()) //nolint:errcheck // otherwise it expires
-	defer spool.Close()           //nolint:errcheck // it has been read by then
+	defer os.Remove(spool.Name())
+	defer spool.Close()
 	key := newIdentity()
 	w, err := age.Encrypt(spool, key.Recipient())
 	if err != nil {

@@ -56,7 +56,7 @@ func (d *Device) checkReplay(e *event.Event, c *content, sender account, hasWarn
 // whenever it was opened, superiors are the copies that haven't.
 func (s store) noteCopy(e *event.Event, signedAt int64, hasWarning bool) (peers, superiors []*event.Event, err error) {
 	path := filepath.Join(s.dir, seenDir, strconv.FormatInt(signedAt/time.Hour.Milliseconds(), 10))
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600) //nolint:gosec // in the store
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, nil, err
 	}

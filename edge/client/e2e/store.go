@@ -73,7 +73,7 @@ func (s store) write(name string, content []byte, place func(from, to string) er
 	if err != nil {
 		return err
 	}
-	defer os.Remove(f.Name()) //nolint:errcheck // it is gone after a rename
+	defer os.Remove(f.Name())
 	if _, err = f.Write(content); err == nil && !s.isVolatile {
 		err = f.Sync()
 	}
@@ -95,7 +95,7 @@ func (s store) write(name string, content []byte, place func(from, to string) er
 // readJSON leaves v unchanged if the file doesn't exist.
 func (s store) readJSON(name string, v any) error {
 	path := filepath.Join(s.dir, name)
-	text, err := os.ReadFile(path) //nolint:gosec // in the application's own directory
+	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {

@@ -149,7 +149,7 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 		writeError(w, refusalOf(err))
 		return
 	}
-	defer content.Close() //nolint:errcheck // it was only read
+	defer content.Close()
 	body, etag, isCacheable := io.ReadSeeker(content), id, !files.IsPrivate(r.PathValue("signature"))
 	if strings.HasSuffix(r.Pattern, "/thumbnail") {
 		small, err := h.files.Thumbnail(r.Context(), download.address, file, content)

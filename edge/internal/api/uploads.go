@@ -71,7 +71,7 @@ type uploader struct {
 	user, home string
 
 	connection *http.ResponseController
-	request    context.Context //nolint:containedctx // ends with the connection, which that of package tusd outlives
+	request    context.Context // ends with the connection, which that of package tusd outlives
 }
 
 type uploaderKey struct{}
@@ -251,7 +251,7 @@ func (s uploadStore) GetUpload(ctx context.Context, id string) (tus.Upload, erro
 
 // AsTerminatableUpload implements tus.TerminaterDataStore.
 func (s uploadStore) AsTerminatableUpload(u tus.Upload) tus.TerminatableUpload {
-	return u.(*upload) //nolint:forcetypeassert // all uploads are from this store
+	return u.(*upload)
 }
 
 // GetInfo implements tus.Upload.
@@ -269,7 +269,7 @@ var pieces = sync.Pool{New: func() any { return new([files.PieceBytes]byte) }}
 
 // WriteChunk implements tus.Upload.
 func (u *upload) WriteChunk(ctx context.Context, offset int64, from io.Reader) (written int64, err error) {
-	piece := pieces.Get().(*[files.PieceBytes]byte) //nolint:forcetypeassert // the pool has no others
+	piece := pieces.Get().(*[files.PieceBytes]byte)
 	defer pieces.Put(piece)
 	for {
 		n, readErr := io.ReadFull(from, piece[:])

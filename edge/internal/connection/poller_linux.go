@@ -39,8 +39,8 @@ func (p *poller) add(s *Socket) {
 	}
 	event := unix.EpollEvent{
 		Events: unix.EPOLLIN | unix.EPOLLRDHUP | unix.EPOLLET,
-		Fd:     int32(id),       //nolint:gosec // the low half
-		Pad:    int32(id >> 32), //nolint:gosec // the high half
+		Fd:     int32(id),
+		Pad:    int32(id >> 32),
 	}
 	s.pollID = id
 	err := control(epoll, func(epollFD int) error {
@@ -78,8 +78,8 @@ func (p *poller) startLocked() error {
 	if err != nil {
 		return err
 	}
-	err = unix.SetNonblock(fd, true)          // so that the runtime polls the file
-	epoll := os.NewFile(uintptr(fd), "epoll") //nolint:gosec // not negative
+	err = unix.SetNonblock(fd, true) // so that the runtime polls the file
+	epoll := os.NewFile(uintptr(fd), "epoll")
 	raw, rawErr := epoll.SyscallConn()
 	// Only a file that the runtime polls can have a deadline.
 	if err := errors.Join(err, rawErr, epoll.SetReadDeadline(time.Time{})); err != nil {
@@ -95,7 +95,7 @@ func (p *poller) run(epoll syscall.RawConn) {
 	events := make([]unix.EpollEvent, pollBatch)
 	_ = epoll.Read(func(fd uintptr) (isDone bool) { // fails when the poller is closed
 		for {
-			n, err := unix.EpollWait(int(fd), events, 0) //nolint:gosec // a descriptor
+			n, err := unix.EpollWait(int(fd), events, 0)
 			if err != nil {
 				continue // with a valid descriptor and buffer, it can only be interrupted
 			}
@@ -112,7 +112,7 @@ func (p *poller) run(epoll syscall.RawConn) {
 // dispatch signals the socket of an event.
 func (p *poller) dispatch(e unix.EpollEvent) {
 	p.mu.Lock()
-	s := p.sockets[uint64(uint32(e.Pad))<<32|uint64(uint32(e.Fd))] //nolint:gosec // the halves from add
+	s := p.sockets[uint64(uint32(e.Pad))<<32|uint64(uint32(e.Fd))]
 	p.mu.Unlock()
 	if s == nil {
 		return
@@ -147,7 +147,7 @@ func isReadable(socket syscall.RawConn) bool {
 
 // control calls f with a descriptor, which is not closed or reused until f returns.
 func control(c syscall.RawConn, f func(fd int) error) (err error) {
-	if closed := c.Control(func(fd uintptr) { err = f(int(fd)) }); closed != nil { //nolint:gosec // a descriptor
+	if closed := c.Control(func(fd uintptr) { err = f(int(fd)) }); closed != nil {
 		return closed
 	}
 	return err

@@ -15,7 +15,7 @@ func TestUnreadDataIsBounded(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	defer l.Close() //nolint:errcheck // the test has ended
+	defer l.Close()
 	const receiveBuffer = 64 << 10
 	for name, wrap := range map[string]func(net.Conn) net.Conn{
 		"plain": func(c net.Conn) net.Conn { return c },
@@ -24,11 +24,11 @@ func TestUnreadDataIsBounded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			client, err := net.Dial("tcp", l.Addr().String())
 			require.NoError(t, err)
-			defer client.Close() //nolint:errcheck // the test has ended
+			defer client.Close()
 			require.NoError(t, client.(*net.TCPConn).SetReadBuffer(receiveBuffer))
 			conn, err := l.Accept()
 			require.NoError(t, err)
-			defer conn.Close() //nolint:errcheck // the test has ended
+			defer conn.Close()
 			limitSendBuffer(wrap(conn))
 			require.NoError(t, conn.SetWriteDeadline(time.Now().Add(300*time.Millisecond)))
 			n, err := conn.Write(make([]byte, 16<<20))

@@ -102,7 +102,7 @@ func (o *loadLevel) observe(answers, writes, limit time.Duration) (isExhausted b
 
 // share returns the refused share of a priority, in thousandths.
 func (o *loadLevel) share(p policy.Priority) int32 {
-	return min(max(o.level.Load()-int32(p-policy.Status)*fullLevel, 0), fullLevel) //nolint:gosec // a small number
+	return min(max(o.level.Load()-int32(p-policy.Status)*fullLevel, 0), fullLevel)
 }
 
 // Adjust is called once in each interval, by one goroutine, with the length and the delays of the interval. limit is

@@ -18,7 +18,7 @@ type WaitTimes struct {
 
 // Add counts a message that has waited for d.
 func (w *WaitTimes) Add(d time.Duration) {
-	i := bits.Len64(uint64(max(d.Milliseconds(), 0))) //nolint:gosec // not negative
+	i := bits.Len64(uint64(max(d.Milliseconds(), 0)))
 	w.counts[min(i, len(w.counts)-1)].Add(1)
 }
 

@@ -23,7 +23,7 @@ const maxBody = 16 << 10
 type call struct {
 	w   http.ResponseWriter
 	r   *http.Request
-	ctx context.Context //nolint:containedctx // the request's
+	ctx context.Context // the request's
 	cfg *Config         // nil if built-in accounts are off
 
 	identity auth.Identity   // in a signedIn route

@@ -56,7 +56,7 @@ func (h *Handler) writeReport(ctx context.Context, user string) (*notify.Letter,
 	case err != nil && !errors.Is(err, accounts.ErrNoAccount):
 		return nil, err
 	case address == "":
-		return nil, nil //nolint:nilnil // nothing to send
+		return nil, nil
 	}
 	return h.notifier.WriteMail(ctx, "report for ", user, address, func() (subject, text string, err error) {
 		link := h.pageURL(h.region.Name()) + "#/admin/reports"

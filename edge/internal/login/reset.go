@@ -85,7 +85,7 @@ func (h *Handler) MailResetLink(ctx context.Context, l *accounts.Login) error {
 // writeResetLink returns nil for an account that gets no link.
 func (h *Handler) writeResetLink(ctx context.Context, l *accounts.Login) (*notify.Letter, error) {
 	if l.Email == "" || l.IsDeactivated {
-		return nil, nil //nolint:nilnil // nothing to send
+		return nil, nil
 	}
 	letter, err := h.notifier.WriteMail(ctx, "reset for ", l.User, l.Email, func() (subject, text string, err error) {
 		link, err := h.region.Logins.CreateLink(ctx, l.User, accounts.ResetByEmail, "")

@@ -42,7 +42,7 @@ func TestNewPasswordsAreLongAndHardToGuess(t *testing.T) {
 func TestNewNamesAreLowerCaseASCII(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		" Alice.B-2_ ": "alice.b-2_", //nolint:gocritic // phones add spaces
+		" Alice.B-2_ ": "alice.b-2_", // phones add spaces
 
 		"a": "", "alice:bot": "", "a@example.net": "", ".alice": "", "\u212Aate": "",
 		strings.Repeat("a", 33): "",

@@ -19,7 +19,7 @@ func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.S
 	if err != nil || len(after) > 0 && !state.IsActivityPosition(after) {
 		return nil, refusal(state.BadRequest, "after: want the value of next in the previous response")
 	}
-	limit := uint32(f.Limit) //nolint:gosec // at most wire.MaxPage
+	limit := uint32(f.Limit)
 	q := &logpb.ActivityQuery{User: s.User, Kind: f.Kind, Unread: f.Unread, After: after, Limit: limit}
 	if s.Scope != nil {
 		for _, conv := range s.Scope.Convs {

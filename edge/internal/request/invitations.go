@@ -90,7 +90,7 @@ func invite(ctx context.Context, s *Session, f *wire.Invite) (wire.ServerFrame, 
 	token := invitationToken{s.Region.Name(), f.Conv, rand.Text()}
 	x := token.change()
 	x.Invitation.By, x.Invitation.Expires, x.Invitation.Warrant = s.User, f.Expires, warrant
-	x.Invitation.Uses = uint32(f.Uses) //nolint:gosec // at most event.MaxInvitationUses
+	x.Invitation.Uses = uint32(f.Uses)
 	if f.Expires == 0 {
 		x.Invitation.Expires = now.Add(defaultInvitationAge).UnixMilli()
 	} else if f.Expires <= now.UnixMilli() || f.Expires > now.UnixMilli()+state.MaxInvitationAge {
@@ -195,7 +195,7 @@ func enterRoom(
 	s.Subscriber.AwaitAnnouncement(conv, id)
 	err = add(member)
 	if !s.Subscriber.CancelAnnouncement(conv, id, err == nil) {
-		return nil, nil //nolint:nilnil // the announcement is the response
+		return nil, nil // the announcement is the response
 	}
 	if err != nil {
 		return nil, err

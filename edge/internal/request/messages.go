@@ -64,7 +64,7 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 		pending.Done()
 		return refuseMessage(s, f, receivedAt, err), nil
 	}
-	return nil, nil //nolint:nilnil // the response follows
+	return nil, nil // the response follows
 }
 
 // acknowledge sends the response to an accepted message.

@@ -122,7 +122,7 @@ func listBans(ctx context.Context, s *Session, f *wire.ListBans) (wire.ServerFra
 	if err := checkManagesBans(ctx, s, f.Conv); err != nil {
 		return nil, err
 	}
-	limit := uint32(f.Limit + 1) //nolint:gosec // at most a page
+	limit := uint32(f.Limit + 1)
 	q := &logpb.ListQuery{Kind: logpb.ListQuery_BANS, Of: f.Conv[:], After: f.After, Limit: limit}
 	found, err := s.Region.ShardOf(f.Conv).List(ctx, q)
 	if err != nil {

@@ -143,8 +143,8 @@ func quietHours(q wire.QuietHours) (*logpb.QuietHours, error) {
 
 // minuteOf returns the minute of the day of a valid time.
 func minuteOf(text string) uint32 {
-	at, _ := time.Parse("15:04", text)        // the frame was checked
-	return uint32(at.Hour()*60 + at.Minute()) //nolint:gosec // less than a day
+	at, _ := time.Parse("15:04", text) // the frame was checked
+	return uint32(at.Hour()*60 + at.Minute())
 }
 
 func timeOfDay(minute uint32) string { return fmt.Sprintf("%02d:%02d", minute/60, minute%60) }

@@ -234,5 +234,5 @@ func (n *Node) ServePicture(w http.ResponseWriter, r *http.Request) {
 	}
 	header.Set("Cache-Control", "public, max-age=31536000, immutable")
 	header.Set("Content-Type", x.GetPictureType())
-	_, _ = w.Write(x.GetPicture()) //nolint:gosec // a validated image; the client may have disconnected
+	_, _ = w.Write(x.GetPicture())
 }

@@ -32,7 +32,7 @@ func markRead(_ context.Context, s *Session, f *wire.Mark) (wire.ServerFrame, er
 	if s.checkKnownMember(f.Conv) == nil { // the log checks it too
 		s.Marks.add(readMarkKey{f.Conv, s.User, f.RoomOnly}, readMark{upto: f.Upto, session: s.Context})
 	}
-	return nil, nil //nolint:nilnil // a mark has no response
+	return nil, nil // a mark has no response
 }
 
 // readMarkKey is a user and a conversation.
@@ -59,7 +59,7 @@ type MarkWriter struct {
 // readMark is a user's read mark and the context of the session that sent it.
 type readMark struct {
 	upto    event.Cursor
-	session context.Context //nolint:containedctx // the mark is retried while it lasts
+	session context.Context // the mark is retried while it lasts
 }
 
 // NewMarkWriter returns a MarkWriter for a region. Close must follow.

@@ -67,7 +67,7 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	}
 	_, err = s.Region.ShardOf(conv).Execute(ctx, command)
 	if s.Subscriber != nil && !s.Subscriber.CancelAnnouncement(conv, f.ID, err == nil) {
-		return nil, nil //nolint:nilnil // the announcement is the response, and may have been sent already
+		return nil, nil // the announcement is the response, and may have been sent already
 	}
 	if err != nil {
 		return nil, err

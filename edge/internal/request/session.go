@@ -26,7 +26,7 @@ import (
 
 // Node is what handlers use of the node that they run on.
 type Node struct {
-	Lifetime context.Context //nolint:containedctx // ends work that outlasts its request
+	Lifetime context.Context // ends work that outlasts its request
 	Region   *region.Region
 	Hub      *hub.Hub
 	Queues   *sendqueue.Group

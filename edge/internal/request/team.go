@@ -23,7 +23,7 @@ func (n *Node) ServeTeam(w http.ResponseWriter, r *http.Request) {
 	}
 	p := DescribeProfile(x)
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(struct { //nolint:errchkjson // the client may have disconnected
+	_ = json.NewEncoder(w).Encode(struct {
 		Name string `json:"name,omitempty"`
 		Logo string `json:"logo,omitempty"`
 	}{p.Name, p.Picture})

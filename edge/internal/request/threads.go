@@ -71,7 +71,7 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		return nil, refusal(state.BadRequest, "after: want the value of next from the previous page")
 	}
 	q := &logpb.ThreadsQuery{User: s.User, OnlyUnread: f.Unread, After: f.After}
-	q.Limit = uint32(f.Limit + 1) //nolint:gosec // at most wire.MaxPage
+	q.Limit = uint32(f.Limit + 1)
 	if s.Scope != nil {
 		for _, conv := range s.Scope.Convs {
 			q.OnlyConvs = append(q.OnlyConvs, conv[:])

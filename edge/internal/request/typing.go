@@ -29,7 +29,7 @@ const (
 // typing notifies the other members that the user is typing. If too many requests are in progress, it drops the notice.
 func typing(_ context.Context, s *Session, f *wire.Typing) (wire.ServerFrame, error) {
 	if s.checkKnownMember(f.Conv) != nil || !s.typing.allow(f.Conv, time.Now()) {
-		return nil, nil //nolint:nilnil // typing has no response
+		return nil, nil // typing has no response
 	}
 	if s.order.tryBegin() {
 		go func() {
@@ -41,7 +41,7 @@ func typing(_ context.Context, s *Session, f *wire.Typing) (wire.ServerFrame, er
 	} else {
 		s.Log.Debug("typing notice dropped: too many requests in progress")
 	}
-	return nil, nil //nolint:nilnil // likewise
+	return nil, nil
 }
 
 // signalTyping sends a notice to the nodes of the other members, unless the conversation is large or blocked.

@@ -39,7 +39,7 @@ const CloseTimeout = time.Second
 
 // Recipient is the session that a queue belongs to.
 type Recipient struct {
-	Context context.Context //nolint:containedctx // ends with the session; nothing is written afterward
+	Context context.Context // ends with the session; nothing is written afterward
 	User    string
 	Scope   *policy.Scope // nil for a person
 	Log     *slog.Logger

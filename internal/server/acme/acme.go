@@ -138,7 +138,7 @@ func (m *Manager) Complete(c *tls.Config) {
 		if slices.Equal(hello.SupportedProtos, challenge.NextProtos) {
 			return challenge, nil
 		}
-		return nil, nil //nolint:nilnil // selects c
+		return nil, nil
 	}
 }
 

@@ -80,7 +80,7 @@ func (b *Backend) checkLimits(ctx context.Context, rt route, body []byte) error 
 	}
 	conv, err := event.ParseConv(t.Room)
 	if err != nil {
-		return nil //nolint:nilerr // it is missing, invalid, or the name of a public room
+		return nil // it is missing, invalid, or the name of a public room
 	}
 	if rt.limits.has(roomsOrReported) {
 		if isReported, err := b.isReported(ctx, conv, t.Message); isReported || err != nil {

@@ -63,7 +63,7 @@ func queryShards(
 		return nil, err
 	}
 	q.Words, q.After = strings.Fields(strings.ToLower(req.Query)), req.After
-	q.Limit = uint32(req.size() + 1) //nolint:gosec // checked above
+	q.Limit = uint32(req.size() + 1)
 	list := func(ctx context.Context, sh shard.Shard) ([]*logpb.Listed, error) { return sh.List(ctx, q) }
 	found, err := fanout.All(ctx, listTimeout, shards, list)
 	if err != nil {

@@ -111,7 +111,7 @@ func (p *reportPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(reportTimeout)) // not all writers have one
 
-	_, _ = w.Write(html) //nolint:gosec // html/template has escaped it, and the client may have left
+	_, _ = w.Write(html)
 }
 
 func reportPeriodNames() (names []string) {

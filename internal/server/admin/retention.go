@@ -60,7 +60,7 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 	if err := page.check(); err != nil {
 		return list, err
 	}
-	q := &logpb.RetentionQuery{Limit: uint32(page.size() + 1)} //nolint:gosec // checked above
+	q := &logpb.RetentionQuery{Limit: uint32(page.size() + 1)}
 	if q.Conv, err = optionalRoom("room", req.Room); err != nil {
 		return list, err
 	}
@@ -149,7 +149,7 @@ func (req SetRetentionRequest) policy() (*logpb.Retention, error) {
 	case req.Days < 0 || req.Days > state.MaxRetentionDays || req.Days == 0 && !req.Forever && !req.Inherit:
 		return nil, fmt.Errorf("days %d: want 1 to %d, or forever", req.Days, state.MaxRetentionDays)
 	}
-	return &logpb.Retention{Conv: conv, Days: uint32(req.Days), Inherits: req.Inherit}, nil //nolint:gosec // checked
+	return &logpb.Retention{Conv: conv, Days: uint32(req.Days), Inherits: req.Inherit}, nil
 }
 
 func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (result SetRetentionResult, err error) {

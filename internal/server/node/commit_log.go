@@ -81,7 +81,7 @@ func (n *Node) commitLogConfig() commitlog.Config {
 		Dir:             n.cfg.DataDir,
 		Shards:          n.cfg.Log.Shards,
 		ElectionTimeout: n.cfg.Log.ElectionTimeout,
-		ReserveBytes:    uint64(n.cfg.Log.ReserveBytes), //nolint:gosec // not negative
+		ReserveBytes:    uint64(n.cfg.Log.ReserveBytes),
 		SegmentBytes:    n.dev.SegmentBytes,
 		ObserveCommand:  n.dev.ObserveCommand,
 		Now:             n.now,

@@ -19,7 +19,7 @@ func databasePart(n *Node) part {
 				URL:             n.cfg.Store.URL,
 				Region:          n.cfg.Region,
 				KeepContent:     n.cfg.Log.Keep,
-				MaxBacklogBytes: uint64(n.cfg.Store.UnflushedBytes), //nolint:gosec // not negative
+				MaxBacklogBytes: uint64(n.cfg.Store.UnflushedBytes),
 				Place:           n.placeOf(storage.Database),
 				OnUnavailable:   n.beginDatabaseOutage,
 				Keyring:         n.keyring,

@@ -29,7 +29,7 @@ func descriptorLimit() int {
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil || limit.Cur > math.MaxInt32 {
 		return math.MaxInt32
 	}
-	return int(limit.Cur) //nolint:gosec // it was compared
+	return int(limit.Cur)
 }
 
 // clientLimit returns the maximum number of client connections for a number of file descriptors.

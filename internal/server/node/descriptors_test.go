@@ -16,7 +16,7 @@ import (
 // Clients above the limit are refused with 503 and a retry delay, the log reports that once, and earlier clients stay
 // connected.
 func TestClientsLeaveDescriptorsToTheLog(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // nothing to wait for
+	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	var logged bytes.Buffer
 	c := &clientLimiter{limit: 40, log: slog.New(slog.NewTextHandler(&logged, nil))}
@@ -25,7 +25,7 @@ func TestClientsLeaveDescriptorsToTheLog(t *testing.T) {
 	go func() { served <- s.Serve(countedListener{l, c}) }()
 	var clients []*http.Client
 	ask := func(client *http.Client) (int, string) {
-		r, err := client.Get("http://" + l.Addr().String()) //nolint:noctx // it answers at once
+		r, err := client.Get("http://" + l.Addr().String())
 		if err != nil {
 			return 0, ""
 		}

@@ -59,7 +59,7 @@ func (w *eventSourceWriter) WriteHeader(status int) {
 		body += "id: " + cursor.String() + "\n"
 	}
 	w.ResponseWriter.WriteHeader(http.StatusOK)
-	_, _ = w.ResponseWriter.Write([]byte(body + "\n")) //nolint:gosec // a valid cursor; the client may have left
+	_, _ = w.ResponseWriter.Write([]byte(body + "\n"))
 }
 
 // Write implements http.ResponseWriter.

@@ -82,7 +82,7 @@ func openFileStorage(c *config.Config) (files.Bucket, error) {
 	to := c.FilesTo()
 	switch {
 	case to == "":
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	case strings.HasPrefix(to, "s3://"):
 		b, err := s3.Open(s3.Config{
 			Address:         to,
@@ -120,7 +120,7 @@ func (n *Node) checkFileStorage(ctx context.Context) error {
 		return settingError("files.to", err)
 	}
 	if err != nil {
-		return nil //nolint:nilerr // it was logged
+		return nil // it was logged
 	}
 	if err := n.members.UpdateSelf(func(self *gossip.Node) { self.Files = id }); err != nil {
 		return err

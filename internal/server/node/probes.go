@@ -61,7 +61,7 @@ func (n *Node) probeTargets() map[string]probe.Target {
 // readRoots returns the system's certificate authorities and those in a file, or nil if file is "".
 func readRoots(file string) (*x509.CertPool, error) {
 	if file == "" {
-		return nil, nil //nolint:nilnil // nil stands for the system's
+		return nil, nil
 	}
 	text, err := textfile.Read(file)
 	if err != nil {

@@ -23,7 +23,7 @@ func TestOnlyTrustedProxiesNameTheClient(t *testing.T) {
 	l, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, _ = fmt.Fprint(w, r.RemoteAddr) //nolint:gosec // no page
+		_, _ = fmt.Fprint(w, r.RemoteAddr)
 	}))
 	_ = server.Listener.Close()
 	var log bytes.Buffer // read after the server has stopped
@@ -70,13 +70,13 @@ func TestServerReachesTheTCPConnectionOfEachClient(t *testing.T) {
 			require.NoError(t, err)
 			l, err := behindProxies(countedListener{tcp, &clientLimiter{limit: 10, log: slog.New(slog.DiscardHandler)}}, from, slog.New(slog.DiscardHandler))
 			require.NoError(t, err)
-			defer l.Close() //nolint:errcheck // the test has ended
+			defer l.Close()
 			client, err := net.Dial("tcp", tcp.Addr().String())
 			require.NoError(t, err)
-			defer client.Close() //nolint:errcheck // the test has ended
+			defer client.Close()
 			conn, err := l.Accept()
 			require.NoError(t, err)
-			defer conn.Close() //nolint:errcheck // the test has ended
+			defer conn.Close()
 			for isWrapped := true; isWrapped; {
 				var wrapper interface{ NetConn() net.Conn }
 				if wrapper, isWrapped = conn.(interface{ NetConn() net.Conn }); isWrapped {

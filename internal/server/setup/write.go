@@ -171,7 +171,7 @@ func (n *Node) load(text string) (err error) {
 }
 
 func (n *Node) copyFile(name, source string) error {
-	data, err := os.ReadFile(source) //nolint:gosec // the operator names the file
+	data, err := os.ReadFile(source)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (n *Node) writeFile(name string, data []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600) //nolint:gosec // in a directory of our own
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}

@@ -84,5 +84,5 @@ func headroomFor(allocated uint64, elapsed time.Duration) uint64 {
 // That part determines what a collection costs, so the heap may grow by as much, or by headroom. Go's default would
 // also double Pebble's caches and memtables, which cost a collection nothing.
 func gcPercent(live, scanned, headroom uint64) int {
-	return max(minGCPercent, int(100*max(scanned, headroom)/max(live, minHeap))) //nolint:gosec // far from the limit
+	return max(minGCPercent, int(100*max(scanned, headroom)/max(live, minHeap)))
 }

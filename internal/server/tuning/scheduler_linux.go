@@ -12,7 +12,7 @@ import (
 // setTimerSlack sets the timer slack of all threads; later ones inherit it. In a build with cgo this needs
 // CAP_SYS_NICE, and without that the slack stays as it is.
 func setTimerSlack(slack time.Duration) {
-	ns := uintptr(slack) //nolint:gosec // positive
+	ns := uintptr(slack)
 	_, _, errno := syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, ns, 0)
 	if errno != syscall.ENOTSUP {
 		return

@@ -62,7 +62,7 @@ func (r *relay) AllocatePacketConn(request pion.AllocateListenerConfig) (net.Pac
 func (r *relay) openPort() (*net.UDPConn, error) {
 	ports, err := r.peers.ports(), errNoPort
 	for i, first := 0, rand.IntN(ports); i < ports; i++ { //nolint:gosec // permissions protect a port, not secrecy
-		port := r.peers.minPort + uint16((first+i)%ports) //nolint:gosec // it is within the range
+		port := r.peers.minPort + uint16((first+i)%ports)
 		r.mu.Lock()
 		isTaken := r.allocations[port] != nil
 		r.mu.Unlock()

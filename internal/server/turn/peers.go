@@ -20,7 +20,6 @@ type peerFilter struct {
 }
 
 func newPeerFilter(t config.TURN) (peerFilter, error) {
-	//nolint:gosec // the configuration has checked the ports
 	f := peerFilter{public: t.PublicAddress(), minPort: uint16(t.MinPort), maxPort: uint16(t.MaxPort)}
 	f.own, f.broadcast = []netip.Addr{f.public}, []netip.Addr{netip.AddrFrom4([4]byte{255, 255, 255, 255})}
 	if behindNAT, err := netip.ParseAddr(t.Address); err == nil {

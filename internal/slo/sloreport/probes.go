@@ -50,7 +50,7 @@ type probeMinute struct {
 }
 
 // small converts a number of probes or seconds in a minute, which is at most 60.
-func small[T int | uint64](n T) uint16 { return uint16(min(n, 1000)) } //nolint:gosec // bounded
+func small[T int | uint64](n T) uint16 { return uint16(min(n, 1000)) }
 
 // add adds an aggregate for which slo.IsProbe is true. minute counts from Config.From.
 func (p probeCounts) add(c slo.Aggregate, minute int) error {

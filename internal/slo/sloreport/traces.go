@@ -87,7 +87,7 @@ func traceID(x *logpb.Exemplar) string {
 // TraceStart returns the second in which the trace with an ID began. It returns false if id is not the ID of a trace.
 func TraceStart(id string) (time.Time, bool) {
 	n, err := strconv.ParseUint(id, 16, 64)
-	return time.Unix(int64(n>>32), 0).UTC(), err == nil && id == fmt.Sprintf("%016x", n) //nolint:gosec // 32 bits
+	return time.Unix(int64(n>>32), 0).UTC(), err == nil && id == fmt.Sprintf("%016x", n)
 }
 
 // traceOf converts a stored exemplar.

@@ -18,7 +18,7 @@ func TestCallsAreShownOnceAndMissedOnesAreUnread(t *testing.T) {
 		{From: "ann", Key: "call/b/end", Kind: event.KindCallMissed, Text: "voice"},
 		{From: "ann", Key: "k", Kind: event.KindDelete, Ref: event.ID{Origin: "aa.1", Seq: 4}},
 	} {
-		e.Origin, e.Seq, e.Stamp = "aa.1", uint64(i+1), event.Stamp{TS: int64(i + 1)} //nolint:gosec // small
+		e.Origin, e.Seq, e.Stamp = "aa.1", uint64(i+1), event.Stamp{TS: int64(i + 1)}
 		thread.addDelivered(&e, "bob")
 	}
 	m := &model{}

@@ -66,11 +66,11 @@ func mentionPositions(text string) (positions []int) {
 	}
 	tagged := text
 	for i, at := range slices.Backward(found) {
-		tagged = tagged[:at[1]] + string(firstTag+rune(i)) + tagged[at[1]:] //nolint:gosec // at most maxTags
+		tagged = tagged[:at[1]] + string(firstTag+rune(i)) + tagged[at[1]:]
 	}
 	prose := strings.Join(markdown.Prose(tagged), "")
 	for i, at := range found {
-		if strings.ContainsRune(prose, firstTag+rune(i)) { //nolint:gosec // at most maxTags
+		if strings.ContainsRune(prose, firstTag+rune(i)) {
 			positions = append(positions, at[1])
 		}
 	}

@@ -110,7 +110,7 @@ func reserveName(folder, name string) (string, error) {
 	}
 	path := filepath.Join(folder, name)
 	for n := 1; ; n++ {
-		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // see safeName
+		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err == nil {
 			return path, f.Close()
 		}

@@ -12,7 +12,7 @@ func TestMessageWithAFutureTimestampIsShownInPlace(t *testing.T) {
 	const year = 365 * 24 * 60 * 60 * 1000
 	thread := newThread(event.NewRoom())
 	for i, stamp := range []event.Stamp{{TS: 1_000}, {TS: year}, {TS: 3_000, Epoch: 1}, {TS: year, N: 1}} {
-		seq := uint64(i + 1) //nolint:gosec // small
+		seq := uint64(i + 1)
 		thread.addEvent(&event.Event{Origin: "us-east.a", Seq: seq, Stamp: stamp, From: "bob", Key: string(rune('a' + i)), Kind: event.KindMessage, Text: "x"})
 	}
 	var seqs []uint64
@@ -28,7 +28,7 @@ func TestReactionsThatLookTheSameCountAsOne(t *testing.T) {
 	said := &event.Event{Origin: "us-east.a", Seq: 1, Stamp: event.Stamp{TS: 1}, From: "bob", Key: "a", Kind: event.KindMessage, Text: "x"}
 	events := []*event.Event{said}
 	for i, text := range []string{"❤", "❤\ufe0f", "👍"} {
-		seq := uint64(i + 2) //nolint:gosec // small
+		seq := uint64(i + 2)
 		events = append(events, &event.Event{
 			Origin: "us-east.a", Seq: seq, Stamp: event.Stamp{TS: int64(i + 2)}, From: string(rune('c' + i)), Key: "k", Kind: event.KindReaction, Text: text, Ref: said.ID(),
 		})

@@ -100,7 +100,7 @@ func downloadsFolder() (string, error) {
 		}
 		folder = filepath.Join(home, "Downloads")
 	}
-	return folder, os.MkdirAll(folder, 0o700) //nolint:gosec // the user's own setting
+	return folder, os.MkdirAll(folder, 0o700)
 }
 
 // saveFile copies a download into a folder, closes it, and returns the path. The file gets its name once it is
@@ -108,12 +108,12 @@ func downloadsFolder() (string, error) {
 func saveFile(
 	ctx context.Context, content io.ReadCloser, file event.File, folder string, progress func(int64),
 ) (string, error) {
-	defer content.Close() //nolint:errcheck // it is only read
+	defer content.Close()
 	part, err := os.CreateTemp(folder, ".parley-*.part")
 	if err != nil {
 		return "", err
 	}
-	defer os.Remove(part.Name()) //nolint:errcheck // it is gone after the rename
+	defer os.Remove(part.Name())
 	n, err := io.Copy(io.MultiWriter(part, &progressWriter{report: progress}), io.LimitReader(content, file.Size+1))
 	if errors.Is(err, io.ErrUnexpectedEOF) || err == nil && n != file.Size {
 		err = errIncomplete

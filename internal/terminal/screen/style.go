@@ -35,8 +35,8 @@ func newStyles(dark bool) styles {
 // author returns the style of a user's name, which is always the same.
 func (s styles) author(name string) lipgloss.Style {
 	h := fnv.New32a()
-	_, _ = h.Write([]byte(name))                       // never fails
-	return s.authors[h.Sum32()%uint32(len(s.authors))] //nolint:gosec // six
+	_, _ = h.Write([]byte(name)) // never fails
+	return s.authors[h.Sum32()%uint32(len(s.authors))]
 }
 
 // alertBar returns one cell of the bar beside an alert.

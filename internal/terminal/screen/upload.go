@@ -129,7 +129,7 @@ func (m *model) uploadFile(ctx context.Context, o *outgoing, i int, progress pro
 	if err != nil {
 		return e2e.File{}, err
 	}
-	defer f.Close() //nolint:errcheck // it is only read
+	defer f.Close()
 	if o.Conv.IsEncrypted() {
 		return m.encryption.Upload(ctx, o.Conv, o.files[i], f, func(sent int64) { progress(i, sent) })
 	}

@@ -89,5 +89,5 @@ func (p *Provider) sign(claims jwt.MapClaims, changes map[string]any) (string, e
 
 func writeJSON(w http.ResponseWriter, value map[string]any) {
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(value) //nolint:errchkjson // the client may have disconnected
+	_ = json.NewEncoder(w).Encode(value)
 }

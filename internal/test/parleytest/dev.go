@@ -27,7 +27,7 @@ func StartDev(t *testing.T) (program string, links map[string]string, admin stri
 			links[who] = link
 		}
 	}
-	nodes, err := os.ReadFile(ready) //nolint:gosec // in a folder of the test
+	nodes, err := os.ReadFile(ready)
 	require.NoError(t, err)
 	return program, links, regexp.MustCompile(`"admin": "([^"]+)"`).FindStringSubmatch(string(nodes))[1]
 }

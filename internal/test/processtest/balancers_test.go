@@ -104,9 +104,9 @@ func (r *serveProcesses) balancer(file string, command ...string) string {
 	}
 	config := filepath.Join(r.dir, file)
 	text = []byte(strings.NewReplacer(addresses...).Replace(string(text)))
-	require.NoError(r.t, os.WriteFile(config, text, 0o600)) //nolint:gosec // ours
+	require.NoError(r.t, os.WriteFile(config, text, 0o600))
 	var log strings.Builder
-	cmd := exec.CommandContext(r.t.Context(), command[0], append(command[1:], config)...) //nolint:gosec // see TestClientsLoseNothingBehindLoadBalancers
+	cmd := exec.CommandContext(r.t.Context(), command[0], append(command[1:], config)...)
 	cmd.Stdout, cmd.Stderr = &log, &log
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, 10*time.Second
 	require.NoError(r.t, cmd.Start())

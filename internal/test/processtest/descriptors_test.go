@@ -48,7 +48,7 @@ auth: { keys: [{ secret_file: %s }] }
 	}()
 	ready := func(status int, says string) {
 		until(t, func() string {
-			r, err := http.Get(url + "/readyz") //nolint:noctx // the client has a timeout
+			r, err := http.Get(url + "/readyz")
 			if err != nil {
 				return err.Error()
 			}

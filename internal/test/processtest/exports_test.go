@@ -35,7 +35,7 @@ func TestExamplesOfExportWork(t *testing.T) {
 	require.Len(t, settings, 2)
 	require.Len(t, scripts, 1)
 
-	receiver := exec.CommandContext(t.Context(), "node", "-e", strings.Replace(scripts[0], "9000", port, 1)) //nolint:gosec // from the manual
+	receiver := exec.CommandContext(t.Context(), "node", "-e", strings.Replace(scripts[0], "9000", port, 1))
 	out, err := receiver.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, receiver.Start())

@@ -62,7 +62,7 @@ auth: { keys: [ { secret_file: %s } ] }
 		args = append(args, "--region", fmt.Sprintf("%s %s 127.0.0.%d", p.region, p.at, i+1))
 		nodes[i] = start(i)
 	}
-	file, err := os.Create(database) //nolint:gosec // the test's own
+	file, err := os.Create(database)
 	require.NoError(t, err)
 	_, err = tree.WriteTo(file)
 	require.NoError(t, err)
@@ -125,7 +125,7 @@ func powerDNS(t *testing.T, dir string) (ask func(name, network string) []string
 		}
 		var addresses []string
 		for _, r := range a.Answer {
-			addresses = append(addresses, r.(*dns.A).A.String()) //nolint:forcetypeassert // else the test fails
+			addresses = append(addresses, r.(*dns.A).A.String())
 		}
 		return addresses
 	}

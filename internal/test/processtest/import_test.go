@@ -35,7 +35,7 @@ func writeLargeExport(t *testing.T, messages int) string {
 	path := filepath.Join(t.TempDir(), "export.zip")
 	file, err := os.Create(path)
 	require.NoError(t, err)
-	archive, random := zip.NewWriter(file), rand.New(rand.NewPCG(1, 2)) //nolint:gosec // test data
+	archive, random := zip.NewWriter(file), rand.New(rand.NewPCG(1, 2))
 	write := func(name string, content []object) {
 		entry, err := archive.Create(name)
 		require.NoError(t, err)

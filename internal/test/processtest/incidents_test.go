@@ -360,7 +360,7 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 		name: "the disk of a follower is full", alerts: []string{"ParleyDiskLow"}, also: []string{"ParleyNodeNotReady", "ParleyVoterBehind", "ParleyDiskFilling"},
 		cause: func() func() {
 			filler := filepath.Join(s.dir, "data-"+s.nodes[s.find(false)].name, "filler")
-			f, err := os.Create(filler) //nolint:gosec // the test's own
+			f, err := os.Create(filler)
 			require.NoError(s.t, err)
 			for block := make([]byte, 1<<20); err == nil; {
 				_, err = f.Write(block)

@@ -123,7 +123,7 @@ func generateRules(t *testing.T, flags ...string) (rules, routes string) {
 	args := []string{"slo", "rules", "--alertmanager", file, "--receiver", alertmanagertest.Pager}
 	got := parley(t, append(args, flags...)...)
 	require.Zero(t, got.Code, got.Errors)
-	text, err := os.ReadFile(file) //nolint:gosec // the test's own
+	text, err := os.ReadFile(file)
 	require.NoError(t, err)
 	return got.Out, string(text)
 }

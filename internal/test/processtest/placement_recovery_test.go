@@ -125,7 +125,7 @@ func (r *placedRegion) addSettings(line string, nodes ...int) {
 	for _, i := range nodes {
 		config, err := os.ReadFile(r.config(i))
 		require.NoError(r.t, err)
-		require.NoError(r.t, os.WriteFile(r.config(i), fmt.Appendln(config, line), 0o600)) //nolint:gosec // the test's own
+		require.NoError(r.t, os.WriteFile(r.config(i), fmt.Appendln(config, line), 0o600))
 	}
 }
 

@@ -147,7 +147,7 @@ func TestEachEventCountsOnceAcrossLeaders(t *testing.T) {
 		counted := 0
 		for _, c := range r.Aggregates {
 			if c.What == slo.Delivery {
-				counted += int(c.Times.GetCount()) + int(c.Bad) //nolint:gosec // a few
+				counted += int(c.Times.GetCount()) + int(c.Bad)
 			}
 		}
 		require.LessOrEqual(t, counted, 1+said)

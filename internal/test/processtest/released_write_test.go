@@ -48,7 +48,7 @@ func TestWriteReleasedData(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, tokensFile), tokens, 0o600))
 		time.Sleep(5 * time.Second) //nolint:forbidigo // regions catch up and the log releases texts, which no command shows
 		text := transcript(t, users) + d.featureTranscript(users)
-		require.NoError(t, os.WriteFile(filepath.Join(released, name+".txt"), []byte(text), 0o644)) //nolint:gosec // test data
+		require.NoError(t, os.WriteFile(filepath.Join(released, name+".txt"), []byte(text), 0o644))
 		for _, p := range users {
 			p.Close()
 		}
@@ -65,7 +65,7 @@ func TestWriteReleasedData(t *testing.T) {
 		w := zip.NewWriter(&packed)
 		require.NoError(t, w.AddFS(os.DirFS(dir)))
 		require.NoError(t, w.Close())
-		require.NoError(t, os.WriteFile(filepath.Join(released, name+".zip"), packed.Bytes(), 0o644)) //nolint:gosec // test data
+		require.NoError(t, os.WriteFile(filepath.Join(released, name+".zip"), packed.Bytes(), 0o644))
 	}
 }
 

@@ -75,7 +75,6 @@ func findInBackups(t *testing.T, dir, text string) (files []string) {
 		for rest := archive[1:]; len(rest) > 0; {
 			nameEnd := 1 + int(rest[0])
 			end := nameEnd + 8 + int(binary.BigEndian.Uint64(rest[nameEnd:]))
-			//nolint:gosec // the test has made this backup
 			require.NoError(t, os.WriteFile(filepath.Join(unpacked, string(rest[1:nameEnd])), rest[nameEnd+8:end], 0o600))
 			rest = rest[end:]
 		}

@@ -73,7 +73,7 @@ func openRunbook(t *testing.T) *runbook {
 	require.NoError(t, err)
 	var text strings.Builder
 	for _, page := range pages {
-		content, err := os.ReadFile(page) //nolint:gosec // a page of the manual
+		content, err := os.ReadFile(page)
 		require.NoError(t, err)
 		text.Write(content)
 	}
@@ -129,7 +129,7 @@ func (b *runbook) output(commands string) string {
 }
 
 func (b *runbook) shell(commands string) *exec.Cmd {
-	cmd := exec.CommandContext(b.t.Context(), "bash", "-c", commands) //nolint:gosec // from our own manual
+	cmd := exec.CommandContext(b.t.Context(), "bash", "-c", commands)
 	cmd.Dir = b.dir
 	return cmd
 }

@@ -36,7 +36,7 @@ func find(t testing.TB, dir string, text []byte) (files []string, err error) {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
-		content, err := os.ReadFile(filepath.Join(dir, name)) //nolint:gosec // a folder of the test
+		content, err := os.ReadFile(filepath.Join(dir, name))
 		if err == nil && filepath.Ext(name) == ".sst" {
 			var decoded []byte
 			decoded, err = decodeTable(t, content)

@@ -267,7 +267,7 @@ func TestMessageNotifiesOnceWhicheverRegionServesTheUser(t *testing.T) {
 		sayAtNight := func(text string) {
 			t.Helper()
 			now := aa.nodes.Nodes[0].Clock.Now().UTC()
-			minute := uint32(now.Hour()*60 + now.Minute()) //nolint:gosec // of a day
+			minute := uint32(now.Hour()*60 + now.Minute())
 			quiet := &logpb.QuietHours{From: (minute + 1380) % 1440, To: (minute + 60) % 1440, Zone: "UTC"}
 			w.changeSettings(&logpb.NotificationChange{Quiet: quiet})
 			id := cc.say(tea, "cid", text)

@@ -236,7 +236,7 @@ func TestEarlierVersionsCompareWhereRowsAreGone(t *testing.T) {
 		p, err := w.bb.ShardOf(tea.id).LinkPosition(w.ctx, "aa")
 		require.NoError(t, err)
 		w.aa.compact()
-		aa, number := w.bb.linkTo("aa"), uint32(tea.id.Shard(2)) //nolint:gosec // small
+		aa, number := w.bb.linkTo("aa"), uint32(tea.id.Shard(2))
 		read := func(origin string, after uint64) *linkpb.Rows {
 			q := &linkpb.ReadRequest{Region: "bb", Shard: number, Shards: 2, Origin: origin, After: after}
 			reading, err := aa.Read(w.ctx, q)

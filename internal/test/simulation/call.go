@@ -22,7 +22,7 @@ type call struct {
 	*run
 	*decision
 
-	ctx context.Context //nolint:containedctx // ends with the step
+	ctx context.Context // ends with the step
 }
 
 func (c *call) actor() string    { return c.step.Actor }

@@ -177,7 +177,7 @@ func (d *drawer) addFrom(topics []topic) {
 			weighted = append(weighted, slices.Repeat([]string{v.name}, v.weight)...)
 		}
 	}
-	for !d.add(oneOf(d, weighted...)) { //nolint:revive // each set of topics has a verb that needs nothing
+	for !d.add(oneOf(d, weighted...)) {
 	}
 }
 

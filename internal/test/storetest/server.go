@@ -45,7 +45,7 @@ func Run(m *testing.M) int {
 func Database(t testing.TB) string {
 	t.Helper()
 	programtest.Need(t, "initdb")
-	shared.Do(func() { shared.server, shared.err = start(context.Background()) }) //nolint:usetesting // for all tests
+	shared.Do(func() { shared.server, shared.err = start(context.Background()) })
 	require.NoError(t, shared.err)
 	return shared.server.Database(t)
 }

@@ -104,7 +104,7 @@ func installConda(programs []programtest.Program) error {
 
 // printSkipped lists the skips that programtest.Need recorded in a file, by missing program.
 func printSkipped(w io.Writer, file string) error {
-	text, err := os.ReadFile(file) //nolint:gosec // from make test
+	text, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

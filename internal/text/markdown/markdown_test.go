@@ -60,7 +60,7 @@ func TestOnlyDelimitersDisappear(t *testing.T) {
 		"- ", "+ ", `\`, ".", "/", "[", "]", "(", ")", "www.", "https://a.test/",
 	}
 	withoutDelimiters := strings.NewReplacer("*", "", "_", "", "~", "", "`", "", ">", "", " ", "", "\n", "").Replace
-	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // a fixed seed
+	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
 		var typed strings.Builder
 		for range 1 + random.IntN(14) {

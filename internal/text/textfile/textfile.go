@@ -16,7 +16,7 @@ import (
 
 // Read returns the content of a file, decoded as by Decode.
 func Read(file string) ([]byte, error) {
-	data, err := os.ReadFile(file) //nolint:gosec // the operator names the file
+	data, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -32,6 +32,6 @@ func (r *receiver) take(i, member, region int) error {
 		return fmt.Errorf("message %d was received after %d from the same sender: duplicate or out of order", i, last)
 	}
 	r.last[member] = i
-	r.order[region] = maphash.Comparable(seed, [2]uint64{r.order[region], uint64(i)}) //nolint:gosec // not negative
+	r.order[region] = maphash.Comparable(seed, [2]uint64{r.order[region], uint64(i)})
 	return nil
 }

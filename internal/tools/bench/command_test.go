@@ -35,7 +35,7 @@ type report struct {
 // runBench runs parley bench with flags that are separated by spaces.
 func runBench(t *testing.T, program, flags string) (r report, err error) {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), program, strings.Fields("bench "+flags+" --json -")...) //nolint:gosec // the test has built it
+	command := exec.CommandContext(t.Context(), program, strings.Fields("bench "+flags+" --json -")...)
 	var errs bytes.Buffer
 	command.Stderr = &errs
 	out, err := command.Output()
@@ -104,7 +104,7 @@ func TestCommand(t *testing.T) {
 		require.NoError(t, err)
 		require.EqualValues(t, 180, r.Delivered)
 		require.Nil(t, r.Server)
-		html, err := os.ReadFile(page) //nolint:gosec // of this test
+		html, err := os.ReadFile(page)
 		require.NoError(t, err)
 		require.Contains(t, string(html), "<polyline")
 	})

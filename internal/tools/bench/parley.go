@@ -279,7 +279,7 @@ func (p *Parley) CreateRoom(ctx context.Context, members []Conn) (string, error)
 	}
 	names := make([]string, 0, len(members))
 	for _, m := range members[1:] {
-		names = append(names, m.(*parleyConn).user) //nolint:errcheck,forcetypeassert // like the first
+		names = append(names, m.(*parleyConn).user)
 	}
 	first := names[:min(atOnce, len(names))]
 	answer, err := owner.ask(ctx, &wire.Create{ID: 2, Kind: event.ConvRoom, Name: "load", Members: first})

@@ -76,7 +76,7 @@ func (r *resuming) Connect(ctx context.Context, endpoint int, user string, recei
 func (r *resuming) CreateRoom(ctx context.Context, members []Conn) (string, error) {
 	now := make([]Conn, len(members))
 	for i, m := range members {
-		now[i] = m.(*resumedConn).parleyConn //nolint:errcheck,forcetypeassert // Connect returns no other
+		now[i] = m.(*resumedConn).parleyConn
 	}
 	name, err := r.Parley.CreateRoom(ctx, now)
 	if err != nil {
@@ -84,7 +84,7 @@ func (r *resuming) CreateRoom(ctx context.Context, members []Conn) (string, erro
 	}
 	room, err := event.ParseConv(name)
 	for _, m := range members {
-		m.(*resumedConn).room = room //nolint:errcheck,forcetypeassert // as above
+		m.(*resumedConn).room = room
 	}
 	return name, err
 }

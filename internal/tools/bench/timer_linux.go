@@ -21,7 +21,7 @@ func newPreciseTimer() (*preciseTimer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a timer: %w", err)
 	}
-	t := &preciseTimer{file: os.NewFile(uintptr(fd), "timer")} //nolint:gosec // not negative
+	t := &preciseTimer{file: os.NewFile(uintptr(fd), "timer")}
 	if t.raw, err = t.file.SyscallConn(); err != nil {
 		t.close()
 		return nil, err
@@ -36,11 +36,11 @@ func (t *preciseTimer) sleep(d time.Duration) error {
 	err := t.raw.Read(func(fd uintptr) (isDone bool) {
 		if !isSet {
 			isSet = true
-			setErr = unix.TimerfdSettime(int(fd), 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(d.Nanoseconds())}, nil) //nolint:gosec // a descriptor
+			setErr = unix.TimerfdSettime(int(fd), 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(d.Nanoseconds())}, nil)
 			return setErr != nil
 		}
 		var expirations [8]byte
-		_, err := unix.Read(int(fd), expirations[:]) //nolint:gosec // a descriptor
+		_, err := unix.Read(int(fd), expirations[:])
 		return err == nil
 	})
 	if setErr != nil {

@@ -62,7 +62,7 @@ func ReadOrCreateSecret(file string) ([]byte, error) {
 // created; for new data that is want.
 func nodesPerRegion(dir string, want int) (int, error) {
 	file := filepath.Join(dir, "nodes")
-	text, err := os.ReadFile(file) //nolint:gosec // in the directory that the user names
+	text, err := os.ReadFile(file)
 	if err == nil {
 		n, err := strconv.Atoi(strings.TrimSpace(string(text)))
 		if err != nil || n < 1 {

@@ -35,7 +35,7 @@ func TestDrillFindsWhatARegionHasLost(t *testing.T) {
 	talk := func(until func()) {
 		sendCtx, stop := context.WithCancel(ctx)
 		var writing sync.WaitGroup
-		writing.Go(func() { //nolint:gosec // repeatable
+		writing.Go(func() {
 			c.sendMessages(sendCtx, 50, rand.New(rand.NewPCG(1, 1)))
 		})
 		until()
@@ -56,7 +56,7 @@ func TestDrillFindsWhatARegionHasLost(t *testing.T) {
 	lost := w.regions[0]
 	w.outage = time.Second
 	talk(func() {
-		_, err := c.causeFault(ctx, w, faults[0], rand.New(rand.NewPCG(1, 2))) //nolint:gosec // repeatable
+		_, err := c.causeFault(ctx, w, faults[0], rand.New(rand.NewPCG(1, 2)))
 		require.NoError(t, err)
 	})
 	c.checkPromises(ctx, w)

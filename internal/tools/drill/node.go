@@ -116,7 +116,7 @@ func (n *node) status(ctx context.Context) (s status, err error) {
 	if err != nil {
 		return s, err
 	}
-	defer answer.Body.Close() //nolint:errcheck // it was read
+	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
 		return s, fmt.Errorf("%s: %s", n.Name, answer.Status)
 	}

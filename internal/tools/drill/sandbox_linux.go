@@ -73,7 +73,7 @@ func shutDownFileSystem(dir string) error {
 		shutdown   = 0x8004587d // EXT4_IOC_SHUTDOWN
 		noLogFlush = 2          // EXT4_GOING_FLAGS_NOLOGFLUSH
 	)
-	folder, err := os.Open(dir) //nolint:gosec // in the drill's own folder
+	folder, err := os.Open(dir)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ type world struct {
 
 	usersPerNode int // 0 means perRegion users on each region's first node
 
-	ctx        context.Context //nolint:containedctx // of all connections between regions
+	ctx        context.Context // of all connections between regions
 	cancel     context.CancelFunc
 	forwarding sync.WaitGroup
 	listeners  []net.Listener
@@ -77,7 +77,7 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 	if err := os.WriteFile(filepath.Join(dir, "secret"), w.secret, 0o600); err != nil {
 		return w, err
 	}
-	if w.logFile, err = os.Create(filepath.Join(dir, "clients.log")); err != nil { //nolint:gosec // in the drill's own folder
+	if w.logFile, err = os.Create(filepath.Join(dir, "clients.log")); err != nil {
 		return w, err
 	}
 	w.log = slog.New(slog.NewTextHandler(w.logFile, nil))
@@ -211,7 +211,7 @@ func (w *world) forward(in, out transport.Network, to string) (string, error) {
 				return // closed
 			}
 			w.forwarding.Go(func() {
-				defer client.Close() //nolint:errcheck // as below
+				defer client.Close()
 				server, err := out.Dial(w.ctx, to)
 				if err != nil {
 					return

@@ -51,7 +51,7 @@ func openArchive(name string) (*archive, error) {
 	a := &archive{entries: make(map[string]entry), close: z.Close}
 	for _, f := range z.File {
 		if f.Mode().IsRegular() {
-			a.add(f.Name, int64(f.UncompressedSize64), f.Open) //nolint:gosec // a wrong size fails when it is read
+			a.add(f.Name, int64(f.UncompressedSize64), f.Open)
 		}
 	}
 	return a, nil

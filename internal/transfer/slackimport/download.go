@@ -85,7 +85,7 @@ func (d *downloader) try(ctx context.Context, address string, limit int64) (io.R
 		return spool(io.LimitReader(response.Body, limit+1))
 	case status == http.StatusTooManyRequests || status >= http.StatusInternalServerError:
 		seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16)
-		retry.Sleep(ctx, min(time.Duration(seconds)*time.Second, maxRetryAfter)) //nolint:gosec // 16 bits
+		retry.Sleep(ctx, min(time.Duration(seconds)*time.Second, maxRetryAfter))
 		return nil, 0, fmt.Errorf("%s responds with status %d", fileHost, status)
 	case status == http.StatusNotFound || status == http.StatusGone:
 		return nil, 0, withheldFile

@@ -61,7 +61,7 @@ func (r *run) importSeries(
 		case wire.CodeConflict, wire.CodeNotFound:
 		case wire.CodeForbidden:
 			r.report.skip(blocked, r.labelOf(c))
-			return nil, nil //nolint:nilnil // skipped
+			return nil, nil
 		default:
 			return d, err
 		}

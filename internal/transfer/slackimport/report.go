@@ -186,7 +186,7 @@ func (r *Report) Print(out io.Writer) error {
 		verb = "Would import"
 	}
 	row(fmt.Sprintf("%s %s, %s, %s and %s (%s).", verb, count(n.Messages, "message"), count(n.Reactions, "reaction"),
-		count(n.Pins, "pin"), count(n.Files, "file"), humanize.Bytes(uint64(n.FileBytes)))) //nolint:gosec // a size
+		count(n.Pins, "pin"), count(n.Files, "file"), humanize.Bytes(uint64(n.FileBytes))))
 	return table.Flush()
 }
 

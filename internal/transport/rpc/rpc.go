@@ -74,7 +74,7 @@ func dial(network transport.Network, address string, how watch) (conn *grpc.Clie
 				return nil, err
 			}
 			w := &monitoredConn{Conn: client, done: make(chan struct{})}
-			go closeWhenSilent(conn, w, time.Since(start), how) //nolint:gosec // it ends with the connection, not with ctx
+			go closeWhenSilent(conn, w, time.Since(start), how)
 			return w, nil
 		}),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),

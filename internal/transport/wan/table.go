@@ -48,7 +48,7 @@ func load(spec string, regions []string) (map[routeKey]time.Duration, error) {
 	if oneWay, err := time.ParseDuration(spec); err == nil {
 		return uniform(oneWay, regions), checkDelay(oneWay)
 	}
-	data, err := os.ReadFile(spec) //nolint:gosec // the operator names the file
+	data, err := os.ReadFile(spec)
 	if err != nil {
 		return nil, fmt.Errorf("want true, false, a delay such as 40ms, or a file: %w", err)
 	}

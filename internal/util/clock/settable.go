@@ -18,11 +18,11 @@ func (s *Settable) Now() time.Time {
 	now := time.Now()
 	unix := now.UnixNano()
 	wall := time.Duration(unix-year1885) + time.Duration(s.ahead.Load())
-	r := (*reading)(unsafe.Pointer(&now)) //nolint:gosec // TestAStepOfTheWallClockChangesNoDuration proves the layout
+	r := (*reading)(unsafe.Pointer(&now))
 	if r.wall&hasMonotonic == 0 {
 		r.monotonic = unix // a bubble has no other clock
 	}
-	r.wall = hasMonotonic | uint64(wall/time.Second)<<nanosecondBits | uint64(wall%time.Second) //nolint:gosec // above 0
+	r.wall = hasMonotonic | uint64(wall/time.Second)<<nanosecondBits | uint64(wall%time.Second)
 	return now
 }
 

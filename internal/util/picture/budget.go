@@ -157,7 +157,7 @@ func decodeWithinBudget(ctx context.Context, data []byte) (picture image.Image, 
 
 // interruptibleReader fails once its context has ended. The decoders read 4 KiB at a time.
 type interruptibleReader struct {
-	ctx  context.Context //nolint:containedctx // of the request that reads it
+	ctx  context.Context // of the request that reads it
 	from io.Reader
 }
 

@@ -29,7 +29,7 @@ func TestOneOfSeveralNodesCreatesAnObject(t *testing.T) {
 		clocktest.Bubble(t, func(t *testing.T) {
 			var mu sync.Mutex
 			var writes atomic.Int32
-			random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // for latencies
+			random := rand.New(rand.NewPCG(1, 2))
 			store.Before = func(r *http.Request) {
 				if writesMarker(r) && r.Header.Get("If-None-Match") != "" { // each writer tries this first
 					writes.Add(1)

@@ -142,8 +142,8 @@ func (p *Pool) releaseLocked(from *account) {
 	}
 	p.updateLocked(from)
 	for turn := p.turns.Front(); turn != nil; turn = turn.Next() { // skips at most size/share accounts
-		if a := turn.Value.(*account); p.takeLocked(a) == nil { //nolint:forcetypeassert // the list has no others
-			close(a.waiters.Remove(a.waiters.Front()).(chan struct{})) //nolint:forcetypeassert // likewise
+		if a := turn.Value.(*account); p.takeLocked(a) == nil {
+			close(a.waiters.Remove(a.waiters.Front()).(chan struct{}))
 			p.turns.MoveToBack(turn)
 			p.updateLocked(a)
 			return

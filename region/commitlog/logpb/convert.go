@@ -39,7 +39,7 @@ func FromFiles(files []event.File) []*File {
 	out := make([]*File, len(files))
 	for i, f := range files {
 		out[i] = &File{
-			Id: f.ID, Name: f.Name, Type: f.Type, Size: f.Size, Width: uint32(f.Width), Height: uint32(f.Height), Preview: f.Preview, //nolint:gosec // see File.Check
+			Id: f.ID, Name: f.Name, Type: f.Type, Size: f.Size, Width: uint32(f.Width), Height: uint32(f.Height), Preview: f.Preview,
 		}
 	}
 	return out
@@ -61,7 +61,7 @@ func ToFiles(files []*File) []event.File {
 
 // ToStamp returns the stamp for a stored time (see event.Stamp.Packed) and counter.
 func ToStamp(ts int64, n uint32) event.Stamp {
-	return event.Unpack(ts, uint16(n)) //nolint:gosec // written from a uint16
+	return event.Unpack(ts, uint16(n))
 }
 
 // FromMembers converts members to their stored form.

@@ -31,7 +31,7 @@ func activityPrefix(conv event.Conv, user string, list byte) []byte {
 // positionOf returns the position of an event among those of all conversations, by time. It ignores epochs, which only
 // compare within a conversation.
 func positionOf(conv event.Conv, at event.Stamp, id event.ID) []byte {
-	position := binary.BigEndian.AppendUint64(nil, uint64(at.TS)) //nolint:gosec // never negative
+	position := binary.BigEndian.AppendUint64(nil, uint64(at.TS))
 	return appendID(append(binary.BigEndian.AppendUint16(position, at.N), conv[:]...), id)
 }
 

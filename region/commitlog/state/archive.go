@@ -67,8 +67,8 @@ func (s *State) Archive(dir string) (*Archive, error) {
 
 // fileHead returns what precedes the content of a file in an archive.
 func fileHead(name string, size int64) []byte {
-	head := append([]byte{byte(len(name))}, name...)         //nolint:gosec // the names are short
-	return binary.BigEndian.AppendUint64(head, uint64(size)) //nolint:gosec // a size
+	head := append([]byte{byte(len(name))}, name...)
+	return binary.BigEndian.AppendUint64(head, uint64(size))
 }
 
 // termFile is the optional first file of an archive, with a Raft term in 8 bytes. Restore ignores it.
@@ -187,8 +187,8 @@ func unpackFile(fs vfs.FS, dir string, r io.Reader, length int) error {
 	if err != nil {
 		return err
 	}
-	n, err := io.Copy(file, io.LimitReader(r, int64(min(size, 1<<62)))) //nolint:gosec // bounded
-	if err == nil && uint64(n) != size {                                //nolint:gosec // a count
+	n, err := io.Copy(file, io.LimitReader(r, int64(min(size, 1<<62))))
+	if err == nil && uint64(n) != size {
 		err = io.ErrUnexpectedEOF
 	}
 	return errors.Join(err, file.Close())

@@ -78,7 +78,7 @@ func (t *txn) pruneAudit() error {
 	}
 	var keys [][]byte
 	for ok := it.Last(); ok && len(keys) < maxPruned; ok = it.Prev() {
-		at := math.MaxInt64 - int64(binary.BigEndian.Uint64(it.Key()[1:])) //nolint:gosec // see auditKey
+		at := math.MaxInt64 - int64(binary.BigEndian.Uint64(it.Key()[1:]))
 		if t.s.meta.GetAuditEntries() <= maxAuditEntries && auditExpiry(&logpb.AuditEntry{Time: at}) >= t.now {
 			break
 		}

@@ -97,7 +97,7 @@ func (t *txn) removeRows(upto uint64) error {
 // that says so.
 func (t *txn) lastRowOlderThan(age uint64) (row uint64, noteKey []byte, err error) {
 	it, err := t.b.NewIter(&pebble.IterOptions{
-		LowerBound: timeKey(tableAge, 0, ""), UpperBound: timeKey(tableAge, t.now-int64(min(age, uint64(max(0, t.now))))+1, ""), //nolint:gosec // not below 0
+		LowerBound: timeKey(tableAge, 0, ""), UpperBound: timeKey(tableAge, t.now-int64(min(age, uint64(max(0, t.now))))+1, ""),
 	})
 	if err != nil {
 		return 0, nil, fmt.Errorf("read ages: %w", err)
@@ -115,13 +115,13 @@ func (t *txn) lastRowOverSize(size uint64) (uint64, error) {
 		return 0, nil
 	}
 	var failed error
-	n := sort.Search(int(meta.GetRows()-meta.GetCompacted()), func(i int) bool { //nolint:gosec // a count of rows
+	n := sort.Search(int(meta.GetRows()-meta.GetCompacted()), func(i int) bool {
 		var x logpb.Row
-		_, err := t.get(rowKey(meta.GetCompacted()+1+uint64(i)), &x) //nolint:gosec // from 0
+		_, err := t.get(rowKey(meta.GetCompacted()+1+uint64(i)), &x)
 		failed = errors.Join(failed, err)
 		return meta.GetBytes()-x.GetBytes() <= size
 	})
-	return meta.GetCompacted() + uint64(n), failed //nolint:gosec // from 0
+	return meta.GetCompacted() + uint64(n), failed
 }
 
 // setReaderPosition records how far another region has replicated this log, and when it began to reconcile.

@@ -50,11 +50,11 @@ func TestCompactRemovesWhatAllReadersHave(t *testing.T) {
 	require.Equal(t, uint64(4), rows[0].N)
 	left, err := aa.BytesAfter(0)
 	require.NoError(t, err)
-	require.Equal(t, size-uint64(aa.live[2].Size()), left, "what is gone waits for nobody") //nolint:gosec // a size
+	require.Equal(t, size-uint64(aa.live[2].Size()), left, "what is gone waits for nobody")
 
 	aa.clock += 1_000
 	require.Equal(t, uint64(3), compact(func(x *logpb.Compact) { x.Oldest = 1_001 }))
-	require.Equal(t, uint64(6), compact(func(x *logpb.Compact) { x.Bytes = uint64(aa.live[6].Size()*3 + 1) })) //nolint:gosec // a size
+	require.Equal(t, uint64(6), compact(func(x *logpb.Compact) { x.Bytes = uint64(aa.live[6].Size()*3 + 1) }))
 	require.Equal(t, uint64(9), compact(func(x *logpb.Compact) { x.Oldest = 1_000 }), "the last row stays")
 	aa.reopen()
 	rows, err = aa.Rows(9, 10)

@@ -266,7 +266,7 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 			}
 		}
 		if e.Root().IsZero() && e.Kind != event.KindDup {
-			require.Equal(t, uint32(replies), counts[i], "replies to %s in %s", e.ID(), s.region) //nolint:gosec // a count
+			require.Equal(t, uint32(replies), counts[i], "replies to %s in %s", e.ID(), s.region)
 		}
 	}
 	latest := event.ID{}

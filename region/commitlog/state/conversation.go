@@ -145,7 +145,7 @@ func (c *conversation) addToCount(region string, members, moving int) {
 		c.replicas = slices.Insert(c.replicas, i, replica{region: region})
 	}
 	k := &c.replicas[i]
-	k.members, k.moving = uint32(int(k.members)+members), uint32(int(k.moving)+moving) //nolint:gosec // one for each member
+	k.members, k.moving = uint32(int(k.members)+members), uint32(int(k.moving)+moving)
 	c.otherReplicas = nil
 }
 

@@ -123,7 +123,7 @@ func dmFields(x *logpb.DMSettings) *fieldSet[logpb.DMSettings] {
 
 // dmSettingsOf is the inverse of dmFields.
 func dmSettingsOf(s *fieldSet[logpb.DMSettings]) *logpb.DMSettings {
-	x := &logpb.DMSettings{Ts: s.latest >> 16, N: uint32(s.latest & math.MaxUint16)} //nolint:gosec // 16 bits
+	x := &logpb.DMSettings{Ts: s.latest >> 16, N: uint32(s.latest & math.MaxUint16)}
 	x.Stamps = s.writeTo(x)
 	return x
 }

@@ -68,5 +68,5 @@ func (t *txn) refundMail(subject []byte) (Result, error) {
 
 // todaysMailCounts returns the prefix of today's keys in tableMailCount.
 func (t *txn) todaysMailCounts() []byte {
-	return binary.BigEndian.AppendUint32([]byte{tableMailCount}, uint32(t.now/(24*60*60*1000))) //nolint:gosec // days
+	return binary.BigEndian.AppendUint32([]byte{tableMailCount}, uint32(t.now/(24*60*60*1000)))
 }

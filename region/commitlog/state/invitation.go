@@ -181,7 +181,7 @@ func (t *txn) joinTogether(x *logpb.Joins) (Result, error) {
 	if err != nil {
 		return result, err
 	}
-	result.Progress = uint64(c.memberCount()) //nolint:gosec // not negative
+	result.Progress = uint64(c.memberCount())
 	return result, nil
 }
 
@@ -230,7 +230,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	if err != nil || result.Refusal != nil {
 		return result, err
 	}
-	if x.Used += uint32(len(admitted)); len(admitted) < len(joining) { //nolint:gosec // at most the uses
+	if x.Used += uint32(len(admitted)); len(admitted) < len(joining) {
 		result = ended
 	}
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))

@@ -105,5 +105,5 @@ func incidentKey(start int64, what string) []byte { return timeKey(tableIncident
 
 // timeKey returns a key that sorts by a time since 1970.
 func timeKey(table byte, at int64, rest string) []byte {
-	return append(binary.BigEndian.AppendUint64([]byte{table}, uint64(max(0, at))), rest...) //nolint:gosec // not below 0
+	return append(binary.BigEndian.AppendUint64([]byte{table}, uint64(max(0, at))), rest...)
 }

@@ -24,7 +24,7 @@ func (rs *testRegions) written() (entries, rows int) {
 		for _, e := range s.log {
 			entries += len(e)
 		}
-		rows += int(s.meta.GetBytes()) //nolint:gosec // a size
+		rows += int(s.meta.GetBytes())
 	}
 	return entries, rows
 }
@@ -141,7 +141,7 @@ func BenchmarkStandby(b *testing.B) {
 	const rooms, messages = 100, 100
 	for range b.N {
 		rs := newTestRegions(quiet{b}, "aa", "bb")
-		aa, bb, random := rs.at("aa"), rs.at("bb"), rand.New(rand.NewPCG(1, 1)) //nolint:gosec // the same in every run
+		aa, bb, random := rs.at("aa"), rs.at("bb"), rand.New(rand.NewPCG(1, 1))
 		say := func(from, n int) {
 			for i := range rooms * n {
 				id := event.KeyedRoom(fmt.Sprint("a", i%rooms), "large")

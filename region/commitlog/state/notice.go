@@ -28,7 +28,7 @@ func noticeDuePrefix(home string, held bool, due int64) []byte {
 	if held {
 		key[len(key)-1] = 1
 	}
-	return binary.BigEndian.AppendUint64(key, uint64(max(due, 0))) //nolint:gosec // not negative
+	return binary.BigEndian.AppendUint64(key, uint64(max(due, 0)))
 }
 
 // Notice returns the notice of a user for a conversation, or nil.

@@ -151,11 +151,11 @@ func (s *stream) seek(before event.Place) error {
 		return s.decode(s.it.Last())
 	}
 	var failed error
-	n := sort.Search(int(s.last-s.first+1), func(i int) bool { //nolint:gosec // a count of events
+	n := sort.Search(int(s.last-s.first+1), func(i int) bool {
 		if failed != nil {
 			return true
 		}
-		seq := s.first + uint64(i) //nolint:gosec // from 0
+		seq := s.first + uint64(i)
 		if failed = s.decode(s.it.SeekGE(eventKey(s.conv, event.ID{Origin: s.origin, Seq: seq}))); failed != nil || s.head == nil {
 			return true
 		}
@@ -164,7 +164,7 @@ func (s *stream) seek(before event.Place) error {
 	if failed != nil {
 		return failed
 	}
-	return s.decode(s.it.SeekLT(eventKey(s.conv, event.ID{Origin: s.origin, Seq: s.first + uint64(n)}))) //nolint:gosec // from 0
+	return s.decode(s.it.SeekLT(eventKey(s.conv, event.ID{Origin: s.origin, Seq: s.first + uint64(n)})))
 }
 
 func (s *stream) next() error {

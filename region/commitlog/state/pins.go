@@ -158,7 +158,7 @@ func (r Reader) scanPins(table byte, conv event.Conv) (pins []*logpb.Pin, err er
 func (t *txn) applyPinEvent(c *conversation, e *event.Event) error {
 	id, err := event.ParseID(e.Text)
 	if err != nil {
-		return nil //nolint:nilerr // the text was trimmed or removed, as that of a room's name
+		return nil // the text was trimmed or removed, as that of a room's name
 	}
 	return t.setPins(c, &logpb.Pin{
 		Event: &logpb.Pos{Origin: id.Origin, Seq: id.Seq}, Removed: e.Kind == event.KindUnpin,

@@ -100,7 +100,7 @@ func (t *txn) trackPrivacy(c *conversation, e *event.Event, source eventSource) 
 }
 
 func newcomerKey(x *logpb.Newcomer) []byte {
-	key := binary.BigEndian.AppendUint64([]byte{tableNewcomer}, uint64(x.GetDue())) //nolint:gosec // not negative
+	key := binary.BigEndian.AppendUint64([]byte{tableNewcomer}, uint64(x.GetDue()))
 	return append(key, x.GetUser()...)
 }
 

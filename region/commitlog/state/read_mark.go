@@ -143,7 +143,7 @@ func (t *txn) raiseAndSendReadMark(c *conversation, user string, upto event.Curs
 	if len(except) > 0 {
 		destinations = slices.DeleteFunc(slices.Clone(destinations), func(region string) bool { return slices.Contains(except, region) })
 	}
-	m := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Members: uint32(c.memberCount())} //nolint:gosec // a count
+	m := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Members: uint32(c.memberCount())}
 	return t.addRow(&ReadMarksRaised{[]*logpb.ReadMark{m}}, destinations...)
 }
 
@@ -270,7 +270,7 @@ func (t *txn) sendReadMark(c *conversation, m *logpb.ReadMark, except []string, 
 		destinations = slices.DeleteFunc(slices.Clone(destinations), func(region string) bool { return slices.Contains(except, region) })
 	}
 	t.queueReadMark(c.id, destinations, &logpb.ReadMark{
-		Conv: c.id[:], User: m.GetUser(), Upto: m.GetUpto(), Members: uint32(c.memberCount()), DmSettings: m.GetDmSettings(), //nolint:gosec // a count
+		Conv: c.id[:], User: m.GetUser(), Upto: m.GetUpto(), Members: uint32(c.memberCount()), DmSettings: m.GetDmSettings(),
 		Private: isPrivate,
 	})
 }

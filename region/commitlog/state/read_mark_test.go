@@ -56,7 +56,7 @@ func (s *testRegion) drawMark(t *rapid.T) {
 		upto = c.Head
 	}
 	for _, p := range upto {
-		upto = upto.With(p.Origin, uint64(max(0, int64(p.Seq)+rapid.Int64Range(-5, 1).Draw(t, "seq")))) //nolint:gosec // small numbers
+		upto = upto.With(p.Origin, uint64(max(0, int64(p.Seq)+rapid.Int64Range(-5, 1).Draw(t, "seq"))))
 	}
 	s.mark(conv, rapid.SampledFrom(users).Draw(t, "reader"), upto)
 }
@@ -223,7 +223,7 @@ func TestMarksOfOneEntryShareARow(t *testing.T) {
 	aa.apply(&logpb.Entry{Commands: []*logpb.Command{{ReadMarks: marks(2)}, {ReadMarks: append(marks(3), stranger)}, {ReadMark: marks(3)[0]}}})
 	require.Len(t, aa.live, before+1)
 	require.Len(t, aa.live[before].Change.(*ReadMarksRaised).Marks, readers)
-	rows, err := aa.Rows(uint64(before), 10) //nolint:gosec // a count
+	rows, err := aa.Rows(uint64(before), 10)
 	require.NoError(t, err)
 	require.Len(t, rows, 1)
 	require.Len(t, rows[0].Change.(*ReadMarksRaised).Marks, readers)
@@ -243,7 +243,7 @@ func TestMarksOfOneEntryShareARow(t *testing.T) {
 	require.Len(t, aa.live[len(aa.live)-1].Change.(*ReadMarksRaised).Marks, 3)
 
 	e := &logpb.Entry{Version: 2, Now: aa.clock, Commands: []*logpb.Command{{ReadMarks: marks(4)}, {ReadMark: marks(4)[0]}, {ReadMark: marks(4)[4]}}}
-	results, rows, err := aa.Apply([]Entry{{Index: uint64(len(aa.log) + 1), Decoded: e}}) //nolint:gosec // a count
+	results, rows, err := aa.Apply([]Entry{{Index: uint64(len(aa.log) + 1), Decoded: e}})
 	require.NoError(t, err)
 	require.Equal(t, Unsupported, results[0][0].Refusal.Code, "it does not know marks of several users")
 	require.Len(t, rows, 2)

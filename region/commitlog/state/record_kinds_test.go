@@ -37,7 +37,7 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 	name, hash, zone := fmt.Sprint("n", b), bytes.Repeat([]byte{byte(b)}, 32), zones[pinnedRooms[0]]
 	signed := []*logpb.SignedRecord{{Text: name, Hash: logpb.HashRecord(name), Ts: 4 - a}}
 	notices := func(conv event.Conv) *logpb.Notices { // only their cursors merge: the rest is the latest region's plan
-		upto := []*logpb.Pos{{Origin: name + ".1", Seq: uint64(a)}} //nolint:gosec // 1 to 3
+		upto := []*logpb.Pos{{Origin: name + ".1", Seq: uint64(a)}}
 		return &logpb.Notices{Put: []*logpb.Notice{{User: "ann", Conv: conv[:], Notified: upto}}}
 	}
 	report := func(conv event.Conv, zone *logpb.Zone) *logpb.Report {
@@ -48,13 +48,13 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 	}
 	return map[string][]ReplicatedRecord{
 		"aa bb cc": {
-			&logpb.UserHome{User: "mover", Home: name, Moves: uint32(a)}, //nolint:gosec // 1 to 3
+			&logpb.UserHome{User: "mover", Home: name, Moves: uint32(a)},
 			&logpb.Revocation{User: "revoked", Upto: a, Expires: (b - 1) * 5_000},
 			&logpb.Binding{User: "bound", Issuer: testIssuer, Subject: hash, Claimed: a},
 			&logpb.Login{User: "member", Fields: []*logpb.LoginField{{Name: FieldPassword, Data: hash, Stamp: a}}},
 			&logpb.Profile{User: "shown", Name: name, Words: []string{name}, Picture: hash, Ts: a},
 			&logpb.RecordSet{User: "signer", Records: signed, Erased: b - 1},
-			&logpb.Retention{Days: uint32(b), Ts: a}, //nolint:gosec // 1 to 3
+			&logpb.Retention{Days: uint32(b), Ts: a},
 			&logpb.Bot{User: "maker:bot", Hash: hash, Removed: b == 2, Ts: a},
 			&logpb.Account{User: "inactive", Deactivated: a, Reactivated: b},
 			&logpb.AuditEntry{Time: 1, Id: "id", IsFinished: a == 1},

@@ -254,7 +254,7 @@ func (t *txn) advanceRetention(elapsed int64) (Result, error) {
 	behind := max(0, t.now-installation.GetClock())
 	step := min(behind, retentionClockSpeed*min(max(0, elapsed), behind))
 	installation.Clock += step
-	lag := uint64(behind - step) //nolint:gosec // not negative
+	lag := uint64(behind - step)
 	return Result{Progress: lag}, t.put(retentionKey(nil), installation)
 }
 

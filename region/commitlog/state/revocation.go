@@ -157,6 +157,6 @@ func revocationKey(x *logpb.Revocation) []byte {
 }
 
 func expiryKey(x *logpb.Revocation) []byte {
-	key := binary.BigEndian.AppendUint64([]byte{tableExpiry}, uint64(x.GetExpires())) //nolint:gosec // not negative
+	key := binary.BigEndian.AppendUint64([]byte{tableExpiry}, uint64(x.GetExpires()))
 	return append(key, revocationKey(x)[1:]...)
 }

@@ -29,7 +29,7 @@ const (
 var scopes = []logpb.RoomsQuery_Scope{logpb.RoomsQuery_PUBLIC, logpb.RoomsQuery_DEFAULT, logpb.RoomsQuery_ALL}
 
 func directoryKey(scope logpb.RoomsQuery_Scope, position []byte) []byte {
-	return append([]byte{tableDirectory, byte(scope)}, position...) //nolint:gosec // an enum
+	return append([]byte{tableDirectory, byte(scope)}, position...)
 }
 
 func positionKey(id event.Conv) []byte {
@@ -212,7 +212,7 @@ func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.List
 		Conv:     id[:],
 		Name:     c.name,
 		Zone:     c.zone.GetName(),
-		Members:  uint32(c.memberCount()), //nolint:gosec // a count
+		Members:  uint32(c.memberCount()),
 		Settings: c.settings,
 		Region:   r.region,
 	}

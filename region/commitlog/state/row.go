@@ -241,7 +241,7 @@ func (a *ConversationInfo) encode() *logpb.ConversationInfo {
 		return nil
 	}
 	return &logpb.ConversationInfo{
-		Kind: a.Kind, Name: a.Name, Topic: a.Topic, Head: logpb.FromCursor(a.Head), Members: uint32(a.Members), //nolint:gosec // a count
+		Kind: a.Kind, Name: a.Name, Topic: a.Topic, Head: logpb.FromCursor(a.Head), Members: uint32(a.Members),
 		Joined: a.Joined, Left: a.Left, DirectMembers: logpb.FromMembers(a.DirectMembers), ReadMarks: a.ReadMarks, Owners: a.Owners,
 		Zone: a.Zone, Settings: a.Settings,
 	}

@@ -171,7 +171,7 @@ func newRecords(m *logpb.AddRecords, stored []*logpb.SignedRecord) (added []*log
 			added = append(added, &logpb.SignedRecord{
 				Hash:            hash,
 				Text:            record.GetText(),
-				Size:            uint32(len(record.GetText())), //nolint:gosec // at most a frame
+				Size:            uint32(len(record.GetText())),
 				OutlastsErasure: record.GetOutlastsErasure(),
 			})
 		}

@@ -52,7 +52,7 @@ func (t *txn) deleteInvitation(x *logpb.Invitation) error {
 func (r Reader) countSpent(x *logpb.Invitation) error {
 	revocation, err := r.Revocation(invitationRevocation(x, 0))
 	if spent := min(revocation.GetUpto(), int64(x.GetUses())); spent > int64(x.GetUsed()) {
-		x.Used = uint32(spent) //nolint:gosec // at most the uses
+		x.Used = uint32(spent)
 	}
 	return err
 }

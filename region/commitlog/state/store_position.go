@@ -36,7 +36,7 @@ func (r Reader) StorePosition() (StorePosition, error) {
 		if binary.BigEndian.Uint64(value) <= p.Row {
 			return true, nil
 		}
-		if at := int64(binary.BigEndian.Uint64(key[1:])); p.UnstoredSince == 0 || at < p.UnstoredSince { //nolint:gosec // see timeKey
+		if at := int64(binary.BigEndian.Uint64(key[1:])); p.UnstoredSince == 0 || at < p.UnstoredSince {
 			p.UnstoredSince = at
 		}
 		return false, nil

@@ -26,7 +26,7 @@ func threadEventKey(e *event.Event) []byte {
 
 // appendPlace appends a place, so that keys sort by it.
 func appendPlace(k []byte, p event.Place) []byte {
-	k = binary.BigEndian.AppendUint64(k, uint64(p.Stamp.Packed())) //nolint:gosec // never negative
+	k = binary.BigEndian.AppendUint64(k, uint64(p.Stamp.Packed()))
 	return append(binary.BigEndian.AppendUint16(k, p.Stamp.N), p.Origin...)
 }
 
@@ -189,7 +189,7 @@ func (t *txn) countReplies(e *event.Event, by int) error {
 	if _, err := t.get(dbKey, &x); err != nil {
 		return err
 	}
-	if x.Replies = uint32(int(x.GetReplies()) + by); x.GetReplies() == 0 { //nolint:gosec // a count
+	if x.Replies = uint32(int(x.GetReplies()) + by); x.GetReplies() == 0 {
 		return t.delete(dbKey)
 	}
 	return t.put(dbKey, &x)

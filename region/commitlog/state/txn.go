@@ -229,7 +229,7 @@ func (t *txn) addRow(change Change, destinations ...string) error {
 	t.s.meta.Rows++
 	r := newRow(t.s.meta.GetRows(), change, destinations)
 	t.rows = append(t.rows, r)
-	t.s.meta.Bytes += uint64(r.size) //nolint:gosec // a size
+	t.s.meta.Bytes += uint64(r.size)
 	x := r.Encode()
 	x.Bytes = t.s.meta.GetBytes()
 	if t.version >= versionPurge {

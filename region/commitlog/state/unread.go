@@ -44,7 +44,7 @@ func (r Reader) countUnread(c *conversation, user string, read event.Cursor, lim
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
 	unread = &Unread{More: !read.Covers(c.historyStart)}
-	remaining := uint64(min(maxCounted, limit.events)) //nolint:gosec // positive
+	remaining := uint64(min(maxCounted, limit.events))
 	for _, head := range c.heads {
 		first := max(read.Get(head.Origin), c.historyStart.Get(head.Origin)) + 1
 		if head.Seq < first {

@@ -90,7 +90,7 @@ func (rs *testRegions) step(t *rapid.T, kinds int) {
 		s.ahead = rapid.SampledFrom(wrong).Draw(t, "ahead") // until it is set again
 	}
 	if rapid.IntRange(0, 9).Draw(t, "release") == 0 {
-		upto := uint64(rapid.IntRange(0, len(s.live)).Draw(t, "upto")) //nolint:gosec // a count
+		upto := uint64(rapid.IntRange(0, len(s.live)).Draw(t, "upto"))
 		s.apply(&logpb.Entry{Commands: []*logpb.Command{{TrimContent: &logpb.TrimContent{Upto: upto, Before: s.clock + 1}}}})
 	}
 	if rapid.IntRange(0, 9).Draw(t, "compact") == 0 {

@@ -100,7 +100,7 @@ func (s *testRegion) entries(from int) []Entry {
 	for i, data := range s.log[from-1:] {
 		e := &logpb.Entry{}
 		require.NoError(s.w.t, e.UnmarshalVT(data))
-		entries = append(entries, Entry{Index: uint64(from + i), Decoded: e}) //nolint:gosec // a small count
+		entries = append(entries, Entry{Index: uint64(from + i), Decoded: e})
 	}
 	return entries
 }
@@ -303,7 +303,7 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 // if rows were removed.
 func (s *testRegion) read(after uint64, limit int, live bool) (rows []*Row, there bool) {
 	if live {
-		return s.live[after:min(int(after)+limit, len(s.live))], true //nolint:gosec // a small count
+		return s.live[after:min(int(after)+limit, len(s.live))], true
 	}
 	rows, err := s.Rows(after, limit)
 	if errors.Is(err, ErrCompacted) {

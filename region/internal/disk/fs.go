@@ -43,7 +43,7 @@ func (f *files) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 	return f.retryWrites(func() (vfs.File, error) {
 		created, err := f.FS.Create(name, category)
 		if f.d.cfg.RetryAll && errors.Is(err, fs.ErrNotExist) {
-			err = fmt.Errorf("the directory was removed: %s", name) //nolint:errorlint // Retry would return the other error
+			err = fmt.Errorf("the directory was removed: %s", name)
 		}
 		return created, err
 	})

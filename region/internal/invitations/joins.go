@@ -146,7 +146,7 @@ func writeJoins(ctx context.Context, sh shard.Shard, id invitationID, batch []*p
 		for _, j := range batch {
 			j.result <- err
 		}
-		return int(result.Progress) //nolint:gosec // a number of members
+		return int(result.Progress)
 	}
 	// The invitation was used up within the batch, one user may not join, or the region's upgrade is not finalized. A
 	// command for each user has that user's answer, and changes nothing for those who have joined.

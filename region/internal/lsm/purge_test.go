@@ -109,7 +109,7 @@ func TestPurgeRemovesObsoleteDataFromAllFiles(t *testing.T) {
 
 func TestPurgeOfSeveralLevelsKeepsLiveData(t *testing.T) {
 	t.Parallel()
-	d, random := open(t), rand.New(rand.NewPCG(1, 1)) //nolint:gosec // reproducible
+	d, random := open(t), rand.New(rand.NewPCG(1, 1))
 	live, secrets := make(map[string]string), []string(nil)
 	for range 10 {
 		for range 200 {

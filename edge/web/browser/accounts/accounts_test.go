@@ -50,7 +50,6 @@ func TestStandbySignsInWhileHomeIsDown(t *testing.T) {
 	standby := region{name: "eu", edge: addrs[3], admin: addrs[4], peer: addrs[5]}
 
 	parleytest.Start(t, "", program, "serve", "--config", standby.writeConfig(t, dir, home))
-	//nolint:gosec // a program that the test has built
 	doomed := exec.CommandContext(t.Context(), program, "serve", "--config", home.writeConfig(t, dir, standby))
 	doomed.Stderr = t.Output()
 	require.NoError(t, doomed.Start())

@@ -95,7 +95,7 @@ func startNginx(t *testing.T, link string) string {
 	file := filepath.Join(dir, "nginx.conf")
 	require.NoError(t, os.WriteFile(file, []byte(config+"}\n"), 0o600))
 	program := programtest.Path(t, "nginx")
-	nginx := exec.CommandContext(t.Context(), program, "-e", "stderr", "-c", file) //nolint:gosec // written above
+	nginx := exec.CommandContext(t.Context(), program, "-e", "stderr", "-c", file)
 	nginx.Stderr = t.Output()
 	require.NoError(t, nginx.Start())
 	t.Cleanup(func() { _ = nginx.Wait() }) // ends with the test's context

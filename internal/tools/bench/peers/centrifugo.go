@@ -120,7 +120,7 @@ func (c *centrifugoConn) read() {
 func (centrifugoClients) CreateRoom(_ context.Context, members []bench.Conn) (string, error) {
 	room := fmt.Sprintf("room-%p", members[0])
 	for _, m := range members {
-		c := m.(*centrifugoConn) //nolint:errcheck,forcetypeassert // Connect returns no other
+		c := m.(*centrifugoConn)
 		if err := c.ws.WriteMessage(websocket.TextMessage, fmt.Appendf(nil, `{"id":2,"subscribe":{"channel":%q}}`, room)); err != nil {
 			return "", err
 		}

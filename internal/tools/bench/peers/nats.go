@@ -99,7 +99,7 @@ func (n *natsClients) CreateRoom(_ context.Context, members []bench.Conn) (strin
 	n.rooms++
 	room := fmt.Sprint("room.", n.rooms)
 	for _, m := range members {
-		c := m.(*natsConn) //nolint:errcheck,forcetypeassert // Connect returns no other
+		c := m.(*natsConn)
 		if _, err := c.stream.Subscribe(room, func(m *nats.Msg) { c.receive(m.Data) }, nats.OrderedConsumer()); err != nil {
 			return "", err
 		}

@@ -100,7 +100,7 @@ func (b *localNodes) startRegions(ctx context.Context, cfg *Config) error {
 		return err
 	}
 	b.running, b.pids = []*exec.Cmd{p}, []int{p.Process.Pid}
-	data, err := os.ReadFile(file) //nolint:gosec // in a directory of its own
+	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}

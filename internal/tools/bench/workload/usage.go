@@ -52,7 +52,7 @@ func (p *processes) usage() (usage, error) {
 		if err != nil {
 			return u, err
 		}
-		u.peak = max(u.peak, int(status.VmHWM)) //nolint:gosec // an amount of memory
+		u.peak = max(u.peak, int(status.VmHWM))
 	}
 	for _, dir := range p.dataDirs {
 		u.disk = max(u.disk, diskUsage(dir))
@@ -66,7 +66,7 @@ func diskUsage(dir string) (bytes int64) {
 	counted := make(map[uint64]bool) // inodes: a snapshot has hard links to the state's files
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err != nil {
-			return nil //nolint:nilerr // the node has just deleted the file
+			return nil // the node has just deleted the file
 		}
 		if stat, ok := info.Sys().(*syscall.Stat_t); ok && !counted[stat.Ino] {
 			counted[stat.Ino] = true

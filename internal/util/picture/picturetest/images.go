@@ -80,7 +80,7 @@ func Noisy(width, height int, alpha uint8) *image.NRGBA {
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // a fixed seed
 	picture := image.NewNRGBA(image.Rect(0, 0, width, height))
 	for i := range width * height {
-		c := color.NRGBA{R: 255, G: uint8(random.UintN(128)), A: alpha} //nolint:gosec // it fits
+		c := color.NRGBA{R: 255, G: uint8(random.UintN(128)), A: alpha}
 		if i%width >= width/2 {
 			c.R, c.B = 0, 255
 		}

@@ -92,7 +92,7 @@ func (s *Store) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	var body []byte
 	if r.Body != nil {
-		defer r.Body.Close() //nolint:errcheck // it is only read
+		defer r.Body.Close()
 		var err error
 		if body, err = io.ReadAll(r.Body); err != nil {
 			return nil, err

@@ -57,7 +57,7 @@ func crashInPurge(t *testing.T, last uint64, at int, how end) (stopped bool) {
 	synctest.Wait()
 	require.NoError(t, log.Close())
 	stopped = d.stopped
-	d.restart(how, rand.New(rand.NewPCG(uint64(at), 0))) //nolint:gosec // reproducible
+	d.restart(how, rand.New(rand.NewPCG(uint64(at), 0)))
 	after := mustOpen(t, d)
 	require.Equal(t, want, holding(t, after))
 	require.NoError(t, after.Close())
