@@ -48,7 +48,6 @@ linters:
     nolintlint:
       require-explanation: true
       require-specific: true
-      allow-unused: true # some are for rules of gosec that are off
     revive:
       rules:
         - name: exported

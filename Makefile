@@ -94,12 +94,10 @@ js: ## lint and type-check new JavaScript files, and check all against the oldes
 vet: ## run go vet
 	go vet ./...
 
-# With -race it shares one build with the gate's tests. It leaves out the protobuf packages, which are a third of all
-# lines and almost entirely generated.
+# With -race it shares one build with the gate's tests.
 .PHONY: lint
 lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
-	GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD) -race' $(GOLANGCI) run \
-	  $$(go list -f '{{.Dir}}' ./... | grep -v 'pb$$')
+	GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD) -race' .ci/lint $(GOLANGCI)
 
 ##@ Slow tests and measurements
 
