@@ -160,11 +160,12 @@ check-reports: ## compare SLO reports with what clients see during each fault of
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
 # The commits that count as released: everything written for them, and by them, keeps working.
-RELEASED := 4fd94ec 824251b0 9ac2b742
+RELEASED := 4fd94ec 824251b0 9ac2b742 d6bc2d4f
 # The version of the log's entries that each of them writes.
 ENTRIES_4fd94ec  := 2
 ENTRIES_824251b0 := 3
 ENTRIES_9ac2b742 := 4
+ENTRIES_d6bc2d4f := 5
 
 .PHONY: released
 released: $(RELEASED:%=$(TOOLS)/parley-%)
