@@ -120,6 +120,7 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.DurationVar(&cfg.Duration, "duration", cfg.Duration, "how long to apply the load")
 	}
 	f.IntVar(&cfg.Connections, "connections", cfg.Connections, "number of connections, each with its own user")
+	f.BoolVar(&cfg.Binary, "binary", false, "use protobuf frames instead of JSON")
 	if cfg.Name == "connect" || cfg.Name == "storm" {
 		f.IntVar(&cfg.Watch, "watch", 0,
 			"users that each client watches; a client counts as connected once it has all their statuses")

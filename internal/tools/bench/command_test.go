@@ -59,6 +59,7 @@ func TestCommand(t *testing.T) {
 		pairs           int
 	}{
 		{"rooms --members 3" + messages, 60, 180, 0},
+		{"rooms --binary --members 3" + messages, 60, 180, 0},
 		{"fanout --nodes 3 --search=false" + messages, 60, 360, 0},
 		{"regions --wan 1ms --members 3" + messages, 60, 180, 9},
 		{"regions --wan 1ms --regions 5 --span 2 --members 2" + messages, 60, 120, 10},

@@ -25,6 +25,8 @@ type Parley struct {
 	// OnRefused is called for each message that the service refuses for now. Such messages are not repeated. If it is nil, they end
 	// the run.
 	OnRefused func()
+	// Binary makes the connections use protobuf frames instead of JSON.
+	Binary bool
 }
 
 // answerWithin bounds the wait for the answer to a single request.
@@ -51,6 +53,9 @@ func (p *Parley) dial(ctx context.Context, endpoint int, user string, receive fu
 		return nil, err
 	}
 	d := websocket.Dialer{ReadBufferSize: 4 << 10, WriteBufferSize: 1 << 10, WriteBufferPool: &writeBuffers, HandshakeTimeout: answerWithin}
+	if p.Binary {
+		d.Subprotocols = []string{wire.SubprotocolProto}
+	}
 	ws, response, err := d.DialContext(ctx, url, nil)
 	if response != nil && response.Body != nil {
 		_ = response.Body.Close()
@@ -103,10 +108,10 @@ type position struct {
 
 // signIn sends hello and returns the welcome. No other goroutine may read yet.
 func (c *parleyConn) signIn(cursors []wire.ConvCursor) (*wire.Welcome, error) {
-	if err := c.ws.WriteMessage(websocket.TextMessage, wire.AppendClient(nil, &wire.Hello{ID: 1, Token: c.token, Cursors: cursors})); err != nil {
+	if err := c.write(wire.AppendClient(nil, &wire.Hello{ID: 1, Token: c.token, Cursors: cursors})); err != nil {
 		return nil, err
 	}
-	_, msg, err := c.ws.ReadMessage()
+	msg, err := c.next()
 	if err != nil {
 		return nil, fmt.Errorf("sign in as %s: %w", c.user, err)
 	}
@@ -148,16 +153,39 @@ var (
 	comma       = []byte(`,`)
 )
 
-func (c *parleyConn) readFrame() error {
-	_, r, err := c.ws.NextReader()
+// write sends a frame, given as JSON, in the encoding of the connection.
+func (c *parleyConn) write(text []byte) error {
+	if c.ws.Subprotocol() != wire.SubprotocolProto {
+		return c.ws.WriteMessage(websocket.TextMessage, text)
+	}
+	binary, err := wire.ClientBinary(text)
 	if err != nil {
 		return err
 	}
+	return c.ws.WriteMessage(websocket.BinaryMessage, binary)
+}
+
+// next returns the next frame as JSON, which is valid until the next call.
+func (c *parleyConn) next() ([]byte, error) {
+	kind, r, err := c.ws.NextReader()
+	if err != nil {
+		return nil, err
+	}
 	c.buffer.Reset()
 	if _, err := c.buffer.ReadFrom(r); err != nil {
+		return nil, err
+	}
+	if kind == websocket.BinaryMessage {
+		return wire.ServerText(c.buffer.Bytes())
+	}
+	return c.buffer.Bytes(), nil
+}
+
+func (c *parleyConn) readFrame() error {
+	msg, err := c.next()
+	if err != nil {
 		return err
 	}
-	msg := c.buffer.Bytes()
 	switch {
 	case bytes.HasPrefix(msg, isSent):
 		return nil
@@ -226,7 +254,7 @@ func (c *parleyConn) checkCaughtUp() {
 func (c *parleyConn) Send(room string, text []byte) error {
 	c.sent++
 	c.frame = fmt.Appendf(c.frame[:0], `{"t":"send","id":%d,"conv":"%s","key":"%s-%d","text":"%s"}`, c.sent+firstMessage, room, c.keys, c.sent, text)
-	return c.ws.WriteMessage(websocket.TextMessage, c.frame)
+	return c.write(c.frame)
 }
 
 // firstMessage is above the ids of other requests.
@@ -242,7 +270,7 @@ func (c *parleyConn) ask(ctx context.Context, f wire.ClientFrame) (wire.ServerFr
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
 	for {
-		if err := c.ws.WriteMessage(websocket.TextMessage, wire.AppendClient(nil, f)); err != nil {
+		if err := c.write(wire.AppendClient(nil, f)); err != nil {
 			return nil, err
 		}
 		var answer wire.ServerFrame

@@ -24,10 +24,11 @@ type Config struct {
 	Resumes     float64 // interrupted connections per second
 	Duration    time.Duration
 	Connections int
-	Members     int // per room; 0 for a workload without messages
-	Span        int // regions per room; 0 for as many as possible
-	Payload     int // bytes per message
-	Watch       int // users whose presence each client watches
+	Members     int  // per room; 0 for a workload without messages
+	Span        int  // regions per room; 0 for as many as possible
+	Payload     int  // bytes per message
+	Watch       int  // users whose presence each client watches
+	Binary      bool // clients use protobuf frames
 
 	// A service that is already running.
 	URLs       []string
@@ -139,7 +140,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		secret, r.SecretFile = own.secret, own.secretFile
 		r.URLs, r.regions, r.servers = own.urls, own.regions, &own.processes
 	}
-	r.service = &bench.Parley{URLs: r.URLs, Token: func(user string) (string, error) {
+	r.service = &bench.Parley{URLs: r.URLs, Binary: r.Binary, Token: func(user string) (string, error) {
 		return auth.Issue(auth.Key{Secret: secret}, user, "", time.Now().Add(24*time.Hour))
 	}}
 	if err := r.servers.measureIdle(ctx, cfg.Idle, progress); err != nil {
