@@ -63,7 +63,7 @@ fmt: $(GOLANGCI) ## format the code and sort its imports
 	$(GOLANGCI) fmt
 
 .PHONY: proto
-proto: ## regenerate the protobuf code
+proto: ## regenerate the frames and the protobuf code
 	.ci/proto
 
 ##@ Stages of the gate

@@ -1,4 +1,6 @@
 # GET /v1/openapi.json serves this document together with the schemas that it references from asyncapi.yaml.
+# It is handwritten, except between each BEGIN and END comment: `make proto` writes the fields of a frame there, from
+# edge/wire/frames.
 openapi: 3.1.0
 info:
   title: Parley HTTP API
@@ -33,9 +35,11 @@ paths:
       summary: List conversations, most recently active first
       tags: [conversations]
       parameters:
-        - { name: after, in: query, description: The last conversation on the previous page, schema: { $ref: '#/components/schemas/conv' } }
-        - { $ref: '#/components/parameters/limit' }
-        - { name: partial, in: query, description: Return an incomplete list instead of an error while a part of the region is unavailable, schema: { type: boolean } }
+        # BEGIN generated: parameters of list
+        - { name: after, in: query, description: 'The last conversation on the previous page. On one connection, the list keeps its initial order and returns every conversation that existed then, possibly twice. On a new connection, naming a conversation that the user has left restarts the list.', schema: { $ref: '#/components/schemas/conv' } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        - { name: partial, in: query, description: 'Return an incomplete list instead of an error while a part of the region is unavailable.', schema: { type: boolean } }
+        # END generated
       responses:
         '200': { description: A page of conversations, content: { application/json: { schema: { $ref: '#/components/schemas/server.conversations' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -55,13 +59,15 @@ paths:
               required: [members]
               properties:
                 kind: { type: string, enum: [room, dm], default: room }
+                # BEGIN generated: properties of create without kind key
                 name: { type: string, maxLength: 256 }
-                members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: The other members }
+                members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'The other members. The sender is always added.' }
+                zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Permanently pins the room to one of the `zones` in `welcome`. A standby outside the zone does not list the room, and responds to requests for it with `unavailable`.' }
+                public: { type: boolean, description: 'Everyone can find and join the room.' }
+                announcement: { type: boolean, description: 'Only owners can post.' }
+                encrypted: { type: boolean, description: 'Makes it end-to-end encrypted, for good. A room then needs an idempotency key, which determines its ID.' }
                 display_names: { $ref: '#/components/schemas/displayNames' }
-                zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: Permanently pins the room to this zone }
-                public: { type: boolean, description: Everyone can find and join the room }
-                announcement: { type: boolean, description: Only owners can post }
-                encrypted: { type: boolean, description: 'Makes it end-to-end encrypted, for good. The idempotency key determines the ID of a room' }
+                # END generated
             examples:
               room: { value: { name: Tea, members: [bob, carol] } }
               direct: { value: { kind: dm, members: [bob] } }
@@ -86,7 +92,13 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [name], properties: { name: { type: string, maxLength: 256 } } }
+            schema:
+              type: object
+              required: [name]
+              properties:
+                # BEGIN generated: properties of rename without conv
+                name: { type: string, maxLength: 256, description: 'An empty string removes the name.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -114,9 +126,11 @@ paths:
               type: object
               minProperties: 1
               properties:
-                public: { type: boolean, description: Everyone can find and join the room }
-                announcement: { type: boolean, description: Only owners can post }
-                archived: { type: boolean, description: The room is read-only }
+                # BEGIN generated: properties of configure without conv
+                public: { type: boolean, description: 'Everyone can find and join the room.' }
+                announcement: { type: boolean, description: 'Only owners can post.' }
+                archived: { type: boolean, description: 'The room is read-only.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -131,7 +145,13 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [topic], properties: { topic: { type: string, maxLength: 1024 } } }
+            schema:
+              type: object
+              required: [topic]
+              properties:
+                # BEGIN generated: properties of topic without conv
+                topic: { type: string, maxLength: 1024, description: 'An empty string removes the topic.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -143,8 +163,10 @@ paths:
       summary: List pinned messages, most recently pinned first
       tags: [conversations]
       parameters:
-        - { name: after, in: query, description: The last message on the previous page, schema: { $ref: '#/components/schemas/eventId' } }
-        - { $ref: '#/components/parameters/limit' }
+        # BEGIN generated: parameters of pins without conv
+        - { name: after, in: query, description: 'The last message on the previous page.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: 'The pinned messages, including any edits', content: { application/json: { schema: { $ref: '#/components/schemas/server.page' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -176,11 +198,13 @@ paths:
       description: Returns the most recent events unless you pass `before` or `after`.
       tags: [messages]
       parameters:
-        - { name: before, in: query, description: Return the events immediately before this one, schema: { $ref: '#/components/schemas/eventId' } }
-        - { name: after, in: query, description: Return the events after this cursor. An empty cursor starts at the oldest event, schema: { $ref: '#/components/schemas/cursor' } }
-        - { name: thread, in: query, description: Return only the thread that contains this event, schema: { $ref: '#/components/schemas/eventId' } }
-        - { name: message, in: query, description: 'Return only this message, with its latest text', schema: { $ref: '#/components/schemas/eventId' } }
-        - { $ref: '#/components/parameters/limit' }
+        # BEGIN generated: parameters of history without conv
+        - { name: before, in: query, description: 'Page backward from this event. Without `before` and `after`, the page ends at the newest event.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: after, in: query, description: 'Page forward from this cursor. An empty cursor starts at the oldest event.', schema: { $ref: '#/components/schemas/cursor' } }
+        - { name: thread, in: query, description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: message, in: query, description: 'Return only this message, with its latest text. The page is empty if it was deleted.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: A page of events, content: { application/json: { schema: { $ref: '#/components/schemas/server.page' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -198,13 +222,15 @@ paths:
             schema:
               type: object
               properties:
+                # BEGIN generated: properties of send without conv key kind thread
                 text: { $ref: '#/components/schemas/text' }
                 data: { $ref: '#/components/schemas/data' }
-                ref: { $ref: '#/components/schemas/eventId', description: The message to reply to }
-                in_thread: { $ref: '#/components/schemas/inThread' }
-                files: { type: array, maxItems: 10, description: Uploaded files to attach, items: { $ref: '#/components/schemas/uploadedFile' } }
+                ref: { $ref: '#/components/schemas/eventId', description: 'The message to reply to, or the event that an edit, deletion or reaction applies to.' }
                 mentions: { $ref: '#/components/schemas/mentions' }
+                in_thread: { $ref: '#/components/schemas/inThread' }
+                files: { type: array, maxItems: 10, items: { $ref: '#/components/schemas/uploadedFile' }, description: 'Uploaded files to attach to the message.' }
                 forward: { $ref: '#/components/schemas/original' }
+                # END generated
             example: { text: hello }
       responses:
         '200': { $ref: '#/components/responses/sent' }
@@ -265,8 +291,10 @@ paths:
       summary: List members, sorted by name
       tags: [members]
       parameters:
-        - { name: after, in: query, description: The last user on the previous page, schema: { $ref: '#/components/schemas/user' } }
-        - { $ref: '#/components/parameters/limit' }
+        # BEGIN generated: parameters of members without conv
+        - { name: after, in: query, description: 'The last user on the previous page.', schema: { $ref: '#/components/schemas/user' } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: A page of members, content: { application/json: { schema: { $ref: '#/components/schemas/server.members' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -278,7 +306,14 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [users], properties: { users: { $ref: '#/components/schemas/typedNames' }, display_names: { $ref: '#/components/schemas/displayNames' } } }
+            schema:
+              type: object
+              required: [users]
+              properties:
+                # BEGIN generated: properties of add without conv
+                users: { $ref: '#/components/schemas/typedNames' }
+                display_names: { $ref: '#/components/schemas/displayNames' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -294,7 +329,13 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [role], properties: { role: { type: string, enum: [owner, member] } } }
+            schema:
+              type: object
+              required: [role]
+              properties:
+                # BEGIN generated: properties of role without conv users
+                role: { type: string, enum: [owner, member] }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -313,8 +354,10 @@ paths:
       summary: List the users who are banned from a room that you own, sorted by name
       tags: [members]
       parameters:
-        - { name: after, in: query, description: The last user on the previous page, schema: { $ref: '#/components/schemas/user' } }
-        - { $ref: '#/components/parameters/limit' }
+        # BEGIN generated: parameters of bans without conv
+        - { name: after, in: query, description: 'The last user on the previous page.', schema: { $ref: '#/components/schemas/user' } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: A page of bans, content: { application/json: { schema: { $ref: '#/components/schemas/server.bans' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -347,7 +390,15 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [ref, reason], properties: { ref: { $ref: '#/components/schemas/eventId' }, reason: { type: string, enum: [spam, harassment, inappropriate, other] }, text: { type: string, maxLength: 16384, description: What you have decrypted. Only in an encrypted conversation } } }
+            schema:
+              type: object
+              required: [ref, reason]
+              properties:
+                # BEGIN generated: properties of report without conv
+                ref: { $ref: '#/components/schemas/eventId' }
+                reason: { type: string, enum: [spam, harassment, inappropriate, other] }
+                text: { type: string, maxLength: 16384, description: 'What the reporter has decrypted. Only in an encrypted conversation.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -374,8 +425,10 @@ paths:
             schema:
               type: object
               properties:
-                follow: { type: boolean }
-                upto: { $ref: '#/components/schemas/cursor', description: Mark replies up to this cursor }
+                # BEGIN generated: properties of thread without conv root
+                follow: { type: boolean, description: 'Whether the user follows the thread. Omit it to keep the setting.' }
+                upto: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread.' }
+                # END generated
             example: { follow: true }
       responses:
         '200': { description: The thread, content: { application/json: { schema: { $ref: '#/components/schemas/server.thread' } } } }
@@ -386,9 +439,11 @@ paths:
       summary: List the threads that you follow, by their latest reply
       tags: [messages]
       parameters:
-        - { name: unread, in: query, description: List only threads with unread replies, schema: { type: boolean } }
-        - { name: after, in: query, description: The `next` value from the previous page, schema: { type: string, maxLength: 256 } }
-        - { $ref: '#/components/parameters/limit' }
+        # BEGIN generated: parameters of threads
+        - { name: unread, in: query, description: 'List only threads with unread replies.', schema: { type: boolean } }
+        - { name: after, in: query, description: 'The `next` of the previous page.', schema: { type: string, maxLength: 256 } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: A page of threads, content: { application/json: { schema: { $ref: '#/components/schemas/server.threads' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -402,7 +457,13 @@ paths:
       requestBody:
         content:
           application/json:
-            schema: { type: object, properties: { upto: { $ref: '#/components/schemas/cursor', description: Mark events up to this cursor. Defaults to all events }, room_only: { $ref: '#/components/schemas/roomOnly' } } }
+            schema:
+              type: object
+              properties:
+                upto: { $ref: '#/components/schemas/cursor', description: Mark events up to this cursor. Defaults to all events }
+                # BEGIN generated: properties of mark without conv upto
+                room_only: { $ref: '#/components/schemas/roomOnly', description: 'Replies that stay in their thread remain unread. A client that hides them from the room must set it.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -428,7 +489,14 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [payload], properties: { to: { type: string, maxLength: 64 }, payload: { type: string, minLength: 1, maxLength: 32768 } } }
+            schema:
+              type: object
+              required: [payload]
+              properties:
+                # BEGIN generated: properties of signal without conv
+                to: { type: string, maxLength: 64, description: 'The one session that receives it. By default, all other sessions of both users do. A session''s ID changes when its client reconnects.' }
+                payload: { type: string, minLength: 1, maxLength: 32768, description: 'The server neither reads nor stores it. A signal that waits 3 s for a link between regions is dropped.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -448,11 +516,13 @@ paths:
               type: object
               required: [call, state]
               properties:
-                call: { type: string, pattern: '^[A-Za-z0-9_-]{1,48}$' }
+                # BEGIN generated: properties of call without conv
+                call: { type: string, pattern: '^[A-Za-z0-9_-]{1,48}$', description: 'The ID that the caller has chosen.' }
                 state: { type: string, enum: [started, answered, missed, declined, ended] }
-                reports_answer: { type: boolean, description: 'With `started`: the server records a missed call unless `answered` or an end follows within 75 s' }
                 video: { type: boolean }
-                seconds: { type: integer, minimum: 0, maximum: 604800 }
+                seconds: { type: integer, minimum: 0, maximum: 604800, description: 'The duration, with `ended`.' }
+                reports_answer: { type: boolean, description: 'With `started`: the server records a missed call unless `answered` or an end follows within 75 s. It records none if the node stops too.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -462,22 +532,7 @@ paths:
       summary: Get the region's relay for calls, with credentials
       tags: [conversations]
       responses:
-        '200':
-          description: The servers. There are none if the region has no relay
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [servers]
-                properties:
-                  servers:
-                    type: array
-                    items:
-                      type: object
-                      required: [urls, username, credential]
-                      properties: { urls: { type: array, items: { type: string } }, username: { type: string }, credential: { type: string } }
-                  relay_only: { type: boolean }
-                  expires: { type: integer, minimum: 0 }
+        '200': { description: The servers. There are none if the region has no relay, content: { application/json: { schema: { $ref: '#/components/schemas/server.ice' } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/conversations/{conv}/block:
     parameters:
@@ -516,10 +571,12 @@ paths:
               type: object
               required: [name]
               properties:
+                # BEGIN generated: properties of add_bot
                 name: { $ref: '#/components/schemas/botName' }
-                convs: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/conv' }, description: Rooms that you own. The bot is added to these rooms and cannot access any others }
-                access: { type: string, enum: [read, write], description: Defaults to both read and write access }
-                adopt: { $ref: '#/components/schemas/user', description: 'A bot whose creator has left the rooms in `convs`. The new bot replaces it in those rooms and inherits its profile and, by default, its access' }
+                convs: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/conv' }, description: 'Rooms that the user owns. The bot is added to these rooms and cannot access any others.' }
+                access: { type: string, enum: [read, write], description: 'Defaults to both read and write access.' }
+                adopt: { $ref: '#/components/schemas/user', description: 'A bot whose creator has left the rooms in `convs`. The new bot replaces it in those rooms and inherits its profile and, by default, its access.' }
+                # END generated
       responses:
         '200': { description: 'The bot, including its token', content: { application/json: { schema: { $ref: '#/components/schemas/server.bot' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -552,7 +609,9 @@ paths:
       summary: List the bots in a room, sorted by username
       tags: [bots]
       parameters:
-        - { name: after, in: query, description: The `next` of the previous page, schema: { $ref: '#/components/schemas/user' } }
+        # BEGIN generated: parameters of room_bots without conv
+        - { name: after, in: query, description: 'The `next` of the previous page.', schema: { $ref: '#/components/schemas/user' } }
+        # END generated
       responses:
         '200': { description: A page of bots, content: { application/json: { schema: { $ref: '#/components/schemas/server.bots' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -620,8 +679,10 @@ paths:
             schema:
               type: object
               properties:
-                uses: { type: integer, minimum: 1, maximum: 100000, default: 100, description: The maximum number of users who can join }
-                expires: { $ref: '#/components/schemas/ms', description: 'When the invitation expires, at most a year from now. Defaults to seven days from now' }
+                # BEGIN generated: properties of invite without conv
+                uses: { type: integer, minimum: 1, maximum: 100000, default: 100, description: 'The maximum number of users who can join.' }
+                expires: { $ref: '#/components/schemas/ms', description: 'When the invitation expires, in Unix milliseconds, at most a year from now. Defaults to seven days from now.' }
+                # END generated
       responses:
         '200': { description: The invitation, content: { application/json: { schema: { $ref: '#/components/schemas/server.invitation' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -642,9 +703,11 @@ paths:
       summary: List or search the public rooms of all regions, by name
       tags: [conversations]
       parameters:
-        - { name: query, in: query, description: Words that must all occur in the name or topic, schema: { type: string, maxLength: 200 } }
-        - { name: after, in: query, description: The `next` of the previous page, schema: { type: string, maxLength: 8192 } }
-        - { $ref: '#/components/parameters/limit' }
+        # BEGIN generated: parameters of rooms
+        - { name: query, in: query, description: 'Words that must all occur in the name or topic. Case, accents and a leading `#` are ignored.', schema: { type: string, maxLength: 200 } }
+        - { name: after, in: query, description: 'The `next` of the previous page.', schema: { type: string, maxLength: 8192 } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: A page of rooms, content: { application/json: { schema: { $ref: '#/components/schemas/server.rooms' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -680,15 +743,17 @@ paths:
             schema:
               type: object
               properties:
-                conv: { $ref: '#/components/schemas/conv', description: The conversation that the level applies to }
+                # BEGIN generated: properties of notify
+                conv: { $ref: '#/components/schemas/conv', description: 'The conversation that the level applies to. If omitted, the level becomes the default for conversations without their own.' }
                 level: { $ref: '#/components/schemas/newLevel' }
                 favourite: { $ref: '#/components/schemas/favourite' }
                 marked_unread: { $ref: '#/components/schemas/markedUnread' }
-                ref: { $ref: '#/components/schemas/eventId', description: 'The first unread message with `marked_unread`, or the message that `saved` applies to' }
-                saved: { type: boolean, description: Whether `ref` is one of the user's saved messages }
-                quiet: { $ref: '#/components/schemas/quietHours', description: Set to null to turn off quiet hours }
+                quiet: { $ref: '#/components/schemas/quietHours', description: 'Set to null or an empty object to turn off quiet hours.' }
                 email: { $ref: '#/components/schemas/email' }
                 email_code: { $ref: '#/components/schemas/emailCode' }
+                ref: { $ref: '#/components/schemas/eventId', description: 'The first unread message with `marked_unread`, or the message that `saved` applies to.' }
+                saved: { type: boolean, description: 'Whether `ref` is one of the user''s saved messages. A user can save 500 messages. Only the ID is stored, so read the message with `history`.' }
+                # END generated
             example: { level: mentions }
       responses:
         '200': { description: All settings, content: { application/json: { schema: { $ref: '#/components/schemas/server.notify' } } } }
@@ -706,8 +771,10 @@ paths:
               type: object
               required: [subscription]
               properties:
+                # BEGIN generated: properties of push
                 subscription: { $ref: '#/components/schemas/pushSubscription' }
-                secret: { type: string, minLength: 22, maxLength: 128, description: A random string with which the service worker maintains the subscription without a token }
+                secret: { type: string, minLength: 22, maxLength: 128, description: 'A random string with which the service worker maintains the subscription without a token. It is valid as long as the subscription is.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -716,7 +783,9 @@ paths:
       summary: Remove a Web Push subscription
       tags: [users]
       parameters:
+        # BEGIN generated: parameters of unpush
         - { name: endpoint, in: query, required: true, schema: { $ref: '#/components/schemas/endpoint' } }
+        # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -732,12 +801,14 @@ paths:
             schema:
               type: object
               properties:
-                name: { type: string, maxLength: 128 }
-                picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image' }
-                status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status' }
-                status_until: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead' }
-                time_zone: { type: string, maxLength: 64, description: 'An IANA time zone, such as `Europe/Berlin`. An empty string removes it' }
-                hide_time: { type: boolean, description: 'While true, the time zone is removed and new ones are ignored' }
+                # BEGIN generated: properties of profile
+                name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it.' }
+                picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048 pixels per side, and a JPEG up to 64 scans.' }
+                status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status.' }
+                status_until: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead.' }
+                time_zone: { type: string, maxLength: 64, description: 'An IANA time zone, such as `Europe/Berlin`. An empty string removes it.' }
+                hide_time: { type: boolean, description: 'While true, the time zone is removed and new ones are ignored.' }
+                # END generated
             example: { name: Alice Smith }
       responses:
         '204': { description: Success }
@@ -759,8 +830,10 @@ paths:
       description: Matches the beginning of each word in a name. The `users.directory` setting controls which users you can find.
       tags: [users]
       parameters:
-        - { name: text, in: query, required: true, schema: { type: string, maxLength: 128 } }
+        # BEGIN generated: parameters of find
+        - { name: text, in: query, required: true, description: 'Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored.', schema: { type: string, maxLength: 128 } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 50, default: 50 } }
+        # END generated
       responses:
         '200': { description: The matching profiles, content: { application/json: { schema: { $ref: '#/components/schemas/server.profiles' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -777,9 +850,11 @@ paths:
               type: object
               required: [records]
               properties:
-                conv: { $ref: '#/components/schemas/conv' }
-                records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' } }
-                replace: { type: boolean, description: 'Uses the reserve of your set, if the records don''t fit otherwise. It removes nothing' }
+                # BEGIN generated: properties of add_records
+                conv: { $ref: '#/components/schemas/conv', description: 'Omit it for the user''s own set.' }
+                records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' }, description: 'Up to 192 KiB in all.' }
+                replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. It removes nothing.' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -796,7 +871,9 @@ paths:
               type: object
               required: [sets]
               properties:
+                # BEGIN generated: properties of records without watch
                 sets: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/recordQuery' } }
+                # END generated
       responses:
         '200': { description: A page of each set, content: { application/json: { schema: { $ref: '#/components/schemas/server.records' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -807,10 +884,12 @@ paths:
       description: Covers all of your conversations. A bot gets only those that its token allows.
       tags: [messages]
       parameters:
-        - { name: kind, in: query, description: List only items of this kind, schema: { type: string, enum: [mention, reply, reaction] } }
-        - { name: unread, in: query, description: List only unread items, schema: { type: boolean, default: false } }
-        - { name: after, in: query, description: The `next` value from the previous page, schema: { type: string, maxLength: 128 } }
-        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 200, default: 50 } }
+        # BEGIN generated: parameters of activity
+        - { name: kind, in: query, description: 'List only items of this kind. Without it, a reply that mentions the user is listed only as a `mention`.', schema: { type: string, enum: [mention, reply, reaction] } }
+        - { name: unread, in: query, description: 'List only unread items.', schema: { type: boolean, default: false } }
+        - { name: after, in: query, description: 'The `next` value from the previous page.', schema: { type: string, maxLength: 128 } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: A page of activity, content: { application/json: { schema: { $ref: '#/components/schemas/server.activity' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -821,12 +900,14 @@ paths:
       description: Searches all of your conversations. A bot can search only the conversations that its token allows.
       tags: [messages]
       parameters:
-        - { name: query, in: query, required: true, schema: { type: string, maxLength: 512 }, example: 'from:bob "tea time"' }
-        - { name: conv, in: query, description: Search only this conversation, schema: { $ref: '#/components/schemas/conv' } }
-        - { name: time_zone, in: query, description: 'The time zone of the days in `query`, as an IANA name or an offset such as +01:00', schema: { type: string, maxLength: 64, default: UTC } }
-        - { name: order, in: query, schema: { type: string, enum: [newest, best], default: newest } }
-        - { name: after, in: query, description: The `after` value from the previous page, schema: { type: string, maxLength: 128 } }
-        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 200, default: 50 } }
+        # BEGIN generated: parameters of search
+        - { name: query, in: query, required: true, description: 'Words, "quoted phrases" and the filters from:, in:, before:, after:, on: and has:. Up to 50 words. Curly quotes and guillemets also enclose a phrase. `before:` and `after:` also take a time, such as 2026-12-24T18:00:00+01:00. `from:me` is the user who searches, unless a contact has that name. Invisible characters are ignored, digits match in any script, and Arabic matches with or without the prefixes ال, و, بال, كال, فال and لل.', schema: { type: string, maxLength: 512 }, example: 'from:bob "tea time"' }
+        - { name: conv, in: query, description: 'Search only this conversation.', schema: { $ref: '#/components/schemas/conv' } }
+        - { name: time_zone, in: query, description: 'The time zone of the days in `query`, as an IANA name or an offset such as +01:00.', schema: { type: string, maxLength: 64, default: UTC } }
+        - { name: order, in: query, description: '`best` ranks the latest 10,000 matches by word frequency and adjacency.', schema: { type: string, enum: [newest, best], default: newest } }
+        - { name: after, in: query, description: 'The `after` value from the previous page.', schema: { type: string, maxLength: 128 } }
+        - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        # END generated
       responses:
         '200': { description: The matching messages, content: { application/json: { schema: { $ref: '#/components/schemas/server.found' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -1953,7 +2034,6 @@ components:
     seq: { name: seq, in: path, required: true, description: The part of an event's ID after the slash, schema: { type: integer, minimum: 1 } }
     file: { name: id, in: path, required: true, description: The file ID, schema: { $ref: '#/components/schemas/fileId' } }
     proof: { name: Parley-Proof, in: header, required: true, description: From POST /v1/account/proof, schema: { type: string } }
-    limit: { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
     key:
       name: Idempotency-Key
       in: header

@@ -3,6 +3,9 @@ package wire
 import (
 	"encoding/base64"
 	"encoding/json"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"maps"
 	"reflect"
 	"slices"
@@ -21,18 +24,18 @@ func objectOf(t *testing.T, msg []byte) (object map[string]any) {
 	return object
 }
 
-// docs/asyncapi.yaml has every frame and every error code, and no others.
-func TestDocumentNamesAllFrames(t *testing.T) {
-	s, frames := readSchemas(t)
-	var want []string
-	for kind := range clientTypes {
-		want = append(want, "client."+kind)
+// docs/asyncapi.yaml has every error code, and no others.
+func TestDocumentNamesAllCodes(t *testing.T) {
+	file, err := parser.ParseFile(token.NewFileSet(), "error.go", nil, parser.SkipObjectResolution)
+	require.NoError(t, err)
+	var codes []string
+	for n := range ast.Preorder(file) {
+		if v, ok := n.(*ast.ValueSpec); ok && strings.HasPrefix(v.Names[0].Name, "Code") {
+			codes = append(codes, strings.Trim(v.Values[0].(*ast.BasicLit).Value, `"`))
+		}
 	}
-	for kind := range serverTypes {
-		want = append(want, "server."+kind)
-	}
-	require.ElementsMatch(t, want, frames)
-	require.ElementsMatch(t, constants(t, "Code"), s.all["code"].Enum)
+	s, _ := readSchemas(t)
+	require.ElementsMatch(t, codes, s.all["code"].Enum)
 }
 
 // What the codec writes is as the document says: every field is in it, what is always there is required, and what the document

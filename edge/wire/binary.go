@@ -13,8 +13,8 @@ import (
 )
 
 // The binary form of a frame is a protobuf message with the same fields as the JSON. It is converted from and to JSON
-// by the names of the fields, so only the JSON codec has to check frames. The conversion takes a few microseconds for
-// each frame. An event is converted once for all recipients.
+// by the names of the fields, so only the JSON codec has to check frames. An event is converted once for all
+// recipients. docs/reference/protocol.md has the cost.
 
 // ErrUnknown means that this version does not know the type of a frame.
 var ErrUnknown = errors.New("unknown frame type")

@@ -117,17 +117,11 @@ func (r *reader) integer(name string, low, high, def int64) int64 {
 // positive reads a required whole number of at least 1.
 func (r *reader) positive(name string) uint64 {
 	r.need(name)
-	return uint64(r.integer(name, 1, MaxInt, 0))
+	return uint64(r.integer(name, 1, MaxInt, 0)) //nolint:gosec // from 0
 }
 
 // number reads a count or a time. It returns 0 if the field is missing.
 func (r *reader) number(name string) int64 { return r.integer(name, 0, MaxInt, 0) }
-
-// optRe reads the re of a frame that may answer no request.
-func (r *reader) optRe() uint64 { return uint64(r.number("re")) }
-
-// limit reads the size of a requested page.
-func (r *reader) limit() int { return int(r.integer("limit", 1, MaxPage, DefaultPage)) }
 
 func (r *reader) boolean(name string) bool {
 	switch string(r.opt(name)) {
@@ -157,6 +151,20 @@ func parsed[T any](r *reader, name string, parse func(string) (T, error)) T {
 // checked reads a string and validates it. It returns "" if the field is missing.
 func (r *reader) checked(name string, check func(string) error) string {
 	return parsed(r, name, func(s string) (string, error) { return s, check(s) })
+}
+
+// oneOf reads a string that must be one of values, which want lists for the error. It returns def if the field is
+// missing.
+func (r *reader) oneOf(name string, values []string, def, want string) string {
+	value := r.opt(name)
+	if value == nil {
+		return def
+	}
+	s := r.text(name, value, anySize)
+	if !slices.Contains(values, s) {
+		r.fail(name, CodeBadRequest, "%.80q: want %s", s, want)
+	}
+	return s
 }
 
 // conv reads a required conversation ID, and optConv an optional one.
@@ -195,14 +203,14 @@ func (r *reader) convs(name string, limit int) []event.Conv {
 	return all
 }
 
-// users reads a required array of users, without repetitions.
+// users reads an array of users, without repetitions.
 func (r *reader) users(name string, low, high int) []string { return r.names(name, low, high, false) }
 
 // names is users for an array that may have display names too.
 func (r *reader) names(name string, low, high int, hasDisplayNames bool) []string {
 	var users []string
 	seen := make(map[string]struct{})
-	for _, value := range elements(r.container(name, r.need(name), '[')) {
+	for _, value := range elements(r.container(name, r.opt(name), '[')) {
 		user := r.text(name, value, anySize)
 		if hasDisplayNames {
 			if user == "" || len(user) > event.MaxDisplayName {
@@ -239,9 +247,6 @@ func (r *reader) optCursor(name string) event.Cursor { return parsed(r, name, ev
 
 // optID reads an optional event ID.
 func (r *reader) optID(name string) event.ID { return parsed(r, name, event.ParseID) }
-
-// ref reads the required field ref, which is the ID of a message.
-func (r *reader) ref() event.ID { return r.messageID("ref") }
 
 // messageID reads a required field with the ID of a message.
 func (r *reader) messageID(name string) event.ID {

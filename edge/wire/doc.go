@@ -1,5 +1,6 @@
 // Package wire defines the frames of the client protocol as Go types, and encodes and decodes them.
-// docs/asyncapi.yaml describes the same frames.
+// docs/asyncapi.yaml describes the same frames. Comments refer to frames and fields by their names in JSON, such as
+// `retry_ms` for RetryMS.
 //
 // # Guarantees
 //
@@ -16,8 +17,12 @@
 //
 // # Layout
 //
-// Each feature has a file, such as pins.go, with its frames, their limits, and their encoding, decoding and validation.
-// The tables in frame.go map the value of t to a frame. encode.go and decode.go have the helpers for fields.
+// Each frame is declared once, in its feature's file in the directory frames, whose README describes the format. From
+// there, `make proto` generates frames.gen.go with the structs, their codecs and the tables of frame types, as well as
+// wirepb/wire.proto and the schemas of both API descriptions.
+//
+// The other Go files are handwritten. A feature's file, such as push.go, has its constants and the validation that a
+// declaration can't express. encode.go and decode.go have the helpers that the generated code calls.
 //
 // # Left to others
 //

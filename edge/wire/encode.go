@@ -9,8 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The functions of this file append JSON values and the fields of an object. Each field starts with a comma, because
-// the type precedes it.
+// The functions of this file append JSON values, for the generated encoders and the handwritten ones.
 
 // beginFrame appends the start of a frame's JSON object, with its type. t needs no escaping.
 func beginFrame(dst []byte, t string) []byte {
@@ -26,77 +25,43 @@ func appendName(dst []byte, field string) []byte {
 	return append(dst, '"', ':')
 }
 
-func strField(dst []byte, field, s string) []byte {
-	return appendString(appendName(dst, field), s)
-}
-
-func optStrField(dst []byte, field, s string) []byte {
-	if s == "" {
-		return dst
+// endObject completes the object whose fields were appended from start on, each after a comma.
+func endObject(dst []byte, start int) []byte {
+	if len(dst) == start {
+		return append(dst, "{}"...)
 	}
-	return strField(dst, field, s)
+	dst[start] = '{'
+	return append(dst, '}')
 }
 
-// intField appends a number. Numbers are at most MaxInt.
-func intField[N int | int64 | uint64](dst []byte, field string, n N) []byte {
-	return strconv.AppendInt(appendName(dst, field), int64(n), 10)
+// appendInt appends a number. Numbers are at most MaxInt.
+func appendInt[N int | int64 | uint16 | uint64](dst []byte, n N) []byte {
+	return strconv.AppendInt(dst, int64(n), 10)
 }
 
-func optIntField[N int | int64 | uint64](dst []byte, field string, n N) []byte {
-	if n == 0 {
-		return dst
-	}
-	return intField(dst, field, n)
-}
+func appendBool(dst []byte, b bool) []byte { return strconv.AppendBool(dst, b) }
 
-func boolField(dst []byte, field string, b bool) []byte {
-	return strconv.AppendBool(appendName(dst, field), b)
-}
-
-func optBoolField(dst []byte, field string, b bool) []byte {
-	if !b {
-		return dst
-	}
-	return boolField(dst, field, true)
-}
-
-func convField(dst []byte, field string, c event.Conv) []byte {
-	return appendConv(appendName(dst, field), c)
-}
-
-func cursorField(dst []byte, field string, c event.Cursor) []byte {
-	return appendCursor(appendName(dst, field), c)
-}
-
-func optCursorField(dst []byte, field string, c event.Cursor) []byte {
-	if len(c) == 0 {
-		return dst
-	}
-	return cursorField(dst, field, c)
-}
-
-func idField(dst []byte, field string, id event.ID) []byte {
-	dst = append(appendName(dst, field), '"')
+func appendID(dst []byte, id event.ID) []byte {
+	dst = append(dst, '"')
 	dst = append(dst, id.Origin...)
 	dst = append(dst, '/')
 	dst = strconv.AppendUint(dst, id.Seq, 10)
 	return append(dst, '"')
 }
 
-func dataField(dst []byte, field string, data []byte) []byte {
-	dst = append(appendName(dst, field), '"')
-	dst = base64.StdEncoding.AppendEncode(dst, data)
+func appendData(dst, data []byte) []byte {
+	dst = base64.StdEncoding.AppendEncode(append(dst, '"'), data)
 	return append(dst, '"')
 }
 
-// listField appends an array, which may be empty.
-func listField[E any](dst []byte, field string, list []E, appendElem func([]byte, E) []byte) []byte {
-	dst = append(appendName(dst, field), '[')
+// appendItems appends an array, which may be empty.
+func appendItems[E any](dst []byte, list []E, appendItem func([]byte, E) []byte) []byte {
+	dst = append(dst, '[')
 	for i, e := range list {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = appendElem(dst, e)
+		dst = appendItem(dst, e)
 	}
 	return append(dst, ']')
 }

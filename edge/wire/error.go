@@ -1,13 +1,6 @@
 package wire
 
-import (
-	"errors"
-
-	"github.com/parley-chat/parley/region/event"
-)
-
-// TypeError is the frame type, the value of t.
-const TypeError = "error"
+import "errors"
 
 // Error codes of the protocol.
 const (
@@ -40,54 +33,16 @@ const (
 // ErrNotUTF8 means that a message is not UTF-8. The server closes the connection with CloseNotUTF8.
 var ErrNotUTF8 = errors.New("message is not valid UTF-8")
 
-// Error is the error of a request. Decoding returns it, and the server sends it as an error frame.
-type Error struct {
-	Re      uint64     // id of the request, or 0
-	Conv    event.Conv // the conversation, or zero
-	Code    string
-	Message string
-	RetryMS int64 // only for rate_limited and unavailable
-}
-
-// Type returns "error".
-func (*Error) Type() string { return TypeError }
-
-// Answers returns re, 0 where the error answers no request.
-func (e *Error) Answers() uint64 { return e.Re }
-
-func (e *Error) appendTo(dst []byte) []byte {
-	dst = beginFrame(dst, TypeError)
-	dst = optIntField(dst, "re", e.Re)
-	if !e.Conv.IsZero() {
-		dst = convField(dst, "conv", e.Conv)
-	}
-	dst = strField(dst, "code", e.Code)
-	dst = strField(dst, "message", e.Message)
-	if e.Retryable() || e.RetryMS > 0 {
-		dst = intField(dst, "retry_ms", e.RetryMS)
-	}
-	return append(dst, '}')
-}
-
-func (e *Error) decode(r reader) *Error {
-	e.Re = r.optRe()
-	e.Conv = r.optConv("conv")
-	e.Code = r.str("code", anySize)
-	e.Message = r.optStr("message", anySize)
-	e.RetryMS = r.number("retry_ms")
-	return r.err
-}
-
 // Error returns the code and the message.
-func (e *Error) Error() string { return e.Code + ": " + e.Message }
+func (f *Error) Error() string { return f.Code + ": " + f.Message }
 
 // Is compares the codes, so that errors.Is(err, &Error{Code: CodeNotFound}) works.
-func (e *Error) Is(target error) bool {
+func (f *Error) Is(target error) bool {
 	t, ok := target.(*Error)
-	return ok && t.Code == e.Code
+	return ok && t.Code == f.Code
 }
 
 // Retryable reports whether the same request may succeed after RetryMS.
-func (e *Error) Retryable() bool {
-	return e.Code == CodeRateLimited || e.Code == CodeUnavailable
+func (f *Error) Retryable() bool {
+	return f.Code == CodeRateLimited || f.Code == CodeUnavailable
 }

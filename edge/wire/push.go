@@ -7,77 +7,8 @@ import (
 	"strings"
 )
 
-// Frame types, the values of t.
-const (
-	TypePush   = "push"
-	TypeUnpush = "unpush"
-)
-
 // MaxEndpoint is the size limit of a push subscription's URL, in bytes.
 const MaxEndpoint = 2048
-
-// Push adds the Web Push subscription of a browser, or replaces its keys.
-type Push struct {
-	ID           uint64
-	Subscription PushSubscription
-	// Secret lets the browser's service worker maintain the subscription without a token; "" for none.
-	Secret string
-}
-
-// Type returns "push".
-func (*Push) Type() string { return TypePush }
-
-// RequestID returns the id.
-func (f *Push) RequestID() uint64 { return f.ID }
-
-func (f *Push) appendTo(dst []byte) []byte {
-	dst = beginFrame(dst, TypePush)
-	dst = intField(dst, "id", f.ID)
-	dst = appendString(append(appendName(dst, "subscription"), `{"endpoint":`...), f.Subscription.Endpoint)
-	dst = appendString(append(appendName(dst, "keys"), `{"p256dh":`...), f.Subscription.P256DH)
-	dst = strField(dst, "auth", f.Subscription.Auth)
-	dst = optStrField(append(dst, "}}"...), "secret", f.Secret)
-	return append(dst, '}')
-}
-
-func (f *Push) decode(r reader) *Error {
-	f.ID = r.positive("id")
-	f.Subscription = object(&r, "subscription", r.need("subscription"), (*reader).pushSubscription)
-	f.Secret = r.checked("secret", checkWorkerSecret)
-	return r.err
-}
-
-// Unpush removes a subscription.
-type Unpush struct {
-	ID       uint64
-	Endpoint string
-}
-
-// Type returns "unpush".
-func (*Unpush) Type() string { return TypeUnpush }
-
-// RequestID returns the id.
-func (f *Unpush) RequestID() uint64 { return f.ID }
-
-func (f *Unpush) appendTo(dst []byte) []byte {
-	dst = beginFrame(dst, TypeUnpush)
-	dst = intField(dst, "id", f.ID)
-	dst = strField(dst, "endpoint", f.Endpoint)
-	return append(dst, '}')
-}
-
-func (f *Unpush) decode(r reader) *Error {
-	f.ID = r.positive("id")
-	f.Endpoint = r.endpoint()
-	return r.err
-}
-
-// PushSubscription is what PushManager.subscribe returns in a browser.
-type PushSubscription struct {
-	Endpoint string
-	P256DH   string // the browser's public key, in base64url
-	Auth     string // its secret, in base64url
-}
 
 func (r *reader) pushSubscription() PushSubscription {
 	endpoint := r.endpoint()
@@ -128,4 +59,11 @@ func checkWorkerSecret(s string) error {
 
 func decodeBase64URL(s string) ([]byte, error) {
 	return base64.RawURLEncoding.DecodeString(strings.TrimRight(s, "="))
+}
+
+func appendPushSubscription(dst []byte, s PushSubscription) []byte {
+	dst = appendString(append(dst, `{"endpoint":`...), s.Endpoint)
+	dst = appendString(append(dst, `,"keys":{"p256dh":`...), s.P256DH)
+	dst = appendString(append(dst, `,"auth":`...), s.Auth)
+	return append(dst, "}}"...)
 }

@@ -1,0 +1,37 @@
+client:
+  - name: block
+    number: 62
+    message: Info
+    summary: Blocks the other user in a direct conversation. They can no longer message this user or see their presence.
+    reply: [ok]
+    fields:
+      - { name: id, number: 1, type: id, required: true }
+      - { name: conv, number: 2, type: conv, required: true }
+
+  - name: unblock
+    number: 63
+    message: Info
+    summary: Unblocks a user.
+    reply: [ok]
+    fields:
+      - { name: id, number: 1, type: id, required: true }
+      - { name: conv, number: 2, type: conv, required: true }
+
+objects:
+  - name: dmSettings
+    struct: DMSettings
+    message: DmSettings
+    description: >-
+      The user's own settings for a direct conversation. Included once the user has hidden or blocked the conversation.
+      The other user is not told.
+    fields:
+      - name: left
+        number: 200
+        type: boolean
+        required: true
+        description: The conversation is hidden from lists until a new event arrives.
+      - name: blocked
+        number: 201
+        type: boolean
+        required: true
+        description: The other user cannot send messages to the conversation. They can still delete their own messages.

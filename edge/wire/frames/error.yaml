@@ -1,0 +1,24 @@
+server:
+  - name: error
+    number: 14
+    summary: A request failed, or a frame without an `id` was rejected.
+    doc: Error is the error of a request. Decoding returns it, and the server sends it as an error frame.
+    pushed: true
+    fields:
+      - { name: re, number: 1, type: id, description: Omitted if the error answers no request. }
+      - { name: conv, number: 2, type: conv }
+      - { name: code, number: 3, type: code, required: true }
+      - { name: message, number: 4, type: string, required: true, lenient: true }
+      - name: retry_ms
+        number: 5
+        type: ms
+        when: f.Retryable() || $value > 0
+        description: >-
+          How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this
+          client's turn among those that are reconnecting.
+
+types:
+  - name: code
+    type: string
+    enum: [bad_frame, bad_request, unauthenticated, forbidden, not_found, conflict, too_large, rate_limited,
+      unavailable, unsupported, internal]

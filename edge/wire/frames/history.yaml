@@ -1,0 +1,77 @@
+client:
+  - name: history
+    number: 3
+    summary: Requests a page of events.
+    reply: [page]
+    order: { json: [limit, thread], query: [thread, message, limit] }
+    then: r.checkHistory(f)
+    fields:
+      - { name: id, number: 1, type: id, required: true }
+      - { name: conv, number: 2, type: conv, required: true }
+      - name: before
+        number: 3
+        type: eventId
+        description: Page backward from this event. Without `before` and `after`, the page ends at the newest event.
+      - name: after
+        number: 4
+        type: cursor
+        when: f.Onward
+        description: Page forward from this cursor. An empty cursor starts at the oldest event.
+        doc: It counts only if Onward is set.
+      - field: Onward
+        go: bool
+        read: r.opt("after") != nil
+        doc: Onward means that After is present. An empty cursor starts at the oldest event.
+      - name: thread
+        number: 380
+        type: eventId
+        description: >-
+          Return only the thread that contains this event. `dup` events are resolved to the copy that remains.
+      - { name: limit, number: 5, type: limit }
+      - name: message
+        number: 2610
+        type: eventId
+        description: Return only this message, with its latest text. The page is empty if it was deleted.
+
+server:
+  - name: page
+    number: 7
+    summary: The response to `history` or `pins`.
+    doc: Page answers a history request. Events are in the order of event.Order.
+    order: { decode: [more, threads, events] }
+    fields:
+      - { name: re, number: 1, type: id, required: true }
+      - { name: conv, number: 2, type: conv, required: true }
+      - name: events
+        number: 3
+        type: array
+        items: server.event
+        required: true
+        read: objects($reader, $name, f.readEvent)
+        write: f.appendEvents
+      - name: more
+        number: 4
+        type: boolean
+        required: true
+        description: >-
+          If false, the page reaches every head that was announced on this connection. A region that cannot provide that
+          responds with `unavailable`.
+      - { field: Replies, go: 'map[event.ID]int', doc: Replies has the number of replies to the events that have any. }
+      - name: threads
+        number: 1700
+        type: array
+        items: server.thread
+        description: The threads of the events that have replies, or the thread that `history` selected.
+
+  - name: gap
+    number: 8
+    summary: The client missed too many events to replay. Fetch them with `history`.
+    doc: Gap means that the client has missed too many events for a replay. Live events continue after Head.
+    pushed: true
+    fields:
+      - { name: conv, number: 1, type: conv, required: true }
+      - name: head
+        number: 2
+        type: cursor
+        required: true
+        description: Live delivery resumes after this cursor, which is never below the client's own.
