@@ -113,3 +113,25 @@ func BenchmarkBinary(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkSizes reports the bytes of the most frequent frames in both encodings.
+func BenchmarkSizes(b *testing.B) {
+	for _, bytes := range []int{50, 256} {
+		e := benchEvent(bytes)
+		send := &Send{ID: 77, Conv: e.Conv, Key: e.Key, Text: e.Text}
+		reportSizes(b, fmt.Sprintf("send/text=%d", bytes), AppendClient(nil, send), ClientBinary)
+		reportSizes(b, fmt.Sprintf("event/text=%d", bytes), AppendEvent(nil, e), ServerBinary)
+	}
+	e := sampleEvent()
+	reportSizes(b, "sent", AppendServer(nil, &Sent{Re: 77, Conv: e.Conv, ID: e.ID(), Stamp: e.Stamp}), ServerBinary)
+}
+
+func reportSizes(b *testing.B, name string, text []byte, toBinary func([]byte) ([]byte, error)) {
+	b.Run("frame="+name, func(b *testing.B) {
+		binary, err := toBinary(text)
+		require.NoError(b, err)
+		b.ReportMetric(0, "ns/op") // hides the time
+		b.ReportMetric(float64(len(text)), "json-bytes")
+		b.ReportMetric(float64(len(binary)), "proto-bytes")
+	})
+}
