@@ -67,6 +67,9 @@ func fill(m protoreflect.Message, object []field) error {
 			m.Set(f, v)
 			continue
 		}
+		if start := x.value[0]; start != '[' && (start != '{' || f.Message() == nil || !isEntry(f.Message())) {
+			return fmt.Errorf("%s: %w", x.name, errWrongType)
+		}
 		list := m.Mutable(f).List()
 		for name, value := range elements(x.value) {
 			var v protoreflect.Value

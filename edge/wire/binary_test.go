@@ -57,3 +57,10 @@ func FuzzClientText(f *testing.F) {
 		require.NotEmpty(t, again)
 	})
 }
+
+func TestBinaryRejectsOtherJSONWhereAListBelongs(t *testing.T) {
+	for _, users := range []string{`5`, `"ann"`, `true`, `{"ann":"ben"}`} {
+		_, err := ClientBinary([]byte(`{"t":"watch","id":1,"users":` + users + `}`))
+		require.ErrorIs(t, err, errWrongType, users)
+	}
+}
