@@ -8,7 +8,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
+
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/edge/wire/wirepb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -42,10 +45,10 @@ func requestFields(r *http.Request, t *FrameRoute, user string) (frameFields, *w
 	if failure != nil {
 		return nil, failure
 	}
+	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead // others have numbers and booleans in the body
 	for name, values := range r.URL.Query() {
 		switch value := values[0]; {
-		case name == "limit" && isNumber(value),
-			(name == "partial" || name == "unread") && (value == "true" || value == "false"):
+		case isRead && isLiteral(t.Frame, name, value):
 			fields[name] = json.RawMessage(value)
 		case name == "user":
 			fields.set("users", values)
@@ -63,6 +66,19 @@ func requestFields(r *http.Request, t *FrameRoute, user string) (frameFields, *w
 		addKey(r, fields)
 	}
 	return fields, nil
+}
+
+// clientFrames has a field for each frame that a client can send.
+var clientFrames = (&wirepb.FromClient{}).ProtoReflect().Descriptor().Fields()
+
+// isLiteral reports whether a query parameter is a valid number or boolean for a field of that type.
+func isLiteral(frame, name, value string) bool {
+	f := clientFrames.ByName(protoreflect.Name(frame)).Message().Fields().ByName(protoreflect.Name(name))
+	if f == nil {
+		return false
+	}
+	return f.Kind() == protoreflect.Uint64Kind && isNumber(value) ||
+		f.Kind() == protoreflect.BoolKind && (value == "true" || value == "false")
 }
 
 // addKey adds the Idempotency-Key of a request, or else a random key, because withSession may repeat the request.
