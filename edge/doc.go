@@ -29,6 +29,7 @@
 // These are the protocol and its clients:
 //
 //	wire                 the frames (public)
+//	wire/internal/framegen  generates their code and schemas from wire/frames
 //	auth                 tokens (public)
 //	client               the Go client (public)
 //	client/e2e           its end-to-end encryption (public)

@@ -117,7 +117,7 @@ func (r *reader) integer(name string, low, high, def int64) int64 {
 // positive reads a required whole number of at least 1.
 func (r *reader) positive(name string) uint64 {
 	r.need(name)
-	return uint64(r.integer(name, 1, MaxInt, 0)) //nolint:gosec // from 0
+	return uint64(r.integer(name, 1, MaxInt, 0))
 }
 
 // number reads a count or a time. It returns 0 if the field is missing.
