@@ -1077,7 +1077,7 @@ components:
         zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Permanently pins the room to one of the `zones` in `welcome`. A standby outside the zone does not list the room, and responds to requests for it with `unavailable`.' }
         public: { type: boolean, description: 'Everyone can find and join the room.' }
         announcement: { type: boolean, description: 'Only owners can post.' }
-        encrypted: { type: boolean, description: 'Makes it end-to-end encrypted, for good. A room then needs an idempotency key, which determines its ID.' }
+        encrypted: { type: boolean, description: 'Permanently turns on end-to-end encryption for the conversation. A room then needs an idempotency key, which determines its ID.' }
         display_names: { $ref: '#/components/schemas/displayNames' }
     client.info:
       type: object

@@ -7,36 +7,36 @@
 //
 // A Server puts these together:
 //
-//	internal/connection  reads and writes the frames of a WebSocket, a relay or an HTTP request
-//	internal/workers     reused goroutines for that I/O
-//	internal/tokens      checks who the client is, and for how long
-//	internal/request     handles the frames of a session, one file per feature
-//	internal/policy      who may send a request, and what it costs
-//	internal/limits      rate limits, overload and reconnect pacing
-//	internal/hub         reads the commit log, and passes each event to the sessions of members
-//	internal/sendqueue   holds what waits to be written to a client
-//	internal/api         the HTTP API, whose requests mostly become frames; event streams and webhooks
-//	internal/login       registration, passwords and passkeys
-//	signin               single sign-on, and the session cookie
-//	internal/recipients  unsubscribe links, and the service worker's requests
-//	internal/page        HTML pages outside the web client
+//	internal/connection     reads and writes the frames of a WebSocket, a relay or an HTTP request
+//	internal/workers        reused goroutines for that I/O
+//	internal/tokens         checks who the client is, and for how long
+//	internal/request        handles the frames of a session, one file per feature
+//	internal/policy         who may send a request, and what it costs
+//	internal/limits         rate limits, overload and reconnect pacing
+//	internal/hub            reads the commit log, and passes each event to the sessions of members
+//	internal/sendqueue      holds what waits to be written to a client
+//	internal/api            the HTTP API, whose requests mostly become frames; event streams and webhooks
+//	internal/login          registration, passwords and passkeys
+//	signin                  single sign-on, and the session cookie
+//	internal/recipients     unsubscribe links, and the service worker's requests
+//	internal/page           HTML pages outside the web client
 //
 // These lead a client to its nearest region:
 //
-//	geodns               writes the zone for PowerDNS
-//	internal/nearest     redirects clients that GeoDNS has misrouted
+//	geodns                  writes the zone for PowerDNS
+//	internal/nearest        redirects clients that GeoDNS has misrouted
 //
 // These are the protocol and its clients:
 //
-//	wire                 the frames (public)
+//	wire                    the frames (public)
 //	wire/internal/framegen  generates their code and schemas from wire/frames
-//	auth                 tokens (public)
-//	client               the Go client (public)
-//	client/e2e           its end-to-end encryption (public)
-//	client/js            the JavaScript client
-//	client/conformance   the conformance test for clients
-//	web                  the web client
-//	web/browser          its tests in browsers
+//	auth                    tokens (public)
+//	client                  the Go client (public)
+//	client/e2e              its end-to-end encryption (public)
+//	client/js               the JavaScript client
+//	client/conformance      the conformance test for clients
+//	web                     the web client
+//	web/browser             its tests in browsers
 //
 // # Guarantees
 //

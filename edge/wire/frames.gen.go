@@ -829,7 +829,8 @@ type Create struct {
 	Public bool
 	// Only owners can post.
 	Announcement bool
-	// Makes it end-to-end encrypted, for good. A room then needs an idempotency key, which determines its ID.
+	// Permanently turns on end-to-end encryption for the conversation. A room then needs an idempotency key, which
+	// determines its ID.
 	Encrypted bool
 	// A person has typed the names, so they may be display names too.
 	DisplayNames bool

@@ -1,4 +1,4 @@
-// Package server has no code. Its packages make a running node of the edge, the cluster and the region. Start with node.
+// Package server has no code. Its packages assemble the edge, the cluster and the region into a running node.
 //
 // # Packages
 //

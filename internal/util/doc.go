@@ -10,5 +10,5 @@
 //	picture              image dimensions and thumbnails, within a budget for decoding
 //	picture/picturetest  builds images for tests
 //	s3                   the client for S3-compatible stores
-//	s3/s3test            such a store for tests
+//	s3/s3test            an S3-compatible store for tests
 package util

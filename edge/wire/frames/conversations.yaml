@@ -38,7 +38,7 @@ client:
         number: 2000
         type: boolean
         description: >-
-          Makes it end-to-end encrypted, for good. A room then needs an idempotency key, which determines its ID.
+          Permanently turns on end-to-end encryption for the conversation. A room then needs an idempotency key, which determines its ID.
       - { name: display_names, number: 1210, type: displayNames }
 
   - name: info

@@ -2166,7 +2166,8 @@ type Create struct {
 	Public *bool `protobuf:"varint,1400,opt,name=public,proto3,oneof" json:"public,omitempty"`
 	// Only owners can post.
 	Announcement *bool `protobuf:"varint,1401,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
-	// Makes it end-to-end encrypted, for good. A room then needs an idempotency key, which determines its ID.
+	// Permanently turns on end-to-end encryption for the conversation. A room then needs an idempotency key, which
+	// determines its ID.
 	Encrypted     *bool `protobuf:"varint,2000,opt,name=encrypted,proto3,oneof" json:"encrypted,omitempty"`
 	DisplayNames  *bool `protobuf:"varint,1210,opt,name=display_names,json=displayNames,proto3,oneof" json:"display_names,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -7,7 +7,7 @@
 //
 //   - An administrator gets no direct conversation, and no private room that they aren't a member of.
 //   - A pinned room is exported only within its zone.
-//   - A download that fails is aborted, so that a client can't take a part for the whole.
+//   - A download that fails is aborted, so that a client can't mistake a truncated archive for a complete one.
 //
 // # Left to others
 //

@@ -22,7 +22,7 @@ type Exporter struct {
 type Sources struct {
 	// Now dates an archive.
 	Now func() time.Time
-	// Place returns the place of an archive that declares a zone, a region or "".
+	// Place returns where an archive is stored, given its declared zone or region, which may be "".
 	Place func(zone string) (storage.Place, error)
 	// Members returns a page of a room's members as a region has them, and where the next page begins, if any.
 	Members func(ctx context.Context, region, room, after string) (page []archive.Member, next string, _ error)
