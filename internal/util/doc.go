@@ -4,6 +4,7 @@
 //
 //	clock                copes with jumps of the wall clock
 //	clock/clocktest      runs tests in virtual time
+//	cpu                  measures the load on the processors
 //	fanout               asks several regions, shards or nodes in parallel
 //	knob                 lets the simulation lower internal limits
 //	retry                backoff

@@ -6,12 +6,11 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/cpu"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -56,19 +55,14 @@ func BenchmarkSearch(b *testing.B) {
 		write(conv, &logpb.Command{PostEvent: logpb.FromEvent(e)})
 	}
 	pending.Wait()
-	processorTime := func() time.Duration {
-		var usage syscall.Rusage
-		require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-	}
-	start := processorTime()
+	start := cpu.Used()
 	w.indexes = Start(Config{Shards: w.log.Shards, Logger: slog.New(slog.DiscardHandler), isUnpaced: true})
 	w.waitForIndexes()
 	for _, ix := range w.indexes.indexers {
 		require.NoError(b, ix.index.db.Flush())
 		require.NoError(b, ix.index.db.Compact(b.Context(), []byte{0}, []byte{0xff}, false))
 	}
-	cost := processorTime() - start
+	cost := cpu.Used() - start
 	status, _ := w.indexes.Status()
 	require.EqualValues(b, *benchMessages, status.Messages)
 	b.Run("index", func(b *testing.B) {

@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/cpu"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -57,7 +58,7 @@ const checkInterval = time.Second
 
 // Start starts to index the shards of this node's log. Close ends it.
 func Start(cfg Config) *Indexes {
-	slots := max(1, processors()/2)
+	slots := max(1, cpu.Count()/2)
 	x := &Indexes{
 		cfg:      cfg,
 		pacer:    newPacer(cfg.isUnpaced),

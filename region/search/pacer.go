@@ -2,10 +2,9 @@ package search
 
 import (
 	"context"
-	"runtime"
-	"syscall"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/cpu"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -28,7 +27,7 @@ type pacer struct {
 }
 
 func newPacer(isUnpaced bool) *pacer {
-	return &pacer{isUnpaced: isUnpaced, slot: make(chan struct{}, 1), measuredAt: time.Now(), used: processorTime(), share: minShare}
+	return &pacer{isUnpaced: isUnpaced, slot: make(chan struct{}, 1), measuredAt: time.Now(), used: cpu.Used(), share: minShare}
 }
 
 // run calls work while no other index is written, and then waits for as long as the limit demands.
@@ -45,25 +44,15 @@ func (p *pacer) run(ctx context.Context, work func() error) error {
 		return err
 	}
 	if elapsed := time.Since(p.measuredAt); elapsed >= loadInterval {
-		used := processorTime()
-		p.share = shareOf(processors(), (used-p.used).Seconds()/elapsed.Seconds())
+		used := cpu.Used()
+		p.share = shareOf(cpu.Count(), (used-p.used).Seconds()/elapsed.Seconds())
 		p.measuredAt, p.used = time.Now(), used
 	}
 	retry.Sleep(ctx, time.Duration(float64(time.Since(start))*(1/p.share-1)))
 	return err
 }
 
-// processors returns how many processors the node can use. GOMAXPROCS may be higher.
-func processors() int { return min(runtime.GOMAXPROCS(0), runtime.NumCPU()) }
-
 // shareOf returns the part of a processor that the indexes may use while the node uses some of its processors.
 func shareOf(all int, used float64) float64 {
 	return min(max(minShare, (float64(all)-used)/2), 1)
-}
-
-// processorTime returns the processor time that this process has used.
-func processorTime() time.Duration {
-	var usage syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // cannot fail with these arguments
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }

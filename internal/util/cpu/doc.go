@@ -1,0 +1,2 @@
+// Package cpu measures how busy the processors are that this process can use.
+package cpu
