@@ -169,7 +169,7 @@ func (cfg *Config) setDefaults() {
 	if cfg.ObserveTick == nil {
 		cfg.ObserveTick = func() {}
 	}
-	cfg.tick = &commitTick{observe: cfg.ObserveTick}
+	cfg.tick = &commitTick{observe: cfg.ObserveTick, load: newLoadMeter()}
 	if cfg.ObserveLeaderless == nil {
 		cfg.ObserveLeaderless = func(int, time.Duration) {}
 	}

@@ -4,38 +4,58 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/parley-chat/parley/internal/util/cpu"
 )
 
 const (
-	// tickInterval is the longest that a command waits for others while the node is busy.
-	tickInterval = 8 * time.Millisecond
+	// The wait for a batch grows from nothing at calmLoad to maxWait at busyLoad. A load is the share of the node's
+	// processors that has no time to spare.
+	calmLoad = 0.5
+	busyLoad = 0.85
+	maxWait  = 5 * time.Millisecond
+	// minBatch is how many commands a wait must be expected to collect. With fewer, it saves too little.
+	minBatch = 8
 	// loadWindow is the time over which the load is measured.
 	loadWindow = 250 * time.Millisecond
-	// A node becomes busy at busyRate commands a second, and stays busy down to calmRate.
-	busyRate = 3500
-	calmRate = 3000
 )
 
 // commitTick batches the commands of a busy node. Most of the cost of a commit is the same for one command and for
 // many: a sync, the calls to other voters, and a write to each client. So all shards of a busy node hold their commands
 // for one timer, which then has them proposed together.
 //
-// The node is busy if it applies many commands, as a leader or a follower, and at least a quarter of those that it
-// accepts arrive while another one is unanswered. A sender who waits for each result is never held, however fast it is,
-// because there is nothing to batch its commands with. Nor is a command that follows a pause.
+// The wait follows the load on the processors, so it is zero at any rate while half are idle. Waiting lowers the load,
+// and each window moves the wait only a part of the way, so that it settles instead of swinging.
+//
+// Commands are held only if there is something to batch them with: the node applies enough commands, as a leader or a
+// follower, and at least a quarter of those that it accepts arrive while another one is unanswered. A sender who waits
+// for each result is never held, however fast it is. Nor is a command that follows a pause.
 type commitTick struct {
-	observe func() // see Config.ObserveTick
+	observe func()         // see Config.ObserveTick
+	load    func() float64 // returns the load since its last call; see newLoadMeter
 
 	applied    atomic.Int64 // commands in this window
 	unanswered atomic.Int64
 
 	mu          sync.Mutex
-	isBusy      bool
+	wait        time.Duration // what the load calls for
+	isBatching  bool          // the wait would collect a batch
+	isMeasuring bool
 	windowStart time.Time
 	arrived     int // requests in this window
 	overlapping int // those that found another one unanswered
 	lastArrival time.Time
 	held        []func() // what the next tick calls
+}
+
+// newLoadMeter returns a function that measures the load since its last call. Calls must not overlap.
+func newLoadMeter() func() float64 {
+	last := cpu.Read()
+	return func() float64 {
+		from := last
+		last = cpu.Read()
+		return cpu.Load(from, last, cpu.Count())
+	}
 }
 
 // arrive counts a request, which the caller removes from unanswered before it returns the result. It reports whether
@@ -44,10 +64,9 @@ func (t *commitTick) arrive() (shouldWait bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
-	if elapsed := now.Sub(t.windowStart); elapsed >= loadWindow {
-		rate := float64(t.applied.Swap(0)) / elapsed.Seconds()
-		t.isBusy = (rate >= busyRate || t.isBusy && rate >= calmRate) && t.overlapping > t.arrived/4
-		t.windowStart, t.arrived, t.overlapping = now, 0, 0
+	if now.Sub(t.windowStart) >= loadWindow && !t.isMeasuring {
+		t.isMeasuring = true
+		go t.endWindow() // it reads a file, and the caller holds a lock
 	}
 	t.arrived++
 	if t.unanswered.Add(1) > 1 {
@@ -55,7 +74,19 @@ func (t *commitTick) arrive() (shouldWait bool) {
 	}
 	pause := now.Sub(t.lastArrival)
 	t.lastArrival = now
-	return t.isBusy && pause < tickInterval
+	return t.isBatching && pause < t.wait
+}
+
+// endWindow adjusts the wait to the window's load, and begins the next window.
+func (t *commitTick) endWindow() {
+	share := min(max((t.load()-calmLoad)/(busyLoad-calmLoad), 0), 1)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := time.Now()
+	t.wait += (time.Duration(share*float64(maxWait)) - t.wait) / 3
+	batch := float64(t.applied.Swap(0)) * t.wait.Seconds() / now.Sub(t.windowStart).Seconds()
+	t.isBatching = batch >= minBatch && t.overlapping > t.arrived/4
+	t.windowStart, t.arrived, t.overlapping, t.isMeasuring = now, 0, 0, false
 }
 
 // hold has the next tick call release, which must not block. No timer runs while nothing is held.
@@ -63,7 +94,7 @@ func (t *commitTick) hold(release func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.held = append(t.held, release); len(t.held) == 1 {
-		time.AfterFunc(tickInterval, t.fire)
+		time.AfterFunc(t.wait, t.fire)
 	}
 }
 

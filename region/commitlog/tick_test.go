@@ -15,50 +15,67 @@ import (
 
 // load is a steady load on a node.
 type load struct {
-	rate         int  // requests a second that the node accepts
-	followed     int  // commands that it applies as a follower, for each of these
-	isSequential bool // each request has its result before the next one
+	rate         int     // requests a second that the node accepts
+	busy         float64 // the share of its processors that is busy
+	saving       float64 // by how much that share falls for each millisecond of waiting
+	followed     int     // commands that it applies as a follower, for each request
+	isSequential bool    // each request has its result before the next one
 }
 
-// offer applies a load for three windows of virtual time, and reports whether its last request is to wait.
-func (l load) offer(tick *commitTick) (shouldWait bool) {
+// offer applies a load for some windows of virtual time. It returns how long its last request is to wait.
+func (l load) offer(tick *commitTick, windows int) time.Duration {
 	if !l.isSequential {
 		tick.unanswered.Add(1)
 		defer tick.unanswered.Add(-1)
 	}
-	for end := time.Now().Add(3 * loadWindow); time.Now().Before(end); {
+	tick.load = func() float64 {
+		tick.mu.Lock()
+		defer tick.mu.Unlock()
+		return l.busy - l.saving*tick.wait.Seconds()*1000
+	}
+	var shouldWait bool
+	for end := time.Now().Add(time.Duration(windows) * loadWindow); time.Now().Before(end); {
 		<-time.After(time.Second / time.Duration(l.rate))
 		shouldWait = tick.arrive()
 		tick.applied.Add(int64(1 + l.followed))
 		tick.unanswered.Add(-1)
 	}
-	return shouldWait
+	synctest.Wait()
+	if !shouldWait {
+		return 0
+	}
+	return tick.wait
 }
 
-func TestOnlyABusyNodeHoldsCommands(t *testing.T) {
-	const between = (busyRate + calmRate) / 2
+// settled is a number of windows after which the wait no longer changes.
+const settled = 12
+
+func TestTheWaitGrowsWithTheLoad(t *testing.T) {
+	peak := load{rate: 5000, busy: 1}
 	for name, c := range map[string]struct {
 		loads []load
-		want  bool
+		want  time.Duration
 	}{
-		"light load":                     {[]load{{rate: 500}}, false},
-		"heavy load":                     {[]load{{rate: 5000}}, true},
-		"heavy load, mostly as follower": {[]load{{rate: 1500, followed: 2}}, true},
-		"rare requests of a follower":    {[]load{{rate: 50, followed: 100}}, false},
-		"one fast sender":                {[]load{{rate: 5000, isSequential: true}}, false},
-		"one fast sender after a peak":   {[]load{{rate: 5000}, {rate: 5000, isSequential: true}}, false},
-		"rising to between the rates":    {[]load{{rate: 500}, {rate: between}}, false},
-		"falling to between the rates":   {[]load{{rate: 5000}, {rate: between}}, true},
-		"falling below both rates":       {[]load{{rate: 5000}, {rate: 1000}}, false},
+		"a high rate with idle processors": {[]load{{rate: 20_000, busy: 0.5}}, 0},
+		"two fifths of the way":            {[]load{{rate: 5000, busy: 0.64}}, maxWait * 2 / 5},
+		"four fifths of the way":           {[]load{{rate: 5000, busy: 0.78}}, maxWait * 4 / 5},
+		"no idle processor":                {[]load{peak}, maxWait},
+		"busy with other work":             {[]load{{rate: 500, busy: 1}}, 0},
+		"mostly as a follower":             {[]load{{rate: 500, busy: 1, followed: 4}}, maxWait},
+		"rare requests of a follower":      {[]load{{rate: 50, busy: 1, followed: 100}}, 0},
+		"one fast sender":                  {[]load{{rate: 5000, busy: 1, isSequential: true}}, 0},
+		"one fast sender after a peak":     {[]load{peak, {rate: 5000, busy: 1, isSequential: true}}, 0},
+		"calm after a peak":                {[]load{peak, {rate: 5000, busy: 0.4}}, 0},
+		"waiting lowers the load":          {[]load{{rate: 5000, busy: 0.85, saving: 0.07}}, maxWait / 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clocktest.Bubble(t, func(t *testing.T) {
 				var tick commitTick
-				var shouldWait bool
+				var wait time.Duration
 				for _, l := range c.loads {
-					shouldWait = l.offer(&tick)
+					wait = l.offer(&tick, settled)
 				}
-				require.Equal(t, c.want, shouldWait)
+				require.InDelta(t, c.want, wait, float64(maxWait/50))
 			})
 		})
 	}
@@ -67,8 +84,8 @@ func TestOnlyABusyNodeHoldsCommands(t *testing.T) {
 func TestLoneCommandAfterAPeakIsNotHeld(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		var tick commitTick
-		require.True(t, load{rate: 5000}.offer(&tick))
-		<-time.After(tickInterval)
+		require.Positive(t, load{rate: 5000, busy: 1}.offer(&tick, settled))
+		<-time.After(maxWait)
 		require.False(t, tick.arrive())
 	})
 }
@@ -76,10 +93,10 @@ func TestLoneCommandAfterAPeakIsNotHeld(t *testing.T) {
 func TestOneTickReleasesAllShards(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		ticks, released := make(chan struct{}, 2), make(chan time.Time, 2)
-		tick := commitTick{observe: func() { ticks <- struct{}{} }}
-		due := time.Now().Add(tickInterval)
+		tick := commitTick{wait: maxWait, observe: func() { ticks <- struct{}{} }}
+		due := time.Now().Add(maxWait)
 		tick.hold(func() { released <- time.Now() })
-		<-time.After(tickInterval / 2)
+		<-time.After(maxWait / 2)
 		tick.hold(func() { released <- time.Now() })
 		require.Equal(t, due, <-released)
 		require.Equal(t, due, <-released)
@@ -94,9 +111,12 @@ func TestHeldCommandsShareAnEntry(t *testing.T) {
 	t.Parallel()
 	l := open(t, t.TempDir(), 1)
 	defer func() { require.NoError(t, l.Close()) }()
+	tick, future := l.cfg.tick, time.Now().Add(time.Hour)
+	tick.windowStart = future // so that the machine's load is never measured
 	id := room(t, l)
-	leader, tick, future := shardOf(t, l, id), l.cfg.tick, time.Now().Add(time.Hour)
-	tick.isBusy, tick.windowStart = true, future
+	leader := shardOf(t, l, id)
+	tick.isBatching, tick.wait = true, maxWait
+	tick.applied.Store(0)
 	var answered sync.WaitGroup
 	holdTen := func(prefix string) {
 		tick.held = []func(){func() {}} // as if a timer ran, so that only the test fires the tick
@@ -126,5 +146,5 @@ func TestHeldCommandsShareAnEntry(t *testing.T) {
 	require.EqualValues(t, 22, r.ID.Seq, "it follows the held commands")
 	require.Equal(t, before+2, leader.shard.LastEntry())
 	require.Zero(t, tick.unanswered.Load())
-	require.EqualValues(t, 22, tick.applied.Load())
+	require.EqualValues(t, 21, tick.applied.Load())
 }
