@@ -54,7 +54,7 @@ func newLoadMeter() func() float64 {
 	return func() float64 {
 		from := last
 		last = cpu.Read()
-		return cpu.Load(from, last, cpu.Count())
+		return cpu.Load(from, last)
 	}
 }
 

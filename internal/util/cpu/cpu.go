@@ -3,8 +3,12 @@ package cpu
 import (
 	"fmt"
 	"io"
+	"io/fs"
+	"math"
 	"os"
+	"path"
 	"runtime"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -27,16 +31,31 @@ type Sample struct {
 	at   time.Time
 	used time.Duration // by this process
 	idle time.Duration // summed over the machine's processors; 0 if the system doesn't report it
+	// processors is how many this process can use. It is a fraction under some limits of a control group.
+	processors float64
 }
 
-// Read returns the current counters. It reads a file of the kernel.
+// Read returns the current counters. It reads files of the kernel.
 func Read() Sample {
-	s := Sample{at: time.Now(), used: Used()}
+	s := Sample{at: time.Now(), used: Used(), processors: min(float64(Count()), quota(os.DirFS("/")))}
 	if stat, err := os.Open("/proc/stat"); err == nil {
 		s.idle = parseIdle(io.LimitReader(stat, 256))
 		_ = stat.Close() // it was only read
 	}
 	return s
+}
+
+// quota returns how many processors the process's control group (version 2) may use. GOMAXPROCS rounds that up, and to
+// at least 2.
+func quota(root fs.FS) float64 {
+	groups, _ := fs.ReadFile(root, "proc/self/cgroup") // without either file, there is no limit
+	_, group, _ := strings.Cut(string(groups), "0::")
+	limit, _ := fs.ReadFile(root, path.Join("sys/fs/cgroup", strings.TrimSpace(group), "cpu.max"))
+	var allowed, period float64
+	if _, err := fmt.Sscan(string(limit), &allowed, &period); err != nil { // also "max"
+		return math.Inf(1)
+	}
+	return allowed / period
 }
 
 // parseIdle returns the time for which processors had nothing to run, from the first line of /proc/stat.
@@ -48,10 +67,10 @@ func parseIdle(stat io.Reader) time.Duration {
 	return time.Duration(idle+iowait) * statUnit
 }
 
-// Load returns the share of count processors, from 0 to 1, that had no time to spare between two samples. Other
-// processes add to it only once the machine has less idle time than this process could still use.
-func Load(from, to Sample, count int) float64 {
-	capacity := to.at.Sub(from.at) * time.Duration(count)
+// Load returns the share of the usable processors, from 0 to 1, that had no time to spare between two samples.
+// Other processes add to it only once the machine has less idle time than this process could still use.
+func Load(from, to Sample) float64 {
+	capacity := time.Duration(float64(to.at.Sub(from.at)) * to.processors)
 	if capacity <= 0 {
 		return 0
 	}
