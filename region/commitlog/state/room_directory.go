@@ -22,8 +22,6 @@ import (
 const (
 	// scopeOfPosition takes the place of the scope in the keys of tableDirectory that lead from a room to its position.
 	scopeOfPosition = 'c'
-	// maxListedOwners is how many owners of a room the directory names.
-	maxListedOwners = 10
 )
 
 var scopes = []logpb.RoomsQuery_Scope{logpb.RoomsQuery_PUBLIC, logpb.RoomsQuery_DEFAULT, logpb.RoomsQuery_ALL}
@@ -224,10 +222,6 @@ func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.List
 		room.Joined, err = r.has(joinedKey(q.GetUser(), id))
 		return room, err
 	}
-	return room, r.eachMembership(id, "", func(m *logpb.Membership) bool {
-		if !m.GetLeft() && c.roleOf(m) == event.RoleOwner {
-			room.Owners = append(room.Owners, m.GetMember().GetUser())
-		}
-		return len(room.GetOwners()) < maxListedOwners
-	})
+	room.Owners, err = r.listedOwners(c)
+	return room, err
 }
