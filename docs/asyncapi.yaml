@@ -1301,7 +1301,7 @@ components:
         users: { $ref: '#/components/schemas/users' }
     client.find:
       type: object
-      description: 'Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are taken from up to 1,000 matches per shard.'
+      description: 'Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are taken from up to 1,000 matches per shard. An exact username or display name comes first.'
       required: [t, id, text]
       properties:
         t: { const: find }
@@ -1739,6 +1739,7 @@ components:
         re: { $ref: '#/components/schemas/id' }
         users: { type: array, items: { $ref: '#/components/schemas/profile' }, description: 'For `users`, in the requested order.' }
         can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it, and ignore those fields.' }
+        incomplete: { type: boolean, description: 'For `find`, the text is so common that matching users may be missing. Ask the user to type more.' }
     server.mark:
       type: object
       description: 'Other members'' marks are sent only when they change: at most 7 times in the minute after an event, and then once a minute.'
@@ -1759,6 +1760,7 @@ components:
         rooms: { type: array, items: { $ref: '#/components/schemas/room' } }
         next: { type: string, description: 'The `after` of the next page. Absent on the last page.' }
         unreachable: { type: array, items: { $ref: '#/components/schemas/region' }, description: 'Unreachable regions, whose rooms may be missing. A region is listed if it is known to be down, or does not respond within 4 s.' }
+        incomplete: { type: boolean, description: 'There are too many rooms to search them all. Rooms whose names don''t begin with `query` may be missing.' }
     server.members:
       type: object
       required: [t, re, conv, members, more]

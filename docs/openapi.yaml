@@ -2177,6 +2177,7 @@ components:
               default: { type: boolean }
         next: { type: string, description: Missing on the last page }
         unreachable: { type: array, items: { type: string }, description: The regions whose rows may be missing }
+        incomplete: { type: boolean, description: "There are too many rooms to search them all, so those whose names don't begin with `query` may be missing" }
     admin.members:
       type: object
       required: [members]

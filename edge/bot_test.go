@@ -68,7 +68,7 @@ func TestRemovedOrRevokedBotHasNoAccess(t *testing.T) {
 	ann := n.apiUser("ann")
 	id := ann.must("POST", "/v1/conversations", `{"members":[]}`)["id"].(string)
 	find := func() []*logpb.Profile {
-		found, err := n.server.region.Directory.FindProfiles(t.Context(), "deploys", 10)
+		found, _, err := n.server.region.Directory.FindProfiles(t.Context(), "deploys", 10)
 		require.NoError(t, err)
 		return found
 	}

@@ -47,6 +47,9 @@ func (l *list[P]) command(searched string, c *cobra.Command) *cobra.Command {
 		if len(page.Unreachable) > 0 {
 			warnf(cmd, "the list may be incomplete: no response from %s", strings.Join(page.Unreachable, ", "))
 		}
+		if page.Incomplete {
+			warnf(cmd, "the list may be incomplete: there is too much to search, so try the beginning of the name")
+		}
 		if page.Next != "" {
 			notef(cmd, "for the next page, add --after %s", page.Next)
 		}

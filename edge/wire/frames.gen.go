@@ -2805,7 +2805,7 @@ func (f *GetProfiles) decode(r reader) *Error {
 // Find searches for users by name.
 //
 // Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are
-// taken from up to 1,000 matches per shard.
+// taken from up to 1,000 matches per shard. An exact username or display name comes first.
 type Find struct {
 	ID uint64
 	// Each word must match the start of a word in a display name or username. A word of three or more letters can match
@@ -2915,6 +2915,8 @@ type Profiles struct {
 	// The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it,
 	// and ignore those fields.
 	CanSetStatus bool
+	// For `find`, the text is so common that matching users may be missing. Ask the user to type more.
+	Incomplete bool
 }
 
 // Type returns "profiles".
@@ -2930,6 +2932,9 @@ func (f *Profiles) appendTo(dst []byte) []byte {
 	if f.CanSetStatus {
 		dst = appendBool(append(dst, `,"can_set_status":`...), f.CanSetStatus)
 	}
+	if f.Incomplete {
+		dst = appendBool(append(dst, `,"incomplete":`...), f.Incomplete)
+	}
 	return append(dst, '}')
 }
 
@@ -2937,6 +2942,7 @@ func (f *Profiles) decode(r reader) *Error {
 	f.Re = r.positive("re")
 	f.Users = objects(&r, "users", (*reader).profile)
 	f.CanSetStatus = r.boolean("can_set_status")
+	f.Incomplete = r.boolean("incomplete")
 	return r.err
 }
 
@@ -3237,6 +3243,8 @@ type Rooms struct {
 	// Unreachable regions, whose rooms may be missing. A region is listed if it is known to be down, or does not
 	// respond within 4 s.
 	Unreachable []string
+	// There are too many rooms to search them all. Rooms whose names don't begin with `query` may be missing.
+	Incomplete bool
 }
 
 // Type returns "rooms".
@@ -3255,6 +3263,9 @@ func (f *Rooms) appendTo(dst []byte) []byte {
 	if len(f.Unreachable) > 0 {
 		dst = appendItems(append(dst, `,"unreachable":`...), f.Unreachable, appendString)
 	}
+	if f.Incomplete {
+		dst = appendBool(append(dst, `,"incomplete":`...), f.Incomplete)
+	}
 	return append(dst, '}')
 }
 
@@ -3263,6 +3274,7 @@ func (f *Rooms) decode(r reader) *Error {
 	f.Rooms = objects(&r, "rooms", (*reader).room)
 	f.Next = r.optStr("next", anySize)
 	f.Unreachable = r.strings("unreachable")
+	f.Incomplete = r.boolean("incomplete")
 	return r.err
 }
 

@@ -210,6 +210,7 @@ func serverFrames() []ServerFrame {
 		&Profile{User: "bob", Status: "🌴 Away", StatusUntil: 1790000000000, TimeZone: "Europe/Berlin"},
 		&Profile{User: "bob", HidesTime: true},
 		&Profiles{Re: 18, Users: []Profile{{User: "alice", HidesTime: true}}, CanSetStatus: true},
+		&Profiles{Re: 19, Users: []Profile{{User: "alice"}}, Incomplete: true},
 		&Profiles{Re: 18, Users: []Profile{{User: "bob", Status: "Out", StatusUntil: 1790000000000, TimeZone: "UTC"}}},
 		&Profile{User: "alice:alerts", IsBot: true, IsDeactivated: true},
 		&Profiles{Re: 18, Users: []Profile{{User: "alice:alerts", IsBot: true, IsDeactivated: true}}},
@@ -231,6 +232,7 @@ func serverFrames() []ServerFrame {
 		&Notifications{Favourites: []event.Conv{convA, convB}, MarkedUnread: []event.Conv{convB}, Changed: 1_790_000_000_000},
 		&Conversation{ID: convB, Kind: event.ConvRoom, Name: "news", Public: true, Announcement: true, Archived: true},
 		&Bans{Re: 10, Conv: convB, More: true, Bans: []BannedUser{{User: "dan", By: "alice", TS: 1_790_000_000_000}}},
+		&Rooms{Re: 11, Rooms: []Room{{ID: convB, Name: "tea"}}, Incomplete: true},
 		&Rooms{Re: 10, Next: "dGVh", Unreachable: []string{"eu-west"}, Rooms: []Room{
 			{ID: convA, Name: "news", Topic: "Weekly", Zone: "eu", MemberCount: 3, Announcement: true, Joined: true},
 			{ID: convB, Name: "tea", MemberCount: 1},

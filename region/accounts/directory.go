@@ -6,7 +6,9 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -39,10 +41,10 @@ func (d *Directory) CanChangeProfile(ctx context.Context, user string) (bool, er
 // Profile returns a user's profile with the picture, or nil.
 func (d *Directory) Profile(ctx context.Context, user string) (*logpb.Profile, error) {
 	found, err := d.shards.OfUser(user).Profiles(ctx, &querypb.ProfilesQuery{Users: []string{user}, Pictures: true})
-	if len(found) == 0 {
+	if len(found.Profiles) == 0 {
 		return nil, err
 	}
-	return found[0], err
+	return found.Profiles[0], err
 }
 
 // Profiles returns the profiles of those users who have one, without pictures and in no order.
@@ -52,30 +54,51 @@ func (d *Directory) Profiles(ctx context.Context, users []string) ([]*logpb.Prof
 		number := event.UserShard(user, len(d.shards))
 		byShard[number] = append(byShard[number], user)
 	}
-	return d.profiles(ctx, slices.Collect(maps.Keys(byShard)), func(number int) *querypb.ProfilesQuery {
+	found, err := d.profiles(ctx, slices.Collect(maps.Keys(byShard)), func(number int) *querypb.ProfilesQuery {
 		return &querypb.ProfilesQuery{Users: byShard[number]}
 	})
+	return found.Profiles, err
 }
 
 // FindProfiles returns the profiles of active users that match the words in a text, as state.Reader.FindProfiles does,
-// sorted by name. Each shard contributes at most limit.
-func (d *Directory) FindProfiles(ctx context.Context, text string, limit int) ([]*logpb.Profile, error) {
-	words := nameWords(text)
+// and reports whether more may match. Each shard contributes at most limit, but the user whose user name is the text is
+// never left out. That user comes first, then those whose name is the text, and then the others by name.
+func (d *Directory) FindProfiles(ctx context.Context, text string, limit int) ([]*logpb.Profile, bool, error) {
+	words, user := nameWords(text), strings.TrimSpace(text)
 	found, err := d.findWords(ctx, words, limit)
 	if unfolded := unfoldedWords(text); err == nil && !slices.Equal(unfolded, words) {
-		var more []*logpb.Profile
-		more, err = d.findWords(ctx, unfolded, limit)
-		found = append(found, more...)
+		var others shard.FoundProfiles
+		others, err = d.findWords(ctx, unfolded, limit)
+		found = combine(found, others)
 	}
-	slices.SortFunc(found, func(a, b *logpb.Profile) int {
-		return cmp.Or(cmp.Compare(a.GetName(), b.GetName()), cmp.Compare(a.GetUser(), b.GetUser()))
+	all := found.Profiles
+	if err == nil && found.More && event.CheckUser(user) == nil {
+		var named []*logpb.Profile
+		named, err = d.Profiles(ctx, []string{user, strings.ToLower(user)})
+		isHidden := func(x *logpb.Profile) bool { return x.GetIsDeactivated() || len(x.GetWords()) == 0 }
+		all = append(all, slices.DeleteFunc(named, isHidden)...)
+	}
+	name, exactness := fold.Name(text), make(map[string]int)
+	for _, x := range all {
+		if strings.EqualFold(x.GetUser(), user) {
+			exactness[x.GetUser()] = 2
+		} else if fold.Name(x.GetName()) == name {
+			exactness[x.GetUser()] = 1
+		}
+	}
+	slices.SortFunc(all, func(a, b *logpb.Profile) int {
+		return cmp.Or(
+			cmp.Compare(exactness[b.GetUser()], exactness[a.GetUser()]),
+			cmp.Compare(a.GetName(), b.GetName()),
+			cmp.Compare(a.GetUser(), b.GetUser()),
+		)
 	})
-	return slices.CompactFunc(found, func(a, b *logpb.Profile) bool { return a.GetUser() == b.GetUser() }), err
+	return slices.CompactFunc(all, func(a, b *logpb.Profile) bool { return a.GetUser() == b.GetUser() }), found.More, err
 }
 
-func (d *Directory) findWords(ctx context.Context, words []string, limit int) ([]*logpb.Profile, error) {
+func (d *Directory) findWords(ctx context.Context, words []string, limit int) (shard.FoundProfiles, error) {
 	if len(words) == 0 {
-		return nil, nil
+		return shard.FoundProfiles{}, nil
 	}
 	return d.profiles(ctx, fanout.Numbers(len(d.shards)), func(int) *querypb.ProfilesQuery {
 		return &querypb.ProfilesQuery{Words: words, Limit: uint32(limit)}
@@ -85,12 +108,19 @@ func (d *Directory) findWords(ctx context.Context, words []string, limit int) ([
 // profiles sends some shards the query that queryFor returns. With an error, it returns what the other shards have.
 func (d *Directory) profiles(
 	ctx context.Context, numbers []int, queryFor func(shard int) *querypb.ProfilesQuery,
-) ([]*logpb.Profile, error) {
-	ask := func(ctx context.Context, i int) ([]*logpb.Profile, error) {
+) (shard.FoundProfiles, error) {
+	ask := func(ctx context.Context, i int) (shard.FoundProfiles, error) {
 		return d.shards[i].Profiles(ctx, queryFor(i))
 	}
 	found, err := fanout.Partial(ctx, shard.Timeout, numbers, ask)
-	return slices.Concat(found...), err
+	return combine(found...), err
+}
+
+func combine(parts ...shard.FoundProfiles) (all shard.FoundProfiles) {
+	for _, part := range parts {
+		all.Profiles, all.More = append(all.Profiles, part.Profiles...), all.More || part.More
+	}
+	return all
 }
 
 // eraseProfile removes a user's profile, if there is one.

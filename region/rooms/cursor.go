@@ -69,6 +69,7 @@ func (r *Rooms) listIn(ctx context.Context, region string, q *logpb.RoomsQuery, 
 			return nil, err
 		}
 		found.More, found.Incomplete = page.GetMore(), found.GetIncomplete() || page.GetIncomplete()
+		found.IsCutShort = found.GetIsCutShort() || page.GetIsCutShort()
 		for _, room := range page.GetRooms() {
 			// Earlier pages had its rooms in other zones, up to the cursor.
 			if q.After = room.GetPosition(); bytes.Compare(q.GetAfter(), c.position) > 0 {

@@ -35,6 +35,7 @@ type Page struct {
 	Rooms       []*logpb.ListedRoom
 	Next        string   // "" on the last page
 	Unreachable []string // the regions whose rooms may be missing, sorted; this one if a shard of it is unavailable
+	IsCutShort  bool     // there are too many rooms to search: those whose names don't begin with the text may be missing
 }
 
 // List returns a page of the rooms of all regions. It has a pinned room only if this region holds its zone.
@@ -52,7 +53,7 @@ func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
 		Region: r.cfg.Region,
 		Zones:  r.cfg.Zones.Names(),
 	})
-	page := Page{Rooms: found.GetRooms(), Unreachable: unreachable}
+	page := Page{Rooms: found.GetRooms(), Unreachable: unreachable, IsCutShort: found.GetIsCutShort()}
 	if found.GetMore() {
 		page.Next = after.advance(page.Rooms).String()
 	}
@@ -63,7 +64,7 @@ func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
 func (r *Rooms) ListAll(ctx context.Context, q Query) (all Page, err error) {
 	for {
 		page, err := r.List(ctx, q)
-		all.Rooms = append(all.Rooms, page.Rooms...)
+		all.Rooms, all.IsCutShort = append(all.Rooms, page.Rooms...), all.IsCutShort || page.IsCutShort
 		all.Unreachable = slices.Compact(slices.Sorted(slices.Values(append(all.Unreachable, page.Unreachable...))))
 		if q.After = page.Next; err != nil || q.After == "" {
 			return all, err
@@ -139,6 +140,7 @@ func merge(pages []*logpb.ListedRooms, limit int) *logpb.ListedRooms {
 		all = append(all, page.GetRooms()...)
 		merged.More = merged.GetMore() || page.GetMore()
 		merged.Incomplete = merged.GetIncomplete() || page.GetIncomplete()
+		merged.IsCutShort = merged.GetIsCutShort() || page.GetIsCutShort()
 	}
 	slices.SortStableFunc(all, func(a, b *logpb.ListedRoom) int {
 		return bytes.Compare(a.GetPosition(), b.GetPosition())

@@ -168,6 +168,8 @@ export interface Rooms {
   next?: string;
   /** The regions that didn't respond, and whose rooms may be missing. */
   unreachable?: string[];
+  /** There are too many rooms to search them all, so those whose names don't begin with the query may be missing. */
+  incomplete?: boolean;
 }
 
 /** An entry of the directory of public rooms. */

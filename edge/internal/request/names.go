@@ -93,7 +93,7 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 		return nil, refusal(state.BadRequest,
 			"More than %d of these names aren't exact usernames. Enter fewer at a time.", maxDirectoryLookups)
 	}
-	found, err := r.Region.Directory.FindProfiles(ctx, name, maxCandidates)
+	found, _, err := r.Region.Directory.FindProfiles(ctx, name, maxCandidates)
 	folded := fold.Name(name)
 	found = slices.DeleteFunc(found, func(x *logpb.Profile) bool {
 		return !strings.EqualFold(x.GetUser(), name) && (!r.hasDisplayNames || fold.Name(x.GetName()) != folded)

@@ -175,7 +175,7 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	if directory != DirectoryAll {
 		limit = maxCandidates
 	}
-	found, err := s.Region.Directory.FindProfiles(ctx, f.Text, limit)
+	found, more, err := s.Region.Directory.FindProfiles(ctx, f.Text, limit)
 	if err == nil && directory != DirectoryAll {
 		found, err = s.onlyContacts(found)
 	}
@@ -184,7 +184,7 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 	}
 	isProbe := func(x *logpb.Profile) bool { return strings.HasPrefix(x.GetUser(), state.ProbePrefix) }
 	found = slices.DeleteFunc(found, isProbe)
-	response := &wire.Profiles{Re: f.ID}
+	response := &wire.Profiles{Re: f.ID, Incomplete: more && len(found) < f.Limit}
 	for _, x := range found[:min(len(found), f.Limit)] {
 		response.Users = append(response.Users, DescribeProfile(x))
 	}

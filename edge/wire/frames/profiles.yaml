@@ -62,7 +62,7 @@ client:
     summary: Searches for users by name.
     description: >-
       Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are
-      taken from up to 1,000 matches per shard.
+      taken from up to 1,000 matches per shard. An exact username or display name comes first.
     reply: [profiles]
     fields:
       - { name: id, number: 1, type: id, required: true }
@@ -140,3 +140,7 @@ server:
         description: >-
           The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit
           it, and ignore those fields.
+      - name: incomplete
+        number: 3500
+        type: boolean
+        description: For `find`, the text is so common that matching users may be missing. Ask the user to type more.

@@ -39,6 +39,11 @@ server:
         description: >-
           Unreachable regions, whose rooms may be missing. A region is listed if it is known to be down, or does not
           respond within 4 s.
+      - name: incomplete
+        number: 3500
+        type: boolean
+        description: >-
+          There are too many rooms to search them all. Rooms whose names don't begin with `query` may be missing.
 
 objects:
   - name: room

@@ -3621,7 +3621,8 @@ func (x *SetProfile) GetHideTime() bool {
 }
 
 // Searches for users by name. Omits deactivated users, and erased users until they set a profile again. If only
-// contacts can be found, they are taken from up to 1,000 matches per shard.
+// contacts can be found, they are taken from up to 1,000 matches per shard. An exact username or display name comes
+// first.
 type Find struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -6863,7 +6864,9 @@ type Profiles struct {
 	Users []*Profile `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
 	// The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it,
 	// and ignore those fields.
-	CanSetStatus  *bool `protobuf:"varint,1800,opt,name=can_set_status,json=canSetStatus,proto3,oneof" json:"can_set_status,omitempty"`
+	CanSetStatus *bool `protobuf:"varint,1800,opt,name=can_set_status,json=canSetStatus,proto3,oneof" json:"can_set_status,omitempty"`
+	// For `find`, the text is so common that matching users may be missing. Ask the user to type more.
+	Incomplete    *bool `protobuf:"varint,3500,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6915,6 +6918,13 @@ func (x *Profiles) GetUsers() []*Profile {
 func (x *Profiles) GetCanSetStatus() bool {
 	if x != nil && x.CanSetStatus != nil {
 		return *x.CanSetStatus
+	}
+	return false
+}
+
+func (x *Profiles) GetIncomplete() bool {
+	if x != nil && x.Incomplete != nil {
+		return *x.Incomplete
 	}
 	return false
 }
@@ -7007,7 +7017,9 @@ type Rooms struct {
 	Next *string `protobuf:"bytes,3,opt,name=next,proto3,oneof" json:"next,omitempty"`
 	// Unreachable regions, whose rooms may be missing. A region is listed if it is known to be down, or does not
 	// respond within 4 s.
-	Unreachable   []string `protobuf:"bytes,4,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
+	Unreachable []string `protobuf:"bytes,4,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
+	// There are too many rooms to search them all. Rooms whose names don't begin with `query` may be missing.
+	Incomplete    *bool `protobuf:"varint,3500,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7068,6 +7080,13 @@ func (x *Rooms) GetUnreachable() []string {
 		return x.Unreachable
 	}
 	return nil
+}
+
+func (x *Rooms) GetIncomplete() bool {
+	if x != nil && x.Incomplete != nil {
+		return *x.Incomplete
+	}
+	return false
 }
 
 // The response to `members`.
@@ -10220,12 +10239,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"_time_zoneB\f\n" +
 	"\n" +
-	"_hide_time\"\x8a\x01\n" +
+	"_hide_time\"\xbf\x01\n" +
 	"\bProfiles\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12/\n" +
 	"\x05users\x18\x02 \x03(\v2\x19.parley.client.v1.ProfileR\x05users\x12*\n" +
-	"\x0ecan_set_status\x18\x88\x0e \x01(\bH\x00R\fcanSetStatus\x88\x01\x01B\x11\n" +
-	"\x0f_can_set_status\"\xd3\x01\n" +
+	"\x0ecan_set_status\x18\x88\x0e \x01(\bH\x00R\fcanSetStatus\x88\x01\x01\x12$\n" +
+	"\n" +
+	"incomplete\x18\xac\x1b \x01(\bH\x01R\n" +
+	"incomplete\x88\x01\x01B\x11\n" +
+	"\x0f_can_set_statusB\r\n" +
+	"\v_incomplete\"\xd3\x01\n" +
 	"\n" +
 	"MarkNotice\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
@@ -10234,13 +10257,17 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06others\x182 \x03(\v2\x1c.parley.client.v1.MemberMarkR\x06others\x12C\n" +
 	"\vdm_settings\x18\xc8\x01 \x01(\v2\x1c.parley.client.v1.DmSettingsH\x00R\n" +
 	"dmSettings\x88\x01\x01B\x0e\n" +
-	"\f_dm_settings\"\x89\x01\n" +
+	"\f_dm_settings\"\xbe\x01\n" +
 	"\x05Rooms\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12,\n" +
 	"\x05rooms\x18\x02 \x03(\v2\x16.parley.client.v1.RoomR\x05rooms\x12\x17\n" +
 	"\x04next\x18\x03 \x01(\tH\x00R\x04next\x88\x01\x01\x12 \n" +
-	"\vunreachable\x18\x04 \x03(\tR\vunreachableB\a\n" +
-	"\x05_next\"u\n" +
+	"\vunreachable\x18\x04 \x03(\tR\vunreachable\x12$\n" +
+	"\n" +
+	"incomplete\x18\xac\x1b \x01(\bH\x01R\n" +
+	"incomplete\x88\x01\x01B\a\n" +
+	"\x05_nextB\r\n" +
+	"\v_incomplete\"u\n" +
 	"\aMembers\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x122\n" +

@@ -34,6 +34,9 @@ type PageRequest struct {
 type Page struct {
 	Next        string   `json:"next,omitempty"`        // empty on the last page
 	Unreachable []string `json:"unreachable,omitempty"` // the regions whose items may be missing
+	// Incomplete means that there are too many items to search: those whose names don't begin with the query may be
+	// missing.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 func (req PageRequest) check() error {

@@ -50,6 +50,7 @@ func (b *Backend) rooms(ctx context.Context, req PageRequest) (RoomPage, error) 
 	q := rooms.Query{Scope: logpb.RoomsQuery_ALL, Text: req.Query, After: req.After, Limit: req.size()}
 	found, err := b.Region.Rooms.List(ctx, q)
 	page := RoomPage{Rooms: []Room{}, Page: Page{Next: found.Next, Unreachable: found.Unreachable}}
+	page.Incomplete = found.IsCutShort
 	for _, x := range found.Rooms {
 		page.Rooms = append(page.Rooms, Room{
 			ID:           event.Conv(x.GetConv()).String(),

@@ -32,7 +32,7 @@ func TestProfilesAreFoundEverywhereAfterACut(t *testing.T) {
 		}
 		find := func(in *site, word string) (users []string) {
 			t.Helper()
-			found, err := in.Directory.FindProfiles(w.ctx, word, 10)
+			found, _, err := in.Directory.FindProfiles(w.ctx, word, 10)
 			require.NoError(t, err)
 			for _, x := range found {
 				users = append(users, x.GetUser())

@@ -352,7 +352,8 @@ type ListedRooms struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Rooms         []*ListedRoom          `protobuf:"bytes,1,rep,name=rooms,proto3" json:"rooms,omitempty"`
 	More          bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
-	Incomplete    bool                   `protobuf:"varint,3,opt,name=incomplete,proto3" json:"incomplete,omitempty"` // a shard did not answer
+	Incomplete    bool                   `protobuf:"varint,3,opt,name=incomplete,proto3" json:"incomplete,omitempty"`                        // a shard did not answer
+	IsCutShort    bool                   `protobuf:"varint,3500,opt,name=is_cut_short,json=isCutShort,proto3" json:"is_cut_short,omitempty"` // a search has skipped rooms whose names don't begin with its text
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -404,6 +405,13 @@ func (x *ListedRooms) GetMore() bool {
 func (x *ListedRooms) GetIncomplete() bool {
 	if x != nil {
 		return x.Incomplete
+	}
+	return false
+}
+
+func (x *ListedRooms) GetIsCutShort() bool {
+	if x != nil {
+		return x.IsCutShort
 	}
 	return false
 }
@@ -685,13 +693,15 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\n" +
 	"\x06PUBLIC\x10\x00\x12\v\n" +
 	"\aDEFAULT\x10\x01\x12\a\n" +
-	"\x03ALL\x10\x02\"r\n" +
+	"\x03ALL\x10\x02\"\x95\x01\n" +
 	"\vListedRooms\x12/\n" +
 	"\x05rooms\x18\x01 \x03(\v2\x19.parley.log.v1.ListedRoomR\x05rooms\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x03 \x01(\bR\n" +
-	"incomplete\"\xaf\x02\n" +
+	"incomplete\x12!\n" +
+	"\fis_cut_short\x18\xac\x1b \x01(\bR\n" +
+	"isCutShort\"\xaf\x02\n" +
 	"\n" +
 	"ListedRoom\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x1a\n" +

@@ -292,6 +292,20 @@ func (m *ListedRooms) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsCutShort {
+		i--
+		if m.IsCutShort {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xda
+		i--
+		dAtA[i] = 0xe0
+	}
 	if m.Incomplete {
 		i--
 		if m.Incomplete {
@@ -682,6 +696,9 @@ func (m *ListedRooms) SizeVT() (n int) {
 	}
 	if m.Incomplete {
 		n += 2
+	}
+	if m.IsCutShort {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -1549,6 +1566,26 @@ func (m *ListedRooms) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Incomplete = bool(v != 0)
+		case 3500:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsCutShort", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsCutShort = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -211,7 +211,7 @@ func TestNameAndPictureFromBothSidesOfAPartitionAreKept(t *testing.T) {
 		bb.later(&logpb.Command{PutProfile: &logpb.Profile{User: "a0", Words: []string{"a0"}, Picture: []byte("picture")}})
 		replicate()
 		for _, s := range aa.w.sites {
-			found, err := s.FindProfiles([]string{"ann"}, 1)
+			found, _, err := s.FindProfiles([]string{"ann"}, 1)
 			require.NoError(t, err)
 			require.NoError(t, s.AddPictures(found))
 			require.Len(t, found, 1)
@@ -284,7 +284,7 @@ func TestRegionsAgreeOnAProfileThatWasChangedAfterItsErasureElsewhere(t *testing
 	bb.later(&logpb.Command{PutProfile: &logpb.Profile{User: "a0", Words: []string{"a0"}}})
 	rs.replicateAll(true)
 	for _, s := range rs.sites {
-		found, err := s.FindProfiles([]string{"a0"}, 1)
+		found, _, err := s.FindProfiles([]string{"a0"}, 1)
 		require.NoError(t, err)
 		require.Len(t, found, 1, s.region)
 	}

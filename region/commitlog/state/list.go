@@ -10,10 +10,14 @@ import (
 )
 
 // The lists for administrators follow the order of their tables, so a page costs the same wherever it begins. A search
-// reads on until its page is full: it is rare enough to need no index.
+// reads on until its page is full. Among many users, it continues in the index of profiles.
 
-// listChunk is how many users are read together while a page is filled.
-const listChunk = 256
+const (
+	// listChunk is how many users are read together while a page is filled.
+	listChunk = 256
+	// scannedChunks is how many chunks a search reads before it turns to the index, which lacks erased users.
+	scannedChunks = 8
+)
 
 // List returns a page of users, bots, audit entries, reports or bans, by ascending key.
 func (r Reader) List(q *logpb.ListQuery) ([]*logpb.Listed, error) {
@@ -59,12 +63,23 @@ func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) 
 		return nil, err
 	}
 	shard, shards := int(meta.GetBootstrap().GetShard()), max(1, int(meta.GetBootstrap().GetShards()))
-	for after, more := q.GetAfter(), true; more && len(page) < int(q.GetLimit()); {
+	isListed := func(user string) bool {
+		isLeftOut := q.GetExcept() != "" && strings.HasPrefix(user, q.GetExcept())
+		return !isLeftOut && event.UserShard(user, shards) == shard // every shard has the users who have moved
+	}
+	for after, more, chunks := q.GetAfter(), true, 0; more && len(page) < int(q.GetLimit()); chunks++ {
+		if chunks == scannedChunks {
+			if users, ok, err := r.usersContaining(q.GetWords()); err != nil {
+				return nil, err
+			} else if ok {
+				users = append(users, q.GetWords()[0]) // the whole user name of an erased user
+				isPassed := func(user string) bool { return user <= after || !isListed(user) }
+				return r.appendKnownUsers(page, slices.DeleteFunc(users, isPassed), q)
+			}
+		}
 		var names []string
 		err := r.scanAfter(tableUserHome, after, func(key, _ []byte) (bool, error) {
-			after = string(key[1:])
-			isLeftOut := q.GetExcept() != "" && strings.HasPrefix(after, q.GetExcept())
-			if !isLeftOut && event.UserShard(after, shards) == shard { // every shard has the users who have moved
+			if after = string(key[1:]); isListed(after) {
 				names = append(names, after)
 			}
 			return len(names) < listChunk, nil
@@ -75,6 +90,25 @@ func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) 
 		more = len(names) == listChunk
 		if page, err = r.appendUsers(page, names, q); err != nil {
 			return nil, err
+		}
+	}
+	return page, nil
+}
+
+// appendKnownUsers is appendUsers for any number of names in any order. It skips those without a home in this log.
+func (r Reader) appendKnownUsers(page []*logpb.Listed, names []string, q *logpb.ListQuery) ([]*logpb.Listed, error) {
+	slices.Sort(names)
+	for chunk := range slices.Chunk(slices.Compact(names), listChunk) {
+		var known []string
+		err := r.getForUsers([]byte{tableUserHome}, chunk, func(user string, _ []byte) error {
+			known = append(known, user)
+			return nil
+		})
+		if slices.Sort(known); err == nil {
+			page, err = r.appendUsers(page, known, q)
+		}
+		if err != nil || len(page) == int(q.GetLimit()) {
+			return page, err
 		}
 	}
 	return page, nil

@@ -86,7 +86,7 @@ func TestSearchOfUsersReadsOnUntilItsPageIsFull(t *testing.T) {
 }
 
 // BenchmarkList reads pages of one shard with 100,000 users, bots and audit entries. A search without results reads all
-// of them.
+// bots and entries.
 func BenchmarkList(b *testing.B) {
 	rs := newTestRegions(b, "aa")
 	defer rs.close()

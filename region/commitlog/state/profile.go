@@ -20,12 +20,8 @@ import (
 // A user who has set nothing has a profile too, which only contains the words of their user name. Its Ts is 0, so
 // that any other profile replaces it, also an erased one.
 
-const (
-	// MaxProfileWords bounds the words by which a user is found.
-	MaxProfileWords = 64
-	// maxFoundUsers is how many users with a word one search examines.
-	maxFoundUsers = 10_000
-)
+// MaxProfileWords bounds the words by which a user is found.
+const MaxProfileWords = 64
 
 func profileKey(user string) []byte { return append([]byte{tableProfile}, user...) }
 
@@ -100,43 +96,6 @@ func (r Reader) AddPictures(profiles []*logpb.Profile) error {
 		}
 	}
 	return nil
-}
-
-// FindProfiles returns at most limit profiles of active users that match all given words. A word matches if a word of
-// the profile begins with it or, from minInnerLetters letters on, contains it.
-func (r Reader) FindProfiles(words []string, limit int) ([]*logpb.Profile, error) {
-	if len(words) == 0 {
-		return nil, nil
-	}
-	longest := slices.MaxFunc(words, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
-	prefix := append([]byte{tableProfileWord}, longest...)
-	examined := make(map[string]struct{})
-	var found []*logpb.Profile
-	err := r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-		user := string(key[bytes.LastIndexByte(key, 0)+1:])
-		if _, isExamined := examined[user]; isExamined {
-			return true, nil
-		}
-		examined[user] = struct{}{}
-		x := &logpb.Profile{}
-		if _, err := r.get(profileKey(user), x); err != nil {
-			return false, err
-		}
-		isDeactivated, err := r.isDeactivated(user)
-		if !isDeactivated && !slices.ContainsFunc(words, func(word string) bool { return !hasWord(x, word) }) {
-			found = append(found, x)
-		}
-		return len(found) < limit && len(examined) < maxFoundUsers, err
-	})
-	return found, err
-}
-
-func hasWord(x *logpb.Profile, part string) bool {
-	matches := strings.HasPrefix
-	if utf8.RuneCountInString(part) >= minInnerLetters {
-		matches = strings.Contains
-	}
-	return slices.ContainsFunc(x.GetWords(), func(word string) bool { return matches(word, part) })
 }
 
 // addUserName lets others find a user by their user name. It changes no existing profile.

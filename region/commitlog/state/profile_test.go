@@ -19,7 +19,7 @@ func TestProfilesReachAllRegions(t *testing.T) {
 		require.Nil(t, r.Refusal)
 	}
 	find := func(s *testRegion, words ...string) (names []string) {
-		found, err := s.FindProfiles(words, 10)
+		found, _, err := s.FindProfiles(words, 10)
 		require.NoError(t, err)
 		for _, x := range found {
 			names = append(names, x.GetName())
@@ -68,7 +68,7 @@ func TestUsersAreFoundByTheirUserName(t *testing.T) {
 		run(&logpb.Command{RegisterUser: &logpb.UserHome{User: user, Home: home}})
 	}
 	find := func(s *testRegion, words ...string) (users []string) {
-		found, err := s.FindProfiles(words, 10)
+		found, _, err := s.FindProfiles(words, 10)
 		require.NoError(t, err)
 		for _, x := range found {
 			users = append(users, x.GetUser())

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -17,11 +18,13 @@ import (
 
 // The directory sorts a shard's rooms by name, once for each scope of a query that may select them. A page without
 // search words reads only its own rooms. A search reads the keys and values of its scope, and no other table, until the
-// page is full.
+// page is full or it has read maxSearchedRooms.
 
 const (
 	// scopeOfPosition takes the place of the scope in the keys of tableDirectory that lead from a room to its position.
 	scopeOfPosition = 'c'
+	// maxSearchedRooms is how many keys a search reads, apart from those whose names begin with its text.
+	maxSearchedRooms = 50_000
 )
 
 var scopes = []logpb.RoomsQuery_Scope{logpb.RoomsQuery_PUBLIC, logpb.RoomsQuery_DEFAULT, logpb.RoomsQuery_ALL}
@@ -149,17 +152,8 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 		}
 		return page, err
 	}
-	words := searchWords(q.GetText())
-	prefix, from := directoryKey(q.GetScope(), nil), append(directoryKey(q.GetScope(), q.GetAfter()), 0)
-	err = r.scan(from, keyAfter(prefix), func(key, topic []byte) (bool, error) {
-		position := key[len(prefix):]
-		name, id := position[:len(position)-len(event.Conv{})], event.Conv(position[len(position)-len(event.Conv{}):])
-		if len(words) > 0 {
-			text := fold.Text(string(name) + " " + string(topic))
-			if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) }) {
-				return true, nil
-			}
-		}
+	page.IsCutShort, err = r.searchDirectory(q, maxSearchedRooms, func(position []byte) (bool, error) {
+		id := event.Conv(position[len(position)-len(event.Conv{}):])
 		room, err := r.listedRoom(id, q)
 		if room == nil && err == nil && q.GetScope() == logpb.RoomsQuery_DEFAULT && !page.GetIncomplete() {
 			page.Incomplete, err = r.isHandingOver(id)
@@ -176,6 +170,47 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 	return page, err
 }
 
+// searchDirectory calls f with the position of each room that matches a query, until f returns more = false. After
+// maxKeys keys, a search skips to the names that begin with its text, and reports that it was cut short.
+func (r Reader) searchDirectory(
+	q *logpb.RoomsQuery, maxKeys int, f func(position []byte) (more bool, err error),
+) (isCutShort bool, err error) {
+	words := bytes.Fields([]byte(fold.Name(string(indexed(q.GetText()))))) // people type a # before the name of a room
+	prefix, from := directoryKey(q.GetScope(), nil), append(directoryKey(q.GetScope(), q.GetAfter()), 0)
+	visit := func(key, topic []byte) (bool, error) {
+		position := key[len(prefix):]
+		if !hasAllWords(position[:len(position)-len(event.Conv{})], topic, words) {
+			return true, nil
+		}
+		return f(position)
+	}
+	err = r.scan(from, keyAfter(prefix), func(key, topic []byte) (bool, error) {
+		if maxKeys--; maxKeys < 0 && len(words) > 0 {
+			isCutShort, from = true, bytes.Clone(key)
+			return false, nil
+		}
+		return visit(key, topic)
+	})
+	named := directoryKey(q.GetScope(), bytes.TrimLeft(indexed(q.GetText()), "# "))
+	if err != nil || !isCutShort || bytes.Compare(from, keyAfter(named)) >= 0 {
+		return isCutShort, err
+	}
+	return true, r.scan(slices.MaxFunc([][]byte{from, named}, bytes.Compare), keyAfter(named), visit)
+}
+
+// hasAllWords reports whether each folded word occurs in a room's indexed name or topic.
+func hasAllWords(name, topic []byte, words [][]byte) bool {
+	if len(words) > 0 && (utf8.RuneCount(name) < len(name) || utf8.RuneCount(topic) < len(topic)) { // ASCII is folded
+		name, topic = []byte(fold.Text(string(name))), []byte(fold.Text(string(topic)))
+	}
+	for _, word := range words {
+		if !bytes.Contains(name, word) && !bytes.Contains(topic, word) {
+			return false
+		}
+	}
+	return true
+}
+
 // isHandingOver reports whether a user of another region has just joined a public room that this one kept. Until that
 // region has read the join, neither lists the room, and a query should be repeated. It reads the clock, so no command
 // may call it.
@@ -190,9 +225,6 @@ func (r Reader) isHandingOver(id event.Conv) (bool, error) {
 	last, err := r.Event(id, c.lastListed)
 	return last != nil && last.Kind == event.KindJoin, err
 }
-
-// searchWords returns the words of a search in the directory. People type a # before the name of a room.
-func searchWords(text string) []string { return strings.Fields(fold.Name(string(indexed(text)))) }
 
 // listedRoom describes a room, without its position. It returns nil if the query may not have it.
 func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.ListedRoom, err error) {

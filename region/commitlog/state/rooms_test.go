@@ -326,7 +326,7 @@ func BenchmarkRooms(b *testing.B) {
 		}
 		aa.apply(entry)
 	}
-	for name, text := range map[string]string{"page": "", "search to the end": "99999"} {
+	for name, text := range map[string]string{"page": "", "search to the limit": "project 99999"} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {

@@ -178,10 +178,12 @@ export class Listing {
     const page = await load({ query: this.#query || undefined, after: starts.at(-1) }).catch((error) => ({ error }));
     if (turn !== this.#turn) return;
     this.el.ariaBusy = 'false';
-    const { error, unreachable = [] } = page;
-    const missing = `Some ${noun} may be missing because ${listed(unreachable)} can’t be reached.`;
+    const { error, unreachable = [], incomplete } = page;
+    const missing = unreachable.length > 0
+      ? `Some ${noun} may be missing because ${listed(unreachable)} can’t be reached.`
+      : `Some ${noun} may be missing. Try the beginning of the name.`;
     if (this.#banner.contains(document.activeElement)) this.el.focus(); // its button may disappear
-    this.#banner.hidden = !error && unreachable.length === 0;
+    this.#banner.hidden = !error && unreachable.length === 0 && !incomplete;
     setText(this.#problem, this.#banner.hidden ? '' : error?.message ?? missing);
     this.#starts = starts;
     this.#next = page.next;

@@ -79,9 +79,9 @@ export class RoomBrowser {
   }
 
   update() {
-    const { results, unreachable, isLoading, hasMore, error, query } = this.#lookup;
+    const { results, isLoading, hasMore, error, query } = this.#lookup;
     this.#rows.update([...new Map(results.map((room) => [room.id, room])).values()]); // a renamed one can come twice
-    const missing = describeMissingRooms(unreachable);
+    const missing = describeMissingRooms(this.#lookup);
     const none = query ? 'No rooms found' : 'No public rooms yet';
     const empty = results.length === 0 ? none : '';
     setText(this.#status, isLoading ? empty && 'Loading…' : error || missing || empty);

@@ -10,6 +10,7 @@ import { retryOnReconnect } from '../shared/retry.mjs';
  * @property {T[]} results
  * @property {string} [next] where the next page starts, if there is one
  * @property {string[]} [unreachable] the regions whose results are missing
+ * @property {boolean} [isIncomplete] the server had too much to search
  */
 
 const DEBOUNCE = 150; // ms without a change of the query
@@ -25,6 +26,7 @@ export class Lookup {
   results = [];
   /** @type {string[]} */
   unreachable = [];
+  isIncomplete = false;
   isLoading = false;
   error = '';
   /** @type {string | undefined} */
@@ -57,7 +59,7 @@ export class Lookup {
     this.isLoading = query !== null;
     this.error = '';
     this.#next = undefined;
-    if (query === null) Object.assign(this, { results: [], unreachable: [] });
+    if (query === null) Object.assign(this, { results: [], unreachable: [], isIncomplete: false });
     else if (query === '') this.reload();
     else this.#client.after(() => turn === this.#turn && this.reload(), DEBOUNCE);
   }
@@ -94,9 +96,10 @@ export class Lookup {
       error = /** @type {Error} */ (failure).message;
     }
     if (turn !== this.#turn) return;
-    const earlier = after === undefined ? { results: [], unreachable: [] } : this;
+    const earlier = after === undefined ? { results: [], unreachable: [], isIncomplete: false } : this;
     this.results = [...earlier.results, ...page.results];
     this.unreachable = [...new Set([...earlier.unreachable, ...page.unreachable ?? []])];
+    this.isIncomplete = earlier.isIncomplete || Boolean(page.isIncomplete);
     this.#next = page.next;
     this.error = error;
     if (error) retryOnReconnect(() => turn === this.#turn && this.#load(after));

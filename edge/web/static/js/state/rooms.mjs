@@ -30,10 +30,10 @@ export function describeRoom({ member_count: members, announcement, zone }, isJo
 
 /**
  * Says that the directory is incomplete, or returns an empty string.
- * @param {string[]} unreachable regions
+ * @param {{unreachable: string[], isIncomplete: boolean}} lookup
  */
-export function describeMissingRooms(unreachable) {
-  if (unreachable.length === 0) return '';
+export function describeMissingRooms({ unreachable, isIncomplete }) {
+  if (unreachable.length === 0) return isIncomplete ? 'Some rooms may be missing. Try the beginning of the name.' : '';
   return `Some rooms may be missing because ${listed(unreachable)} can’t be reached.`;
 }
 
@@ -58,7 +58,8 @@ export class Rooms {
    */
   async list(query, limit, after) {
     const page = await this.#client.request({ t: 'rooms', query: query || undefined, after, limit });
-    return { results: page.rooms ?? [], next: page.next || undefined, unreachable: page.unreachable };
+    const { unreachable, incomplete: isIncomplete } = page;
+    return { results: page.rooms ?? [], next: page.next || undefined, unreachable, isIncomplete };
   }
 
   /**

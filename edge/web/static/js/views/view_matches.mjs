@@ -103,7 +103,7 @@ export class MatchesView {
       el.hidden = shown.length === 0;
     }
     const hasFailed = connection.state === 'online' && (this.#people.error || this.#rooms.error);
-    const missing = describeMissingRooms(this.#rooms.unreachable);
+    const missing = describeMissingRooms(this.#rooms);
     setText(this.#status, hasFailed ? 'Some people or rooms may be missing. Try again in a moment.' : missing);
   }
 
