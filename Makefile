@@ -139,6 +139,10 @@ check-races: ## use the race detector for the packages that the gate tests witho
 check-round-trips: ## count the round trips of a first sign-in, a directory page and a search with 32 regions
 	$(SLOW) check-round-trips
 
+.PHONY: check-scale
+check-scale: ## measure a region with 20,000 users, or with USERS
+	$(SLOW) check-scale -timeout 30m $(if $(USERS),-users $(USERS))
+
 .PHONY: check-simulation
 check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a few fixed seeds with it
 	$(SLOW) check-simulation

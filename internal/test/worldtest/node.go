@@ -1,6 +1,7 @@
 package worldtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,7 +124,7 @@ func (n *Node) create(ctx context.Context) error {
 		WAN:                       w.WAN,
 		Network:                   n.host,
 		FileStorage:               files.NewFolder(cfg.Files.To, 0), // works even if the disk is nearly full
-		SegmentBytes:              256 << 10,
+		SegmentBytes:              cmp.Or(w.cfg.SegmentBytes, 256<<10),
 		StoreNotificationSettings: true,
 		MaxEntryVersion:           r.EntryVersion,
 	}
