@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -149,7 +151,8 @@ func hasWord(x *logpb.Profile, part string) bool {
 // can't tell, because the texts are too short or too common.
 func (r Reader) usersContaining(texts []string) (users []string, ok bool, err error) {
 	words := slices.DeleteFunc(userNameWords(strings.Join(texts, " ")), func(word string) bool {
-		return utf8.RuneCountInString(word) < minInnerLetters || fold.Text(word) != word // it may be indexed either way
+		isIndexedAsIs := fold.Text(word) == word && norm.NFKD.IsNormalString(word) // Hangul, for one, is decomposed
+		return utf8.RuneCountInString(word) < minInnerLetters || !isIndexedAsIs
 	})
 	for keys := firstIndexKeys; len(words) > 0 && keys <= maxIndexKeys; keys *= indexKeysGrowth {
 		if c, err := r.findCandidates(words, keys); err != nil || c.isComplete {

@@ -108,6 +108,15 @@ func TestSearchesOfUsersCostAsMuchAsTheirRarestWord(t *testing.T) {
 	require.Len(t, s.list(logpb.ListQuery_USERS, 30, ".0109"), 100, "in several pages")
 }
 
+func TestTheIndexIsNotAskedForWordsThatItHoldsDecomposed(t *testing.T) {
+	s, _ := newCrowd(t, 0)
+	for text, want := range map[string]bool{"kim": true, "김철수": false, "やまだ": false} {
+		_, isAnswered, err := s.usersContaining([]string{text})
+		require.NoError(t, err)
+		require.Equal(t, want, isAnswered, text)
+	}
+}
+
 func TestTwoCommonWordsFindTheUserWithBoth(t *testing.T) {
 	s, _ := newCrowd(t, 0)
 	users := []string{"smith.john"}
