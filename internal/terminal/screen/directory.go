@@ -98,7 +98,7 @@ func (m *model) findRooms(ctx context.Context, query string) matches {
 	case len(page.Unreachable) > 0:
 		regions := oneLine(strings.Join(page.Unreachable, ", "))
 		return matches{rooms: page.Rooms, remark: "Some rooms may be missing because " + regions + " can't be reached."}
-	case page.Next != "":
+	case page.Next != "" || page.Incomplete:
 		return matches{rooms: page.Rooms, remark: "Keep typing to find more rooms."}
 	}
 	return matches{rooms: page.Rooms}

@@ -130,9 +130,17 @@ export class Profiles {
 
   // find returns the profiles of users by the beginnings of words in their names.
   async find(text) {
-    const { users } = await this.client.request({ t: 'find', text, limit: 8 });
+    return (await this.search(text)).results;
+  }
+
+  /**
+   * Is like find, but also says whether the text was too common to find everyone.
+   * @param {string} text
+   */
+  async search(text) {
+    const { users = [], incomplete } = await this.client.request({ t: 'find', text, limit: 8 });
     for (const profile of users) this.#take(profile);
-    return users;
+    return { results: users, isIncomplete: Boolean(incomplete) };
   }
 
   /**

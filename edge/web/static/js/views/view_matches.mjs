@@ -40,7 +40,7 @@ export class MatchesView {
     this.#client = client;
     this.#on = on;
     /** @type {Lookup<Profile>} */
-    this.#people = new Lookup(client, (text) => unlessDisabled(client.profiles.find(text).then(asPage)));
+    this.#people = new Lookup(client, (text) => unlessDisabled(client.profiles.search(text)));
     /** @type {Lookup<Room>} */
     this.#rooms = new Lookup(client, (text) => unlessDisabled(client.rooms.list(text, REQUESTED)));
     this.#sections = ['People', 'Public rooms'].map((name) => {
@@ -103,7 +103,7 @@ export class MatchesView {
       el.hidden = shown.length === 0;
     }
     const hasFailed = connection.state === 'online' && (this.#people.error || this.#rooms.error);
-    const missing = describeMissingRooms(this.#rooms);
+    const missing = this.#people.isIncomplete ? 'Keep typing to find more people.' : describeMissingRooms(this.#rooms);
     setText(this.#status, hasFailed ? 'Some people or rooms may be missing. Try again in a moment.' : missing);
   }
 
@@ -123,9 +123,6 @@ export class MatchesView {
     else this.#client.on.dialog('confirmJoin', room, this.#on.open);
   }
 }
-
-/** @param {Profile[] | undefined} users */
-const asPage = (users) => ({ results: users ?? [] });
 
 /**
  * Turns the refusal of a server without a directory into an empty page.
