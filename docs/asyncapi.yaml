@@ -1301,7 +1301,7 @@ components:
         users: { $ref: '#/components/schemas/users' }
     client.find:
       type: object
-      description: 'Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are taken from up to 1,000 matches per shard. An exact username or display name comes first.'
+      description: 'Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are taken from up to 1,000 matches per shard. An exact username comes first.'
       required: [t, id, text]
       properties:
         t: { const: find }

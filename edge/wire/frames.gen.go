@@ -2805,7 +2805,7 @@ func (f *GetProfiles) decode(r reader) *Error {
 // Find searches for users by name.
 //
 // Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are
-// taken from up to 1,000 matches per shard. An exact username or display name comes first.
+// taken from up to 1,000 matches per shard. An exact username comes first.
 type Find struct {
 	ID uint64
 	// Each word must match the start of a word in a display name or username. A word of three or more letters can match

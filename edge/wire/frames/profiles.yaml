@@ -62,7 +62,7 @@ client:
     summary: Searches for users by name.
     description: >-
       Omits deactivated users, and erased users until they set a profile again. If only contacts can be found, they are
-      taken from up to 1,000 matches per shard. An exact username or display name comes first.
+      taken from up to 1,000 matches per shard. An exact username comes first.
     reply: [profiles]
     fields:
       - { name: id, number: 1, type: id, required: true }

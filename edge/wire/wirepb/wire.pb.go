@@ -3621,8 +3621,7 @@ func (x *SetProfile) GetHideTime() bool {
 }
 
 // Searches for users by name. Omits deactivated users, and erased users until they set a profile again. If only
-// contacts can be found, they are taken from up to 1,000 matches per shard. An exact username or display name comes
-// first.
+// contacts can be found, they are taken from up to 1,000 matches per shard. An exact username comes first.
 type Find struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
