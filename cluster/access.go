@@ -25,8 +25,8 @@ import (
 //     voters.
 //   - A caller that names itself or its region needs a certificate with that name.
 //
-// If a certificate names no region, its node counts as one of this region if gossip or Voters lists it. Without TLS all
-// calls are allowed.
+// If a certificate names no region, its node counts as one of this region if gossip or Voters lists it, unless another
+// region's authority has signed it. Without TLS all calls are allowed.
 type Access struct {
 	Region  string
 	Members *gossip.Members

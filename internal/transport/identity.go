@@ -45,6 +45,8 @@ type Identity struct {
 	Region string   // "" if the certificate names no region
 	Nodes  []string // several if nodes share the certificate
 	Role   string   // RoleVoter, RoleEdge or a role of a later version; "" if the certificate names none and is valid for all
+
+	issuerRegion string // of the authority, if that is bound to a region and the certificate names none
 }
 
 // ErrIdentity means that a valid certificate names another node, region or role than expected.
@@ -53,16 +55,20 @@ var ErrIdentity = errors.New("certificate rejected")
 // String names the node and its region.
 func (i Identity) String() string {
 	nodes := "node " + strings.Join(i.Nodes, ", ")
-	if i.Region == "" {
-		return nodes + " with no region"
+	switch {
+	case i.Region != "":
+		return nodes + " in region " + i.Region
+	case i.issuerRegion != "":
+		return nodes + " from the CA of region " + i.issuerRegion
 	}
-	return nodes + " in region " + i.Region
+	return nodes + " with no region"
 }
 
 // Check returns an ErrIdentity if the certificate names another region or node than expected; "" accepts any. A
-// certificate without a region is valid for all regions.
+// certificate without a region is valid for all the regions that its authority signs for.
 func (i Identity) Check(region, node string) error {
-	if len(i.Nodes) == 0 || (region == "" || i.Region == "" || i.Region == region) && (node == "" || slices.Contains(i.Nodes, node)) {
+	valid := i.validRegion()
+	if len(i.Nodes) == 0 || (region == "" || valid == "" || valid == region) && (node == "" || slices.Contains(i.Nodes, node)) {
 		return nil
 	}
 	want := Identity{Region: region, Nodes: []string{node}}.String()
@@ -104,7 +110,7 @@ func IdentityOf(conn net.Conn) Identity {
 
 // identityOfCertificate returns the identity in a certificate: from its URI or, without one, from its DNS names.
 func identityOfCertificate(cert *x509.Certificate) (Identity, error) {
-	named := Identity{Nodes: cert.DNSNames}
+	named := Identity{Nodes: cert.DNSNames, issuerRegion: regionOfAuthority(cert.Issuer)}
 	for _, uri := range cert.URIs {
 		if uri.Scheme != scheme {
 			continue

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -258,8 +259,8 @@ func (e *CertificateError) Error() string {
 // Unwrap returns the reason.
 func (e *CertificateError) Unwrap() error { return e.Err }
 
-// verifyChain returns an error if a chain does not belong to a node or, with requireRegion, names no region. A node is both client and server, so its
-// certificate must be valid for both.
+// verifyChain returns an error if a chain does not belong to a node, has the authority of another region or, with
+// requireRegion, names no region. A node is both client and server, so its certificate must be valid for both.
 func verifyChain(roots *x509.CertPool, chain []*x509.Certificate, requireRegion bool) error {
 	if len(chain) == 0 {
 		return errors.New("no certificate")
@@ -268,17 +269,17 @@ func verifyChain(roots *x509.CertPool, chain []*x509.Certificate, requireRegion 
 	for _, cert := range chain[1:] {
 		intermediates.AddCert(cert)
 	}
+	named, nameErr := identityOfCertificate(chain[0])
 	for _, use := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
-		if _, err := chain[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{use}}); err != nil {
+		options := x509.VerifyOptions{Roots: roots, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{use}}
+		verified, err := chain[0].Verify(options)
+		if err = cmp.Or(err, nameErr, checkAuthorities(named, verified)); err != nil {
 			return &CertificateError{chain[0], err}
 		}
 	}
-	named, err := identityOfCertificate(chain[0])
-	if err == nil && requireRegion && named.Region == "" {
-		err = errors.New("want a certificate that identifies a region with a URI such as parley://us-east/us-east-1")
-	}
-	if err != nil {
-		return &CertificateError{chain[0], err}
+	if requireRegion && named.Region == "" {
+		return &CertificateError{chain[0],
+			errors.New("want a certificate that identifies a region with a URI such as parley://us-east/us-east-1")}
 	}
 	return nil
 }
