@@ -38,6 +38,12 @@ func (r *reader) check(c *Config) {
 	if err := CheckNode(c.Node); err != nil {
 		r.fail("node", "%v", err)
 	}
+	checkOneOf(r, "log.format", c.Log.Format, LogText, LogJSON)
+	checkOneOf(r, "log.level", c.Log.Level, "debug", "info", "warn", "error")
+	if c.TURN.Only {
+		r.checkLoneRelay(c)
+		return
+	}
 	if c.DataDir == "" {
 		r.fail("data_dir", "missing: want the node's data directory, such as /var/lib/parley")
 	}
@@ -74,8 +80,6 @@ func (r *reader) check(c *Config) {
 	checkRange(r, "log.purge_within", c.Log.PurgeWithin, time.Minute, 365*24*time.Hour)
 	checkRange(r, "log.finalize_after", c.Log.FinalizeAfter, 0, 365*24*time.Hour)
 	checkOneOf(r, "users.directory", c.Users.Directory, "contacts", "all", "none")
-	checkOneOf(r, "log.format", c.Log.Format, LogText, LogJSON)
-	checkOneOf(r, "log.level", c.Log.Level, "debug", "info", "warn", "error")
 	checkRange(r, "auth.leeway", c.Auth.Leeway, 0, 5*time.Minute)
 	if c.Probes.Every != 0 && (c.Probes.Every < time.Second || c.Probes.Every > time.Minute) {
 		r.fail("probes.every", "%v: want 1s to 1m, or 0s to turn probes off", c.Probes.Every)

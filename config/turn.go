@@ -11,6 +11,8 @@ import (
 
 // TURN has the settings of the relay for calls between devices that can't reach each other.
 type TURN struct {
+	// Only makes the process a relay and nothing else: it joins no region, and needs no other secret than SecretFile.
+	Only      bool   `yaml:"only"`
 	Listen    string `yaml:"listen"`     // UDP and TCP; "" if this node runs no relay
 	TLSListen string `yaml:"tls_listen"` // TCP with the certificate in edge.tls; "" for none
 	// Address is the IP address at which clients reach this node's relay. The default is the one in Listen.
@@ -105,6 +107,22 @@ func (r *reader) checkTURN(c *Config) {
 	case len(t.URLs) == 0 && t.Always:
 		r.fail("turn.always", "there is no relay: want turn.listen or turn.urls too")
 	}
+}
+
+// checkLoneRelay checks the settings that a process with turn.only uses. It ignores the others.
+func (r *reader) checkLoneRelay(c *Config) {
+	if c.TURN.Listen == "" {
+		r.fail("turn.listen", "missing: want an address such as :3478, because turn.only is set")
+		return
+	}
+	if c.TURN.SecretFile == "" {
+		r.fail("turn.secret_file", "missing: want a file with the secret of the region's nodes, because turn.only is set")
+	}
+	if c.TURN.TLSListen != "" && c.Edge.TLS.ACME.Enabled {
+		r.fail("edge.tls.acme.enabled", "not available with turn.only: want edge.tls.cert_file and edge.tls.key_file")
+	}
+	r.checkListeners(c)
+	r.checkTURN(c)
 }
 
 func (r *reader) checkTURNListeners(c *Config) {

@@ -29,6 +29,8 @@ func TestTURNMistakesNameTheirSetting(t *testing.T) {
 		`tls_listen: ":5349"`:                         "turn.listen: missing",
 		`urls: [relay.example.net], secret_file: s`:   `turn.urls[0]: "relay.example.net": want a URL such as turn:`,
 		`urls: ["turn:relay.example.net"]`:            "turn.secret_file: missing",
+		`only: true`:                                  "turn.listen: missing",
+		`only: true, listen: "127.0.0.1:3478"`:        "turn.secret_file: missing",
 		`always: true`:                                "turn.always: there is no relay",
 		`allow: [10.8.0.0/33]`:                        `turn.allow[0]: "10.8.0.0/33": want an address or a network`,
 		`nat: [10.0.1.5]`:                             `turn.nat[0]: "10.0.1.5": want PRIVATE=PUBLIC`,

@@ -54,6 +54,10 @@ type configFiles struct {
 
 // CheckFiles reads all the files that a configuration names. The error has a line for each one that cannot be used.
 func CheckFiles(c *config.Config) error {
+	if c.TURN.Only {
+		_, err := readRelayFiles(c)
+		return err
+	}
 	f, err := readConfigFiles(c, transport.TCP(), slog.New(slog.DiscardHandler))
 	return errors.Join(err, checkBackupDirectory(f.backupTarget))
 }
@@ -62,6 +66,9 @@ func CheckFiles(c *config.Config) error {
 // used. The result is never nil.
 func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logger) (*configFiles, error) {
 	f := &configFiles{peerNetwork: network, digests: c.FileDigests()}
+	if c.TURN.Only { // a node's settings were not checked
+		return f, errRelayChange
+	}
 	errs := []error{f.readAuth(c.Auth, log), f.readCertificates(c, log), f.readEncryptionKeys(c.Encryption)}
 	var err error
 	f.gossipKeys, err = readGossipKeys(c.Gossip.KeyFile)

@@ -30,7 +30,7 @@ type ServeOptions struct {
 }
 
 // Serve runs a node until ctx is done, or until it has stopped for a restart: it then returns ErrRestart. It logs any
-// other error that it returns.
+// other error that it returns. With turn.only, it runs only a relay.
 func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err error) {
 	signal.Ignore(syscall.SIGPIPE) // a script may read only the first line, and be gone after a restart
 	log, isRestarting, caller := newLogger(opts.Stderr, cfg, opts.Verbose), false, ctx
@@ -42,6 +42,12 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 			err = ErrRestart
 		}
 	}()
+	if cfg.TURN.Only {
+		if opts.Recovery.Requested {
+			return errors.New("--recover: a process with turn.only has no commit log: want a voter's configuration")
+		}
+		return serveRelay(ctx, cfg, opts.Load, log)
+	}
 	now := time.Now
 	if opts.ClockSteps != nil {
 		now = readClockSteps(opts.ClockSteps, log.Logger)
