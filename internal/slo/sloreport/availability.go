@@ -22,8 +22,10 @@ func (b *Builder) AddHeartbeat(region string, since time.Time) {
 	b.recordedSince[region] = since
 }
 
-func (b *Builder) isMissing(region string) bool {
-	return slices.ContainsFunc(b.missing, func(m Missing) bool { return m.Region == region })
+func (b *Builder) isMissing(region string) bool { return hasRegion(b.missing, region) }
+
+func hasRegion(missing []Missing, region string) bool {
+	return slices.ContainsFunc(missing, func(m Missing) bool { return m.Region == region })
 }
 
 // witnesses returns the regions that can tell whether another one was reachable. If most regions do not respond, the

@@ -184,10 +184,11 @@ func (b *Builder) Report() *Report {
 	b.explain(r)
 	r.Worst = append(r.Worst, b.worst()...)
 	r.Failed = append(r.Failed, b.failed()...)
-	for _, minutes := range [][]Minute{r.Worst, r.Failed} {
-		for i := range minutes {
-			minutes[i].Incidents = r.incidentsDuring(minutes[i])
-		}
+	for i, m := range r.Worst {
+		r.Worst[i].Incidents = r.incidentsDuring(m, false)
+	}
+	for i, m := range r.Failed {
+		r.Failed[i].Incidents = r.incidentsDuring(m, true)
 	}
 	r.Traffic, r.Cost = b.traffic.report(b.cfg.Objectives.Prices)
 	b.addTraces(r)

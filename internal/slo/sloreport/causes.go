@@ -62,7 +62,7 @@ type charge struct {
 	bad     map[string]float64 // by effect
 	spentOn map[string]float64 // by effect
 	pairs   map[Pair]bool
-	onWorst float64 // the bad events of ledger.worst
+	on      map[objectiveKey]float64 // the bad events of each objective
 }
 
 // ledger adds up the bad events by culprit.
@@ -72,7 +72,6 @@ type ledger struct {
 	index   map[culprit]*charge
 	spent   float64
 	bad     map[string]float64 // by effect
-	worst   objectiveKey       // the objective with the least budget
 }
 
 // add charges n events of an account to a fault's root, or to their stage if f is nil.
@@ -91,13 +90,14 @@ func (l *ledger) add(f *fault, a account, n float64) {
 	}
 	c := l.index[who]
 	if c == nil {
-		c = &charge{culprit: who, bad: map[string]float64{}, spentOn: map[string]float64{}, pairs: map[Pair]bool{}}
+		c = &charge{
+			culprit: who, bad: map[string]float64{}, spentOn: map[string]float64{},
+			pairs: map[Pair]bool{}, on: map[objectiveKey]float64{},
+		}
 		l.index[who], l.charges = c, append(l.charges, c)
 	}
 	c.pairs[a.Pair] = true
-	if l.worst == (objectiveKey{a.objective, a.Pair}) {
-		c.onWorst += n
-	}
+	c.on[objectiveKey{a.objective, a.Pair}] += n
 	if a.isCounted {
 		c.bad[a.effect] += n
 		l.bad[a.effect] += n
@@ -109,7 +109,8 @@ func (l *ledger) add(f *fault, a account, n float64) {
 	}
 }
 
-// causes attributes the bad events to incidents and stages. It needs the report's objectives, incidents and summary.
+// causes attributes the bad events to incidents and stages. It needs the report's objectives, incidents and summary,
+// and sets CausedBy in the objectives.
 // ofWorst has the most bad events of the objective with the least budget, and is nil if no objective is missed.
 func (b *Builder) causes(r *Report) (causes []Cause, ofWorst *Cause) {
 	// Long waits without an objective weigh as much as late messages do with a target of 99 %.
@@ -121,11 +122,13 @@ func (b *Builder) causes(r *Report) (causes []Cause, ofWorst *Cause) {
 	for _, o := range r.Objectives {
 		l.allowed[o.Name] += float64(o.Events) * (1 - o.Target)
 	}
+	var worst objectiveKey
 	if len(r.Objectives) > 0 && r.Objectives[0].State == Spent {
-		l.worst = objectiveKey{r.Objectives[0].Name, r.Objectives[0].Pair}
+		worst = objectiveKey{r.Objectives[0].Name, r.Objectives[0].Pair}
 	}
 	l.addDowntime(r, faults)
 	l.addLosses(b.losses, faults)
+	l.blameOtherRegions(r.Objectives)
 	slices.SortStableFunc(l.charges, func(x, y *charge) int { return cmp.Compare(y.spent, x.spent) })
 	causes, most := []Cause{}, 0.0
 	for _, c := range l.charges {
@@ -133,11 +136,34 @@ func (b *Builder) causes(r *Report) (causes []Cause, ofWorst *Cause) {
 		if len(cause.Effects) > 0 && len(causes) < maxCauses {
 			causes = append(causes, cause)
 		}
-		if c.onWorst > most {
-			ofWorst, most = &cause, c.onWorst
+		if c.on[worst] > most {
+			ofWorst, most = &cause, c.on[worst]
 		}
 	}
 	return causes, ofWorst
+}
+
+// blameOtherRegions sets CausedBy. A region counts a failure when it turns away the users of a region that is down.
+func (l *ledger) blameOtherRegions(results []Result) {
+	byRegion := make(map[objectiveKey]map[string]float64)
+	for _, c := range l.charges {
+		if c.fault == nil || c.fault.Peer != "" { // either end of a link may be at fault
+			continue
+		}
+		for at, n := range c.on {
+			if byRegion[at] == nil {
+				byRegion[at] = make(map[string]float64)
+			}
+			byRegion[at][c.fault.Region] += n
+		}
+	}
+	for i, o := range results {
+		for region, n := range byRegion[objectiveKey{o.Name, o.Pair}] {
+			if region != o.From && region != o.To && round(2*n, 1000) > float64(o.Bad) {
+				results[i].CausedBy = region
+			}
+		}
+	}
 }
 
 // addDowntime divides each region's downtime among its outages.

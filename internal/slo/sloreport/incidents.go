@@ -40,11 +40,13 @@ func (i Incident) Rank() int {
 	return len(kindsByRank)
 }
 
-// incidentsDuring returns the incidents during a minute in its regions, the earliest first.
-func (r *Report) incidentsDuring(m Minute) []Incident {
+// incidentsDuring returns the incidents during a minute in its regions, the earliest first. For requests, that
+// includes the outages of other regions, whose users may have sent them.
+func (r *Report) incidentsDuring(m Minute, isOfRequests bool) []Incident {
 	all := []Incident{}
 	for _, i := range slices.Backward(r.Incidents) {
-		if i.during(m.Start, m.Start.Add(time.Minute)) && (i.Region == m.From || i.Region == m.To) {
+		isRelevant := i.Region == m.From || i.Region == m.To || isOfRequests && i.Kind == slo.KindOutage
+		if isRelevant && i.during(m.Start, m.Start.Add(time.Minute)) {
 			all = append(all, i)
 		}
 	}

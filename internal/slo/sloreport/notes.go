@@ -99,6 +99,9 @@ func (r *Report) Notes() []Note {
 				continue
 			}
 			text := o.missedText()
+			if o.CausedBy != "" {
+				text += " The cause was in " + o.CausedBy + "."
+			}
 			if worst, of := r.worstOf(o), (key{measureNames[o.Measure], o.Pair}); worst != "" && !explained[of] {
 				text += worst
 				explained[of] = true
@@ -108,7 +111,7 @@ func (r *Report) Notes() []Note {
 			if o.TooFew {
 				few++
 			}
-			if o.TooFew || o.isIdle() || missing[o.To] {
+			if o.TooFew || o.isIdle() || missing[o.From] || missing[o.To] {
 				continue
 			}
 			if empty[o.Title] == nil {

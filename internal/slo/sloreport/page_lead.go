@@ -86,16 +86,24 @@ func (p page) KeyNumbers() []keyNumber {
 	}
 	left := keyNumber{badge: unknown, Label: "Error budget left", Caption: "Too few events to judge"}
 	if s.BudgetLeft != nil {
-		left.badge, left.Caption, left.Subject = budgetBadge(*s.BudgetLeft), "Lowest of all objectives", s.Objective
+		left.badge, left.Caption, left.Subject = budgetBadge(*s.BudgetLeft), "Lowest of all objectives", s.subject
 		switch {
 		case *s.BudgetLeft < 0:
 			left.Caption = left.Text
 		case *s.BudgetLeft == 1:
-			left.Caption, left.Subject = "No budget spent", ""
+			left.Caption, left.Subject = p.qualify("No budget spent"), ""
 		}
 		left.Text = formatPercent(max(0, *s.BudgetLeft))
 	}
 	return []keyNumber{availability, p.latencyNumber(), left}
+}
+
+// qualify limits a claim that nothing happened to the regions that have responded.
+func (p page) qualify(claim string) string {
+	if len(p.Missing) > 0 {
+		return claim + " in the regions that responded"
+	}
+	return claim
 }
 
 // latencyNumber returns the p99 with waits. If they have set it, it also has the p99 that the objectives judge.
@@ -105,7 +113,7 @@ func (p page) latencyNumber() keyNumber {
 	n.Caption = fmt.Sprintf("%s of %s messages late", formatNumber(s.Late), formatNumber(s.Messages))
 	switch {
 	case s.Messages == 0:
-		n.badge, n.Caption = badge{Tone: "none", Text: "–"}, "No messages in this period"
+		n.badge, n.Caption = badge{Tone: "none", Text: "–"}, p.qualify("No messages in this period")
 	case isSetByWaits(s.P99MS, s.P99WithWaitsMS):
 		n.Tone, n.Sign = "warn", "▲"
 		n.Caption = fmt.Sprintf("%s waited 1\u00a0s or more to be acknowledged. Without waits: p99 %s, %s",
@@ -135,7 +143,7 @@ func (p page) downtimeText() string {
 		}
 	}
 	if others < 0 {
-		return "No downtime"
+		return p.qualify("No downtime")
 	}
 	text := worst.Region + " was down for " + formatSeconds(float64(worst.DownSeconds))
 	if others > 0 {

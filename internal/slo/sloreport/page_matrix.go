@@ -31,7 +31,11 @@ func (p page) Matrix() [][]matrixCell {
 	for deliveries := range slices.Chunk(p.Deliveries, max(1, len(p.Regions))) {
 		var row []matrixCell
 		for _, d := range deliveries {
-			row = append(row, deliveryCell(d, results[d.Pair]))
+			cell := deliveryCell(d, results[d.Pair])
+			if d.Events == 0 && hasRegion(p.Missing, d.To) { // the receiving region counts the messages
+				cell.Text = "no data"
+			}
+			row = append(row, cell)
 		}
 		rows = append(rows, row)
 	}

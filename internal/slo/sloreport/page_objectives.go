@@ -53,7 +53,7 @@ func rowsOf(results []Result) []objectiveRow {
 		case o.State == NoData:
 			empty = append(empty, o)
 		case o.BudgetLeft < .5 && len(rows) < maxSeparateRows:
-			rows = append(rows, rowOf(o.Pair.String(), o))
+			rows = append(rows, rowOf(o.where(), o))
 		case o.State == Spent:
 			missed = append(missed, o)
 		default:
@@ -64,7 +64,7 @@ func rowsOf(results []Result) []objectiveRow {
 		switch n := len(similar); {
 		case n == 0:
 		case n == 1:
-			rows = append(rows, rowOf(similar[0].Pair.String(), similar...))
+			rows = append(rows, rowOf(similar[0].where(), similar...))
 		case n == len(results):
 			rows = append(rows, rowOf(fmt.Sprintf("all %d %s", n, similar[0].kind()), similar...))
 		case len(rows) == 0:
@@ -74,6 +74,14 @@ func rowsOf(results []Result) []objectiveRow {
 		}
 	}
 	return rows
+}
+
+// where names the regions of a result, and the one at fault if that is another.
+func (o Result) where() string {
+	if o.CausedBy != "" {
+		return o.Pair.String() + ", caused by " + o.CausedBy
+	}
+	return o.Pair.String()
 }
 
 // kind describes several pairs of the same kind.

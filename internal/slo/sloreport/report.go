@@ -95,6 +95,8 @@ type Result struct {
 	Burn       []Burn  `json:"burn"`
 	// TooFew is true if there are events, but too few to judge. State is then Met if none was bad, and otherwise NoData.
 	TooFew bool `json:"too_few"`
+	// CausedBy is another region, if its faults caused most of the bad events.
+	CausedBy string `json:"caused_by,omitempty"`
 
 	order        int    // of the objective in its file
 	coversWindow bool   // Hours covers the complete window of the objective

@@ -23,6 +23,10 @@ type Summary struct {
 	Waited         uint64   `json:"waited"`
 	// LeavesOut describes the delays that no p99 includes, if they are frequent enough to move one.
 	LeavesOut []string `json:"leaves_out"`
+	// CausedBy is another region, if its faults caused most of Objective's bad events.
+	CausedBy string `json:"caused_by,omitempty"`
+
+	subject string // replaces Objective on pages
 }
 
 // Interval counts the events of all regions in one step of the report's period.
@@ -58,6 +62,8 @@ func (b *Builder) explain(r *Report) {
 	}
 	s.P99MS = all.quantile(.99)
 	b.addExperience(r)
+	var ofWorst *Cause
+	r.Causes, ofWorst = b.causes(r)
 	var seconds, down uint64
 	for _, o := range r.Objectives {
 		if o.Measure == config.Availability {
@@ -65,14 +71,13 @@ func (b *Builder) explain(r *Report) {
 		}
 		if o.State != NoData && !o.TooFew && (s.BudgetLeft == nil || o.BudgetLeft < *s.BudgetLeft) {
 			s.BudgetLeft, s.Objective = &o.BudgetLeft, o.Title+" "+o.Pair.String()
+			s.CausedBy, s.subject = o.CausedBy, o.subject()
 		}
 	}
 	if seconds > 0 {
 		share := round(1-float64(down)/float64(seconds), 1e6)
 		s.Availability = &share
 	}
-	var ofWorst *Cause
-	r.Causes, ofWorst = b.causes(r)
 	s.Text = r.lead()
 	// Among many pairs, the one that misses its objective may have a small share of all spent budget.
 	if ofWorst != nil && len(r.Regions) > maxFewRegions {
@@ -103,10 +108,17 @@ func (r *Report) lead() string {
 	return fmt.Sprintf("%s, and %s had one cause: %s.", r.Verdict(), c.Effects[0], c.Title)
 }
 
+// subject names an objective and where to look for its bad events' cause.
+func (o Result) subject() string {
+	if o.CausedBy != "" {
+		return o.Title + ", caused by " + o.CausedBy
+	}
+	return o.Title + " " + o.Pair.String()
+}
+
 // leadWithWorst returns the verdict, the objective with the least budget, and its main cause.
 func (r *Report) leadWithWorst(c *Cause) string {
-	worst := r.Objectives[0]
-	text := fmt.Sprintf("%s. Most over budget: %s %s", r.Verdict(), worst.Title, worst.Pair)
+	text := r.Verdict() + ". Most over budget: " + r.Objectives[0].subject()
 	if c.Incident == nil && c.Stage == "" {
 		return text + ". No incident explains it."
 	}
