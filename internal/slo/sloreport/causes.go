@@ -27,6 +27,8 @@ type Cause struct {
 	Effects      []Effect   `json:"effects"`      // the one that has spent the most budget is first
 	Consequences []Incident `json:"consequences"` // incidents that the fault caused, the earliest first
 	Traces       []string   `json:"traces"`       // the IDs of slow deliveries
+
+	isOfWorst bool // it has the most bad events of the objective with the least budget, and that is missed
 }
 
 // Effect counts the bad events of one kind that a cause is responsible for.
@@ -111,8 +113,7 @@ func (l *ledger) add(f *fault, a account, n float64) {
 
 // causes attributes the bad events to incidents and stages. It needs the report's objectives, incidents and summary,
 // and sets CausedBy in the objectives.
-// ofWorst has the most bad events of the objective with the least budget, and is nil if no objective is missed.
-func (b *Builder) causes(r *Report) (causes []Cause, ofWorst *Cause) {
+func (b *Builder) causes(r *Report) []Cause {
 	// Long waits without an objective weigh as much as late messages do with a target of 99 %.
 	l := &ledger{
 		allowed: map[string]float64{"": float64(r.Summary.Messages) / 100},
@@ -130,17 +131,35 @@ func (b *Builder) causes(r *Report) (causes []Cause, ofWorst *Cause) {
 	l.addLosses(b.losses, faults)
 	l.blameOtherRegions(r.Objectives)
 	slices.SortStableFunc(l.charges, func(x, y *charge) int { return cmp.Compare(y.spent, x.spent) })
-	causes, most := []Cause{}, 0.0
+	causes, ofWorst, most := []Cause{}, 0, 0.0
 	for _, c := range l.charges {
 		cause := l.cause(r, c, faults)
-		if len(cause.Effects) > 0 && len(causes) < maxCauses {
-			causes = append(causes, cause)
+		if len(cause.Effects) == 0 {
+			continue
 		}
 		if c.on[worst] > most {
-			ofWorst, most = &cause, c.on[worst]
+			ofWorst, most = len(causes), c.on[worst]
 		}
+		causes = append(causes, cause)
 	}
-	return causes, ofWorst
+	if most > 0 {
+		causes[ofWorst].isOfWorst = true
+	}
+	return topCauses(causes, maxCauses)
+}
+
+// topCauses returns the first n causes. If they lack that of the worst objective, it replaces the last one.
+func topCauses(all []Cause, n int) []Cause {
+	top := slices.Clone(all[:min(n, len(all))])
+	if i := indexOfWorst(all); i >= n {
+		top[n-1] = all[i]
+	}
+	return top
+}
+
+// indexOfWorst returns the index of the worst objective's main cause, or -1 if no objective is missed.
+func indexOfWorst(causes []Cause) int {
+	return slices.IndexFunc(causes, func(c Cause) bool { return c.isOfWorst })
 }
 
 // blameOtherRegions sets CausedBy. A region counts a failure when it turns away the users of a region that is down.

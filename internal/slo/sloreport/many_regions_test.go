@@ -92,3 +92,22 @@ func TestLeadOfManyRegionsExplainsTheMissedObjective(t *testing.T) {
 	require.Equal(t, "1 of 152 objectives is not met. Most over budget: Cross-region p99 latency eu-west → ap-south. "+
 		"Main cause: link eu-west to ap-south slow for 3\u00a0min at 06:00.", r.Summary.Text)
 }
+
+func TestHeadlinesCauseIsListed(t *testing.T) {
+	for _, others := range []int{maxFewRegions + 1, maxCauses} {
+		s := newScene()
+		s.deliver(eastToWest, 5, 0, 100*time.Millisecond, slo.Link)
+		for _, region := range manyRegions(others) { // each spends more in all, but a smaller share of its own budget
+			s.deliver(Pair{region, region}, 50, 0, 100*time.Millisecond, slo.Commit)
+			s.deliver(Pair{region, region}, 50, 0, time.Millisecond, "")
+		}
+		s.deliver(Pair{"eu-west", "us-east"}, 1000, 0, time.Millisecond, "")
+		r := s.report(t)
+		const title = "slow replication from us-east to eu-west"
+		require.Contains(t, r.Summary.Text, "Main cause: "+title)
+		require.True(t, slices.ContainsFunc(r.Causes, func(c Cause) bool { return c.Title == title }), "in JSON")
+		require.LessOrEqual(t, len(r.Causes), maxCauses)
+		requireInOrder(t, markdownOf(t, r), "### Causes", "\n5. ", "S"+title[1:], "### Worst pairs")
+		requireInOrder(t, htmlOf(t, r), `id="causes"`, "S"+title[1:], `id="worst-pairs"`)
+	}
+}

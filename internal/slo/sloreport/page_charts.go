@@ -197,7 +197,7 @@ func (p page) Charts() excerpt[pairChart] {
 		}
 		c := pairChart{d, plotOf(p50, p99, limits[d.Pair])}
 		c.Plot.Height, c.Plot.Label = 72, "p50 and p99 latency over time, "+d.Pair.String()
-		for _, cause := range excerptOf(p.Causes, listedCauses).Shown {
+		for _, cause := range topCauses(p.Causes, listedCauses) {
 			if cause.Incident != nil && slices.Contains(cause.Pairs, d.Pair) {
 				c.Plot.Bands = append(c.Plot.Bands, p.timeAxis().span(*cause.Incident, p.To))
 			}

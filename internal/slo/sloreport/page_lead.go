@@ -178,10 +178,10 @@ func (c causeRow) ShareText() string {
 	return fmt.Sprintf("%.0f%%", 100*c.Share)
 }
 
-// TopCauses returns the causes with the largest shares.
+// TopCauses returns the causes with the largest shares, and always the one that the headline names.
 func (p page) TopCauses() excerpt[causeRow] {
 	var rows []causeRow
-	for i, c := range p.Causes {
+	for i, c := range topCauses(p.Causes, listedCauses) {
 		row := causeRow{Cause: c, Rank: i + 1, Heading: p.capitalize(c.Title), Impact: impactOf(c)}
 		for _, t := range p.Traces {
 			if len(row.Examples) < causeTraces && slices.Contains(c.Traces, t.ID) {
@@ -190,7 +190,7 @@ func (p page) TopCauses() excerpt[causeRow] {
 		}
 		rows = append(rows, row)
 	}
-	return excerptOf(rows, listedCauses)
+	return excerpt[causeRow]{Shown: rows, Hidden: len(p.Causes) - len(rows)}
 }
 
 // impactOf lists what a cause did to users.

@@ -53,7 +53,7 @@ func (p page) lanes(axis timeAxis) (lanes []lane) {
 	separate := p.Regions
 	if p.HasManyRegions() {
 		separate = nil
-		for _, c := range p.Causes {
+		for _, c := range slices.Concat(topCauses(p.Causes, listedCauses), p.Causes) {
 			if c.Incident != nil && len(separate) < shownWorst && !slices.Contains(separate, c.Incident.Region) {
 				separate = append(separate, c.Incident.Region)
 			}

@@ -62,8 +62,7 @@ func (b *Builder) explain(r *Report) {
 	}
 	s.P99MS = all.quantile(.99)
 	b.addExperience(r)
-	var ofWorst *Cause
-	r.Causes, ofWorst = b.causes(r)
+	r.Causes = b.causes(r)
 	var seconds, down uint64
 	for _, o := range r.Objectives {
 		if o.Measure == config.Availability {
@@ -80,8 +79,8 @@ func (b *Builder) explain(r *Report) {
 	}
 	s.Text = r.lead()
 	// Among many pairs, the one that misses its objective may have a small share of all spent budget.
-	if ofWorst != nil && len(r.Regions) > maxFewRegions {
-		s.Text = r.leadWithWorst(ofWorst)
+	if i := indexOfWorst(r.Causes); i >= 0 && len(r.Regions) > maxFewRegions {
+		s.Text = r.leadWithWorst(&r.Causes[i])
 	}
 }
 
