@@ -24,7 +24,9 @@ type Objectives struct {
 	List []Objective
 	// OneWay has the one-way delays between regions. A missing one equals that of the opposite direction.
 	OneWay map[string]map[string]time.Duration
-	Prices Prices // of the traffic between regions
+	// DefaultOneWay is the delay of the pairs that OneWay lacks. If it is 0, limits that need one don't apply to them.
+	DefaultOneWay time.Duration
+	Prices        Prices // of the traffic between regions
 }
 
 // The subjects of objectives.
@@ -63,7 +65,7 @@ func (l Limit) Of(way time.Duration) time.Duration {
 }
 
 // Limit returns the maximum duration between two regions, or 0 if only success counts. It returns false if the objective does not
-// apply to these regions, or if the file lacks the delay between them.
+// apply to these regions, or if the file has neither the delay between them nor a default.
 func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration, bool) {
 	if (objective.Measure == BetweenRegions) != (from != to) {
 		return 0, false
@@ -72,7 +74,9 @@ func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration,
 	if objective.Within.OneWay {
 		known := false
 		if way, known = o.Distance(from, to); !known {
-			return 0, false
+			if way = o.DefaultOneWay; way == 0 {
+				return 0, false
+			}
 		}
 	}
 	return objective.Within.Of(way), true

@@ -20,13 +20,20 @@ func TestObjectivesBuiltIn(t *testing.T) {
 		if limit, ok := o.Limit(objective, "us-west", "us-west"); ok {
 			limits[objective.Name] = limit
 		}
-		_, ok := o.Limit(objective, "us-west", "us-east")
-		require.False(t, ok, "%s: the distance is not known", objective.Name)
 	}
 	require.Equal(t, map[string]time.Duration{
 		"between-regions": 128 * time.Millisecond, "between-regions-slowest": 512 * time.Millisecond,
 		"in-region": 30 * time.Millisecond, "send": 0, "connect": 0, "resume": 0, "availability": 0,
 	}, limits)
+}
+
+func TestUnlistedPairsHaveLimitsOnlyWithADefault(t *testing.T) {
+	o, err := LoadObjectives("")
+	require.NoError(t, err)
+	require.Equal(t, []float64{.235, .94}, o.Bounds("us-west", "us-east"))
+	o, err = ParseObjectives("slo.yaml", []byte(strings.Replace(slo, "default_one_way: 200ms", "", 1)))
+	require.NoError(t, err)
+	require.Empty(t, o.Bounds("us-west", "us-east"))
 }
 
 // Another delay for the way back counts there alone.
@@ -72,6 +79,8 @@ func TestObjectivesErrorNamesLineAndField(t *testing.T) {
 		{"ap-south: 60ms", "ap-south: 60", "spec.connectionDetails.one_way.eu-west.ap-south: want a duration with a unit"},
 		{"ap-south: 60ms", "ap-south: 0ms", "spec.connectionDetails.one_way.eu-west.ap-south: 0s: want a one-way latency"},
 		{"ap-south: 60ms", "eu-west: 60ms", "spec.connectionDetails.one_way.eu-west.eu-west: want two different regions"},
+		{"one_way: 200ms", "one_way: 11s", "spec.connectionDetails.default_one_way: 11s: want a one-way latency"},
+		{"one_way: 200ms", "one_way: -1s", "spec.connectionDetails.default_one_way: -1s: want a"},
 		{"ap-south: 60ms", "AP: 60ms", `spec.connectionDetails.one_way.eu-west.AP: invalid region "AP"`},
 		{"eu-west: { ap-south: 60ms }", "eu-west: 60ms", "spec.connectionDetails.one_way.eu-west: want a map in which each value is a duration"},
 		{"within: 30ms", "within: one_way + 35ms", `.metricSource.spec.within: "one_way + 35ms": one_way only applies to delivery-between-regions`},

@@ -32,8 +32,9 @@ type sloSource struct {
 		Description       string `yaml:"description"`
 		Type              string `yaml:"type"`
 		ConnectionDetails struct {
-			OneWay map[string]map[string]time.Duration `yaml:"one_way"`
-			Prices sloPrices                           `yaml:"price_per_gb"`
+			OneWay        map[string]map[string]time.Duration `yaml:"one_way"`
+			DefaultOneWay time.Duration                       `yaml:"default_one_way"`
+			Prices        sloPrices                           `yaml:"price_per_gb"`
 		} `yaml:"connectionDetails"`
 	} `yaml:"spec"`
 }
@@ -157,6 +158,11 @@ func (r *objectivesReader) readNetwork(d sloSource) {
 	}
 	if d.Spec.Type != "parley" {
 		r.fail("spec.type", "%q: want parley", d.Spec.Type)
+	}
+	r.result.DefaultOneWay = d.Spec.ConnectionDetails.DefaultOneWay
+	if way := r.result.DefaultOneWay; way < 0 || way > 10*time.Second {
+		r.fail("spec.connectionDetails.default_one_way", "%v: want a one-way latency of at most 10s, such as 200ms",
+			way)
 	}
 	const key = "spec.connectionDetails.one_way"
 	r.source, r.result.OneWay = d.Metadata.Name, d.Spec.ConnectionDetails.OneWay

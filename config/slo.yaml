@@ -19,6 +19,8 @@ spec:
     one_way:
       us-east: { eu-west: 35ms, ap-south: 93ms }
       eu-west: { ap-south: 60ms }
+    # The latency of all other pairs. It allows for regions on opposite sides of the world, so list nearer ones above.
+    default_one_way: 200ms
     # With a price per GB (10^9 bytes) of traffic between regions, the report estimates the monthly cost. The most
     # specific price applies: that of the pair, that of the sending region, or the default.
     # price_per_gb:

@@ -101,6 +101,9 @@ func printObjectives(out io.Writer, o *config.Objectives) error {
 				}
 			}
 		}
+		if o.DefaultOneWay > 0 {
+			line("any region", "unlisted regions", objective.Within.Of(o.DefaultOneWay))
+		}
 	}
 	return w.Flush()
 }

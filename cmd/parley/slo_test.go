@@ -94,6 +94,7 @@ func TestSLOCheckPrintsObjectives(t *testing.T) {
 	got := parley(t, "slo", "check")
 	require.Zero(t, got.Code, got.Errors)
 	require.Contains(t, strings.Join(strings.Fields(got.Out), " "), "between-regions us-east eu-west 99% 70ms 30 days")
+	require.Contains(t, strings.Join(strings.Fields(got.Out), " "), "any region unlisted regions 99% 235ms 30 days")
 	require.Equal(t, exitFailed, parley(t, "slo", "check", "slo.go").Code)
 }
 

@@ -7,7 +7,8 @@
 //   - The p99 that a report leads with includes senders' waits, and names the other delays that could move it. A lone
 //     user's waits move it only in intervals with downtime. Waits never change the result of an objective.
 //   - Each bad event has one cause: an incident that was on its way at its time, or else the stage that took the time.
-//   - An objective for messages is not met if there are no measurements.
+//   - An objective for messages is not met if there are no measurements. That fails the report, unless the pair
+//     only has the default distance.
 //   - A region that has not recorded whether it relayed its clients' messages has no share of them, rather than 0%.
 //   - The same input results in the same report, byte for byte.
 //   - The HTML page loads no other files, and text from outside is escaped. Only the live page has a script. Lists on

@@ -83,6 +83,7 @@ func countAbove(times *ddsketch.DDSketch, limit time.Duration) uint64 {
 // distance of the pair and the distance is unknown.
 func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 	distanceKnown = true
+	_, isListed := b.cfg.Objectives.Distance(pair.From, pair.To)
 	for order, o := range b.cfg.Objectives.List {
 		if (o.Measure == config.BetweenRegions) != (pair.From != pair.To) {
 			continue
@@ -96,6 +97,7 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			Name: o.Name, Title: o.Title, Pair: pair, State: NoData, Measure: o.Measure, Target: o.Target, WithinMS: milli(limit.Seconds()),
 			Hours: round(min(o.Window, b.cfg.To.Sub(b.cfg.From)).Hours(), 1000), Burn: []Burn{}, order: order,
 			coversWindow: o.Window <= b.cfg.To.Sub(b.cfg.From), worst: b.worstRequests(key{measureNames[o.Measure], pair}),
+			UsesDefault: o.Within.OneWay && !isListed,
 		}
 		if t := b.counts[objectiveKey{o.Name, pair}]; t != nil && t.events > 0 {
 			r.Events, r.Bad, r.BadSure = t.events, t.bad, t.badDespiteClockError
@@ -139,8 +141,8 @@ func isTooFew(bad, events uint64, target float64) bool {
 }
 
 // isIdle reports whether there were no requests of the objective's kind. Such an objective did not fail. Deliveries are
-// different: without measurements, their latency is unknown.
-func (o Result) isIdle() bool { return o.Events == 0 && measureNames[o.Measure] != slo.Delivery }
+// different: without measurements, their latency is unknown. But only the pairs that the objectives list must have any.
+func (o Result) isIdle() bool { return o.Events == 0 && (!o.isDelivery() || o.UsesDefault) }
 
 // rate returns the ratio of the bad events to those that the target allows.
 func rate(bad, events uint64, target float64) float64 {

@@ -153,9 +153,27 @@ func (r *Report) Notes() []Note {
 			"Regions keep measurements for %v days, so there is no data before %s.",
 			slo.Retention.Hours()/24, r.at(r.To.Add(-slo.Retention)))})
 	}
+	return append(notes, r.distanceNotes()...)
+}
+
+// distanceNotes describes the pairs that the objectives file doesn't list.
+func (r *Report) distanceNotes() (notes []Note) {
+	var unlisted []Pair
+	for _, o := range r.Objectives {
+		if o.UsesDefault {
+			unlisted = append(unlisted, o.Pair)
+		}
+	}
+	slices.SortFunc(unlisted, Pair.compare)
+	if len(unlisted) > 0 {
+		notes = append(notes, Note{false, fmt.Sprintf(
+			"Thresholds are lenient %s: to tighten them, add one_way latencies to the objectives file.",
+			listPairs(slices.Compact(unlisted)))})
+	}
 	if len(r.NoObjective) > 0 {
 		notes = append(notes, Note{false, fmt.Sprintf(
-			"No objective %s: the objectives file has no one_way latency for it.", listPairs(r.NoObjective))})
+			"No objective %s: add default_one_way or a one_way latency to the objectives file.",
+			listPairs(r.NoObjective))})
 	}
 	return notes
 }

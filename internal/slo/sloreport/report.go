@@ -20,7 +20,7 @@ type Report struct {
 	Met         bool       `json:"met"`
 	Regions     []string   `json:"regions"`
 	Missing     []Missing  `json:"missing"`      // regions that did not answer
-	NoObjective []Pair     `json:"no_objective"` // pairs whose distance is missing in the file of the objectives
+	NoObjective []Pair     `json:"no_objective"` // pairs for which the objectives have no distance and no default
 	Objectives  []Result   `json:"objectives"`   // ordered by remaining budget, the smallest first
 	Deliveries  []Delivery `json:"deliveries"`
 	Worst       []Minute   `json:"worst_minutes"`  // with the most late messages
@@ -97,6 +97,8 @@ type Result struct {
 	TooFew bool `json:"too_few"`
 	// CausedBy is another region, if its faults caused most of the bad events.
 	CausedBy string `json:"caused_by,omitempty"`
+	// UsesDefault is true if WithinMS is based on default_one_way, because the objectives don't list the pair.
+	UsesDefault bool `json:"default_one_way,omitempty"`
 
 	order        int    // of the objective in its file
 	coversWindow bool   // Hours covers the complete window of the objective

@@ -178,15 +178,11 @@ func TestMissingMeasurementsFailTheReport(t *testing.T) {
 	require.False(t, r.Met)
 	require.Equal(t, []string{"eu-west", "us-east", "us-west"}, r.Regions)
 	require.Equal(t, NoData, find(t, r, "between-regions", Pair{"us-east", "eu-west"}).State)
-	require.Contains(t, r.NoObjective, Pair{"us-east", "us-west"})
-	require.NotContains(t, r.NoObjective, Pair{"us-east", "eu-west"})
 	var text []string
 	for _, n := range r.Notes() {
 		text = append(text, n.Text)
 	}
 	require.Contains(t, text, "eu-west did not respond, so data for deliveries to it is missing: no answer.")
-	require.Contains(t, text, "No objective for eu-west → us-west, us-east → us-west, us-west → eu-west, us-west → us-east: "+
-		"the objectives file has no one_way latency for it.")
 }
 
 // A report over a longer time than regions record says so.

@@ -64,6 +64,9 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 			}
 		}
 	}
+	if way := w.Objectives.DefaultOneWay; way > 0 { // last, because "or" keeps the first result for each pair
+		pairs = append(pairs, w.slowRateByNode(o.Within.Of(way))+which)
+	}
 	return events, strings.Join(pairs, "\nor ")
 }
 
@@ -88,6 +91,13 @@ func (w *writer) failedProbes() string {
 // slowRate returns a query for the events per second that exceed a limit.
 func (w *writer) slowRate(limit time.Duration, which ...string) string {
 	return w.rate("from, region", deliverySeconds+"_count", which...) + " - " + w.rate("from, region", deliverySeconds+"_bucket", append(which, le(limit))...)
+}
+
+// slowRateByNode is like slowRate, but leaves out the nodes that lack the limit's bucket, such as those of an earlier
+// release. All their events would count as slow.
+func (w *writer) slowRateByNode(limit time.Duration) string {
+	return fmt.Sprintf("sum by (from, region) (rate(%[1]s_count[%[2]s]) - "+
+		"sum without (le) (rate(%[1]s_bucket{%[3]s}[%[2]s])))", deliverySeconds, w.time(baseWindow), le(limit))
 }
 
 // rate returns a query for the increase of a counter per second, summed over all nodes.

@@ -30,6 +30,7 @@ groups:
           or sum by (from, region) (rate(parley_event_seconds_count{from="eu-west", region="us-east"}[5m])) - sum by (from, region) (rate(parley_event_seconds_bucket{from="eu-west", region="us-east", le="0.07"}[5m]))
           or sum by (from, region) (rate(parley_event_seconds_count{from="us-east", region="ap-south"}[5m])) - sum by (from, region) (rate(parley_event_seconds_bucket{from="us-east", region="ap-south", le="0.128"}[5m]))
           or sum by (from, region) (rate(parley_event_seconds_count{from="us-east", region="eu-west"}[5m])) - sum by (from, region) (rate(parley_event_seconds_bucket{from="us-east", region="eu-west", le="0.07"}[5m]))
+          or sum by (from, region) (rate(parley_event_seconds_count[5m]) - sum without (le) (rate(parley_event_seconds_bucket{le="0.235"}[5m]))) unless on (from, region) parley:home
         labels:
           slo: between-regions
       - record: parley:slo_spent:rate5m
@@ -48,6 +49,7 @@ groups:
           or sum by (from, region) (rate(parley_event_seconds_count{from="eu-west", region="us-east"}[5m])) - sum by (from, region) (rate(parley_event_seconds_bucket{from="eu-west", region="us-east", le="0.28"}[5m]))
           or sum by (from, region) (rate(parley_event_seconds_count{from="us-east", region="ap-south"}[5m])) - sum by (from, region) (rate(parley_event_seconds_bucket{from="us-east", region="ap-south", le="0.512"}[5m]))
           or sum by (from, region) (rate(parley_event_seconds_count{from="us-east", region="eu-west"}[5m])) - sum by (from, region) (rate(parley_event_seconds_bucket{from="us-east", region="eu-west", le="0.28"}[5m]))
+          or sum by (from, region) (rate(parley_event_seconds_count[5m]) - sum without (le) (rate(parley_event_seconds_bucket{le="0.94"}[5m]))) unless on (from, region) parley:home
         labels:
           slo: between-regions-slowest
       - record: parley:slo_spent:rate5m

@@ -340,3 +340,18 @@ tests:
         eval_time: 3m
         exp_samples: [ { labels: '{node="us-east-1", other="us-east-4"}', value: 1 } ]
       - { expr: 'ALERTS{alertname="ParleyTwoCommitLogs"}', eval_time: 7m, exp_samples: [] }
+
+  - name: a pair that the objectives don't list has the default latency
+    interval: 1m
+    input_series:
+      - { series: 'parley_event_seconds_count{from="sa-east", region="ap-east", node="ap-east-1"}', values: '0+60x20' }
+      - { series: 'parley_event_seconds_bucket{from="sa-east", region="ap-east", node="ap-east-1", le="0.235"}', values: '0+30x20' }
+      # A node of an earlier release lacks the bucket, which doesn't make its messages late.
+      - { series: 'parley_event_seconds_count{from="sa-east", region="ap-east", node="ap-east-2"}', values: '0+60x20' }
+    promql_expr_test:
+      - expr: parley:slo_bad:rate5m{slo="between-regions"}
+        eval_time: 15m
+        exp_samples: [ { labels: 'parley:slo_bad:rate5m{slo="between-regions", from="sa-east", region="ap-east"}', value: 0.5 } ]
+      - expr: count(ALERTS{alertname="ParleyBudgetBurnsFast", from="sa-east", region="ap-east"})
+        eval_time: 15m
+        exp_samples: [ { labels: '{}', value: 1 } ]
