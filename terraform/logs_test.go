@@ -46,6 +46,9 @@ esac
 		journal = append(journal, fmt.Sprintf(`{"__CURSOR": "%d", "__REALTIME_TIMESTAMP": "%d", "MESSAGE": "line %d"}`, n, at, n))
 		want = append(want, fmt.Sprint("line ", n))
 	}
+	journal = append(journal, fmt.Sprintf(`{"__CURSOR": "601", "__REALTIME_TIMESTAMP": "%d", "MESSAGE": %q}`,
+		1_700_000_000_000_000+4*day, "To create the first administrator, open https://chat.example.net/#secret"))
+	want = append(want, "To create the first administrator, run parley admin setup-link")
 	write("journal", strings.Join(journal, "\n")+"\n")
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 	send := func() error {

@@ -1,14 +1,27 @@
 locals {
   # A key that is null counts as left out. File names are relative to the configuration.
   configuration = {
-    for key in distinct(concat(keys(local.all), [for key, value in var.settings : key if value != null])) :
-    key => try(merge(try(local.all[key], {}), var.settings[key]), var.settings[key], local.all[key]) # a section, or a value of its own
+    for key in distinct(concat(keys(local.all), [for key, value in local.settings : key if value != null])) :
+    key => try(merge(try(local.all[key], {}), local.settings[key]), local.settings[key], local.all[key]) # a section, or a value of its own
   }
+
+  # auth.accounts is merged a level deeper, so that a setting such as sign_up doesn't turn accounts off.
+  settings = merge(var.settings, {
+    for key in var.passkey_domain == null ? [] : ["auth"] : key => merge(try(merge({}, var.settings.auth), {}), {
+      accounts = try(merge(local.accounts, var.settings.auth.accounts), local.accounts)
+    })
+  })
+  accounts = { enabled = true, passkey_domain = var.passkey_domain }
 
   all = merge(
     local.common,
     var.objectives ? { admin = { objectives_file = "slo.yaml" } } : {},
     var.follow_users ? { homes = { follow_users = true } } : {}, # earlier versions reject the key
+    var.standby == null ? {} : { standby = var.standby },
+    {
+      for key, bucket in var.buckets == null ? {} : { files = var.buckets.files, backup = var.buckets.backups } :
+      key => { to = "s3://${bucket}", iam_role = true, zone = var.region } if try(var.settings[key].to, null) == null
+    },
   )
 
   # Left out rather than null where it isn't needed, because earlier versions reject the key.

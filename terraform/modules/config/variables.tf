@@ -100,3 +100,21 @@ variable "settings" {
   type        = any
   default     = {}
 }
+
+variable "buckets" {
+  description = "S3 buckets for files and scheduled backups, which nodes reach with their IAM role. A section of settings that has its own destination takes precedence."
+  type        = object({ files = string, backups = string })
+  default     = null
+}
+
+variable "passkey_domain" {
+  description = "Turns on built-in accounts, with passkeys for this domain."
+  type        = string
+  default     = null
+}
+
+variable "standby" {
+  description = "The region in links that serves this region's users during an outage."
+  type        = string
+  default     = null
+}

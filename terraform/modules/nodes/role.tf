@@ -63,22 +63,30 @@ resource "aws_iam_role_policy" "nodes" {
   policy = data.aws_iam_policy_document.nodes.json
 }
 
+locals {
+  # By the names of their policies. No bucket has an underscore in its name.
+  buckets = merge(
+    { for bucket in var.buckets : bucket => bucket },
+    var.own_buckets == null ? {} : { own_files = var.own_buckets.files, own_backups = var.own_buckets.backups },
+  )
+}
+
 data "aws_iam_policy_document" "bucket" {
-  for_each = toset(var.buckets)
+  for_each = local.buckets
 
   statement {
     actions   = ["s3:ListBucket", "s3:GetBucketLocation", "s3:ListBucketMultipartUploads"]
-    resources = ["arn:${data.aws_partition.current.partition}:s3:::${each.key}"]
+    resources = ["arn:${data.aws_partition.current.partition}:s3:::${each.value}"]
   }
 
   statement {
     actions   = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
-    resources = ["arn:${data.aws_partition.current.partition}:s3:::${each.key}/*"]
+    resources = ["arn:${data.aws_partition.current.partition}:s3:::${each.value}/*"]
   }
 }
 
 resource "aws_iam_role_policy" "bucket" {
-  for_each = toset(var.buckets)
+  for_each = local.buckets
 
   name   = each.key
   role   = aws_iam_role.nodes.id

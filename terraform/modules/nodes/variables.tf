@@ -57,3 +57,9 @@ variable "permissions_boundary" {
   type        = string
   default     = null
 }
+
+variable "own_buckets" {
+  description = "The region's own buckets, if any. An output of the storage module."
+  type        = object({ files = string, backups = string })
+  default     = null
+}

@@ -9,6 +9,17 @@ module "network" {
   metrics_from = var.metrics_from
 }
 
+module "storage" {
+  source = "../storage"
+  count  = var.world.storage ? 1 : 0
+
+  name = var.name
+}
+
+locals {
+  own_buckets = var.world.storage ? module.storage[0].buckets : null
+}
+
 module "config" {
   source = "../config"
 
@@ -27,6 +38,9 @@ module "config" {
 
   metrics_listen = length(var.metrics_from) == 0 ? null : ":9081"
   follow_users   = var.world.follow_users
+  buckets        = local.own_buckets
+  passkey_domain = var.world.accounts ? var.world.domain : null
+  standby        = local.standby
 }
 
 module "nodes" {
@@ -40,6 +54,7 @@ module "nodes" {
   files         = var.objectives == null ? {} : { "slo.yaml" = var.objectives }
   log_days      = var.log_days
   buckets       = var.buckets
+  own_buckets   = local.own_buckets
 
   permissions_boundary = var.permissions_boundary
 }

@@ -34,3 +34,8 @@ output "world" {
     error_message = "${var.name} is being removed, and an apply would create its parts again. Run remove-region ${var.name} to finish."
   }
 }
+
+output "buckets" {
+  description = "The names of the region's buckets for files and backups, or null unless world.yaml has storage: true."
+  value       = local.own_buckets
+}

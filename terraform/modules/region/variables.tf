@@ -16,12 +16,15 @@ variable "world" {
     link   = string # how regions reach each other: peering or internet
 
     follow_users = optional(bool, false) # homes.follow_users of all regions
+    storage      = optional(bool, false) # each region has buckets for its files and scheduled backups
+    accounts     = optional(bool, false) # built-in accounts, with passkeys for the domain
 
     regions = list(object({ # in the order in which they came
       name      = string
       aws       = string              # such as us-east-1
       cidr      = string              # a /16
       voters    = optional(number, 3) # 3 to 64
+      standby   = optional(string)    # the region that serves this one's users during an outage
       vpc       = optional(string)    # this and the next two as its outputs say, once it is there
       addresses = optional(list(string), [])
       authority = optional(string)
@@ -52,6 +55,11 @@ variable "world" {
   validation {
     condition     = alltrue([for region in var.world.regions : contains(["joining", "leaving", "emptied", "removed"], region.stage) if region.stage != null])
     error_message = "A region's stage must be joining, leaving, emptied or removed. A region in service has none."
+  }
+
+  validation {
+    condition     = alltrue([for region in var.world.regions : region.standby != region.name && contains(var.world.regions[*].name, region.standby) if region.standby != null])
+    error_message = "A region's standby must be the name of another region in world.yaml."
   }
 }
 

@@ -30,4 +30,8 @@ locals {
       for voter in values(local.voters[name]) : "${voter.address}:7946"
     ] if region.stage != "emptied"
   }
+
+  # Parley accepts only a linked region as a standby, and refuses to remove one. So a standby that doesn't exist yet, or is
+  # being removed, is left out.
+  standby = one([for name, region in local.others : name if name == local.self.standby && (region.stage == null || region.stage == "joining")])
 }

@@ -1,0 +1,4 @@
+variable "name" {
+  description = "Parley region name, such as us-east."
+  type        = string
+}
