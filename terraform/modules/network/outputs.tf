@@ -41,3 +41,8 @@ output "public_addresses" {
   description = "Public addresses from which nodes connect to other regions over the internet."
   value       = [for zone in var.zones : aws_eip.nat[zone].public_ip]
 }
+
+output "postgres_security_group_id" {
+  description = "Security group for a PostgreSQL server, open to the nodes of this and all peered regions."
+  value       = aws_security_group.postgres.id
+}

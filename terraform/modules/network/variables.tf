@@ -34,3 +34,9 @@ variable "vpc" {
   type        = object({ id = string, internet_gateway_id = string })
   default     = null
 }
+
+variable "peers" {
+  description = "The CIDR blocks of the peered regions, by name. Their nodes may reach a PostgreSQL server in this region."
+  type        = map(string)
+  default     = {}
+}

@@ -5,6 +5,7 @@ module "network" {
   cidr  = local.self.cidr
   zones = local.zones
   vpc   = var.vpc
+  peers = { for name, region in local.others : name => region.cidr if var.world.link == "peering" }
 
   metrics_from = var.metrics_from
 }

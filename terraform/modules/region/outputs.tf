@@ -9,12 +9,14 @@ output "voters" {
 }
 
 output "network" {
-  description = "The region's VPC, private subnets, route tables and node security group, for adding your own database or Prometheus server."
+  description = "The region's VPC, private subnets, route tables and security groups, for adding your own database or Prometheus server."
   value = {
     vpc_id            = module.network.vpc_id
     subnet_ids        = module.network.private_subnet_ids
     route_table_ids   = module.network.route_table_ids
     security_group_id = module.network.security_group_id
+
+    postgres_security_group_id = module.network.postgres_security_group_id
   }
 }
 
