@@ -39,7 +39,7 @@ func readModule(dir string) (*module, error) {
 		for _, block := range body.Blocks {
 			key := strings.Join(append([]string{block.Type}, block.Labels...), ".")
 			switch block.Type {
-			case "terraform", "provider", "check": // a check only warns
+			case "terraform", "provider", "moved", "check": // a check only warns
 				continue
 			case "locals":
 				for name, attribute := range block.Body.Attributes {

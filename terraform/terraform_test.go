@@ -90,7 +90,7 @@ func TestEveryResourceIsPlanned(t *testing.T) {
 		"by the internet":  region(t, "eu-west", "world", with(first["world"], "link", cty.StringVal("internet"))),
 		"in a VPC that is there, with all that may be asked for": region(t, "us-east", more...),
 		"with a database": region(t, "eu-west", "cockroach", database),
-		"with buckets": withDefaults(t, "cockroach", database),
+		"with buckets": withDefaults(t, "cockroach", database, "metrics_from", fromYAML(t, "[10.9.0.0/16]")),
 	} {
 		root := open(t, "modules/region", inputs)
 		require.NoError(t, root.all(), name)

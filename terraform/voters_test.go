@@ -95,7 +95,7 @@ func TestMoreVotersChangeNothingButTheConfiguration(t *testing.T) {
 	for n := 4; n <= 12; n++ {
 		for _, kind := range []string{
 			"voters.aws_instance.voter", "voters.aws_ebs_volume.log", "voters.aws_volume_attachment.log",
-			"monitoring.aws_cloudwatch_metric_alarm.voter",
+			"monitoring.aws_cloudwatch_metric_alarm.machine",
 		} {
 			want = append(want, fmt.Sprintf("module.%s[us-east-%d]", kind, n))
 		}

@@ -31,6 +31,17 @@ resource "aws_vpc_security_group_ingress_rule" "ssh" {
   to_port                      = 22
 }
 
+resource "aws_vpc_security_group_ingress_rule" "metrics" {
+  for_each = toset(var.metrics_from)
+
+  security_group_id = aws_security_group.this.id
+  description       = "Prometheus"
+  cidr_ipv4         = each.value
+  ip_protocol       = "tcp"
+  from_port         = 8080
+  to_port           = 8080
+}
+
 data "aws_iam_policy_document" "assume" {
   statement {
     actions = ["sts:AssumeRole"]
@@ -42,26 +53,17 @@ data "aws_iam_policy_document" "assume" {
   }
 }
 
-# Certificates, and nothing of what Parley's nodes know.
-data "aws_iam_policy_document" "this" {
-  source_policy_documents = [var.certificates_policy]
-
-  statement {
-    actions   = ["ssm:GetParameter"]
-    resources = [var.authorities_arn]
-  }
-}
-
 resource "aws_iam_role" "this" {
   name                 = "parley-${var.name}-database"
   assume_role_policy   = data.aws_iam_policy_document.assume.json
   permissions_boundary = var.permissions_boundary
 }
 
+# Certificates and logs, and none of the secrets of Parley's nodes.
 resource "aws_iam_role_policy" "this" {
   name   = "certificates"
   role   = aws_iam_role.this.id
-  policy = data.aws_iam_policy_document.this.json
+  policy = var.tools_policy
 }
 
 resource "aws_iam_instance_profile" "this" {

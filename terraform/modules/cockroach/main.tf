@@ -1,6 +1,11 @@
 locals {
   zone = "${var.name}.parley.internal"
   host = "db.${local.zone}"
+
+  programs = join("\n", [
+    for name in fileset("${path.module}/programs", "*") :
+    "install -m 755 /dev/stdin /usr/local/sbin/${name} <<'END'\n${file("${path.module}/programs/${name}")}END"
+  ])
 }
 
 resource "aws_ebs_volume" "data" {
@@ -34,7 +39,9 @@ resource "aws_instance" "node" {
 
   user_data = join("\n", [
     "#!/bin/bash",
+    "node=${each.key}",
     var.tools,
+    local.programs,
     "disk=/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${replace(aws_ebs_volume.data[each.key].id, "-", "")}",
     "address='${each.value.address}'",
     "host='${local.host}'",

@@ -1,10 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Makes a new machine a node of CockroachDB. The lines before have set the variables, and installed parley-certificate.
-set -euo pipefail
-export DEBIAN_FRONTEND=noninteractive
-apt-get -o Acquire::Retries=5 update -q
-apt-get -o Acquire::Retries=5 install -qy --no-install-recommends awscli ca-certificates curl openssl
-
+# Makes a new machine a node of CockroachDB, after common.sh of the nodes module.
 curl -sSfL --retry 5 -o /tmp/cockroach.tgz "$archive"
 echo "$archive_sha256  /tmp/cockroach.tgz" | sha256sum --check --quiet
 tar xzf /tmp/cockroach.tgz --strip-components=1 --wildcards -C /usr/local/bin '*/cockroach'
@@ -17,21 +12,9 @@ systemctl daemon-reload
 systemctl start var-lib-cockroach.mount
 chown cockroach: /var/lib/cockroach
 install -d -o cockroach -m 700 /etc/cockroach
+printf '%s\n' "AWS_DEFAULT_REGION=$aws_region" "authority=$authority" "template=$template" "parameters=$parameters" \
+  "address=$address" "host=$host" >/etc/cockroach/node.env
 
-# Every day: the certificates of this node, and of the authorities whose nodes it knows.
-cat >/usr/local/sbin/cockroach-refresh <<END
-#!/bin/bash
-set -euo pipefail
-export AWS_DEFAULT_REGION='$aws_region' authority='$authority' template='$template'
-install -d -m 700 /etc/cockroach/own
-parley-certificate /etc/cockroach/own node 'IP:$address,DNS:$host,DNS:localhost,IP:127.0.0.1'
-aws ssm get-parameter --name '$parameters/ca.pem' --query Parameter.Value --output text >/etc/cockroach/own/ca.pem
-install -o cockroach -m 600 /etc/cockroach/own/ca.pem /etc/cockroach/ca.crt
-install -o cockroach -m 600 /etc/cockroach/own/node.pem /etc/cockroach/node.crt
-install -o cockroach -m 600 /etc/cockroach/own/node.key /etc/cockroach/node.key
-if systemctl --quiet is-active cockroach; then systemctl reload cockroach; fi
-END
-chmod 755 /usr/local/sbin/cockroach-refresh
 cat >/etc/systemd/system/cockroach-refresh.service <<'END'
 [Unit]
 Description=Bring the certificates of CockroachDB up to date
@@ -41,17 +24,19 @@ ExecStart=/usr/local/sbin/cockroach-refresh
 # The file system grows with its disk.
 Environment=SYSTEMD_LOG_LEVEL=warning
 ExecStartPost=/usr/lib/systemd/systemd-growfs /var/lib/cockroach
+ExecStartPost=/usr/local/sbin/cockroach-check
+TimeoutStartSec=4min
 END
 cat >/etc/systemd/system/cockroach-refresh.timer <<'END'
 [Unit]
-Description=Bring the certificates of CockroachDB up to date each day
+Description=Bring the certificates of CockroachDB up to date each minute
 [Timer]
-OnCalendar=daily
-RandomizedDelaySec=1h
-Persistent=true
+OnActiveSec=1min
+OnUnitInactiveSec=1min
 [Install]
 WantedBy=timers.target
 END
+# What CockroachDB writes to the journal leaves the instance, so values such as message text are redacted.
 cat >/etc/systemd/system/cockroach.service <<END
 [Unit]
 Description=CockroachDB
@@ -62,7 +47,8 @@ RequiresMountsFor=/var/lib/cockroach
 Type=notify
 User=cockroach
 ExecStart=/usr/local/bin/cockroach start --certs-dir=/etc/cockroach --store=/var/lib/cockroach --advertise-addr=$address \\
-  --locality=$locality --join=$join --cache=.25 --max-sql-memory=.25
+  --locality=$locality --join=$join --cache=.25 --max-sql-memory=.25 \\
+  '--log={sinks: {stderr: {filter: WARNING, redact: true}}}'
 ExecReload=/bin/kill -HUP \$MAINPID
 TimeoutStopSec=300
 TimeoutStartSec=infinity

@@ -14,7 +14,7 @@ variable "nodes" {
 }
 
 variable "join" {
-  description = "Addresses of database nodes to join, from several regions. Use the same list in every region."
+  description = "Addresses of database nodes to join, from several regions."
   type        = list(string)
 }
 
@@ -24,18 +24,25 @@ variable "networks" {
 }
 
 variable "tools" {
-  description = "Commands that let an instance request certificates. An output of the nodes module."
+  description = "Commands that let an instance request certificates and send logs. An output of the nodes module."
   type        = string
 }
 
-variable "certificates_policy" {
-  description = "IAM policy that the certificate commands need. An output of the nodes module."
+variable "tools_policy" {
+  description = "IAM policy that those commands need. An output of the nodes module."
   type        = string
 }
 
-variable "authorities_arn" {
-  description = "ARN of the SSM parameter that contains all CA certificates."
-  type        = string
+variable "backup_locations" {
+  description = "Where nodes may write and read backups: bucket names, each with an optional /prefix."
+  type        = list(string)
+  default     = []
+}
+
+variable "metrics_from" {
+  description = "CIDR blocks of the Prometheus servers that scrape nodes on port 8080."
+  type        = list(string)
+  default     = []
 }
 
 variable "operators_security_group_id" {

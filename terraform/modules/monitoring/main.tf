@@ -27,11 +27,11 @@ resource "aws_cloudwatch_metric_alarm" "ready" {
   ok_actions          = [aws_sns_topic.alarms.arn]
 }
 
-resource "aws_cloudwatch_metric_alarm" "voter" {
-  for_each = var.voters
+resource "aws_cloudwatch_metric_alarm" "machine" {
+  for_each = merge(var.voters, var.databases)
 
   alarm_name          = "parley-${each.key}-machine"
-  alarm_description   = "This voter's instance is failing. Run replace-voters to replace it."
+  alarm_description   = contains(keys(var.voters), each.key) ? "This voter's instance is failing. Run replace-voters to replace it." : "This database node's instance is failing. Replace it with terraform apply -replace."
   namespace           = "AWS/EC2"
   metric_name         = "StatusCheckFailed"
   dimensions          = { InstanceId = each.value }
@@ -43,4 +43,9 @@ resource "aws_cloudwatch_metric_alarm" "voter" {
   treat_missing_data  = "breaching"
   alarm_actions       = [aws_sns_topic.alarms.arn]
   ok_actions          = [aws_sns_topic.alarms.arn]
+}
+
+moved {
+  from = aws_cloudwatch_metric_alarm.voter
+  to   = aws_cloudwatch_metric_alarm.machine
 }

@@ -33,3 +33,9 @@ variable "log_group" {
   description = "The CloudWatch log group of the nodes."
   type        = string
 }
+
+variable "databases" {
+  description = "The CockroachDB nodes' instance IDs, by node name."
+  type        = map(string)
+  default     = {}
+}

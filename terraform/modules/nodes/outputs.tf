@@ -4,13 +4,13 @@ output "setup" {
 }
 
 output "tools" {
-  description = "The subset of the setup commands that lets an instance request certificates, even if it runs no node."
+  description = "The subset of the setup commands that lets an instance request certificates and send logs, even if it runs no node."
   value       = local.tools
 }
 
-output "certificates_policy" {
-  description = "The IAM policy that certificate requests need, in JSON."
-  value       = data.aws_iam_policy_document.certificates.json
+output "tools_policy" {
+  description = "The IAM policy that an instance needs to request certificates, read the CAs and send logs, in JSON."
+  value       = data.aws_iam_policy_document.tools.json
 }
 
 output "instance_profile" {
@@ -21,11 +21,6 @@ output "instance_profile" {
 output "authority" {
   description = "This region's CA certificate (PEM), for the other regions."
   value       = aws_acmpca_certificate.this.certificate
-}
-
-output "authorities_arn" {
-  description = "ARN of the SSM parameter that contains all CA certificates."
-  value       = aws_ssm_parameter.this["ca.pem"].arn
 }
 
 output "log_group" {

@@ -10,7 +10,7 @@ data "aws_iam_policy_document" "assume" {
   }
 }
 
-data "aws_iam_policy_document" "certificates" {
+data "aws_iam_policy_document" "tools" {
   statement {
     actions   = ["acm-pca:GetCertificate"]
     resources = [aws_acmpca_certificate_authority.this.arn]
@@ -26,10 +26,20 @@ data "aws_iam_policy_document" "certificates" {
       values   = [local.template]
     }
   }
+
+  statement {
+    actions   = ["ssm:GetParameter"]
+    resources = [aws_ssm_parameter.this["ca.pem"].arn]
+  }
+
+  statement {
+    actions   = ["logs:CreateLogStream", "logs:PutLogEvents"]
+    resources = ["${aws_cloudwatch_log_group.this.arn}:*"]
+  }
 }
 
 data "aws_iam_policy_document" "nodes" {
-  source_policy_documents = [data.aws_iam_policy_document.certificates.json]
+  source_policy_documents = [data.aws_iam_policy_document.tools.json]
 
   statement {
     actions = ["ssm:GetParametersByPath"]
@@ -37,11 +47,6 @@ data "aws_iam_policy_document" "nodes" {
       dirname(aws_ssm_parameter.this["parley.yaml"].arn),
       "${dirname(aws_ssm_parameter.this["parley.yaml"].arn)}/*",
     ]
-  }
-
-  statement {
-    actions   = ["logs:CreateLogStream", "logs:PutLogEvents"]
-    resources = ["${aws_cloudwatch_log_group.this.arn}:*"]
   }
 
   # Edge nodes say when they are ready.

@@ -1,15 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Makes a new machine a node. The lines before have set the variables, and installed the programs.
-set -euo pipefail
-export DEBIAN_FRONTEND=noninteractive
-apt-get -o Acquire::Retries=5 update -q
-apt-get -o Acquire::Retries=5 install -qy --no-install-recommends awscli ca-certificates curl jq openssl
-
-about() {
-  token=$(curl -sSf -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' http://169.254.169.254/latest/api/token)
-  curl -sSf -H "X-aws-ec2-metadata-token: $token" "http://169.254.169.254/latest/meta-data/$1"
-}
-node=${node:-$region-$(about instance-id)}
+# Makes a new machine a node, after common.sh.
 address=$(about local-ipv4)
 printf '%s\n' "PARLEY_NODE=$node" "PARLEY_PEER_ADVERTISE=$address:7946" "PARLEY_GOSSIP_ADVERTISE=$address:7947" >/etc/default/parley
 
@@ -50,20 +40,7 @@ OnUnitInactiveSec=1min
 [Install]
 WantedBy=timers.target
 END
-cat >/etc/systemd/system/parley-logs.service <<END
-[Unit]
-Description=Send the logs of Parley to CloudWatch
-[Service]
-EnvironmentFile=/etc/parley/region.env
-StateDirectory=parley-logs
-ExecStart=/bin/bash -c 'while parley-logs "\$parameters" "$node/$(about instance-id)" /var/lib/parley-logs/cursor; do sleep 10; done'
-Restart=always
-RestartSec=30
-[Install]
-WantedBy=multi-user.target
-END
 systemctl daemon-reload
-systemctl enable --now parley-logs.service
 
 until parley-refresh; do
   echo 'parley-refresh has failed: are the secrets of the region there? It is tried again.' >&2

@@ -18,5 +18,6 @@ locals {
       for name in fileset("${path.module}/programs", "*") :
       "install -m 755 /dev/stdin /usr/local/sbin/${name} <<'END'\n${file("${path.module}/programs/${name}")}END"
     ],
+    [file("${path.module}/common.sh")],
   ))
 }

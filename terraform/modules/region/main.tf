@@ -165,20 +165,29 @@ module "cockroach" {
       address   = node.address
     }
   }
-  join                = flatten([for region in slice(var.world.regions, 0, min(3, length(var.world.regions))) : values(local.databases[region.name])[*].address])
-  networks            = { for region in var.world.regions : region.name => region.cidr }
-  tools               = module.nodes.tools
-  certificates_policy = module.nodes.certificates_policy
-  authorities_arn     = module.nodes.authorities_arn
-  archive             = var.cockroach.archive
-  instance_type       = var.cockroach.instance_type
-  disk_gib            = var.cockroach.disk_gib
-  kms_key_arn         = var.kms_key_arn
-  ami                 = var.ami
-  key_name            = var.key_name
+  # Regions that don't exist yet, or no longer, can't lead a new node to the cluster.
+  join          = flatten([for name in concat([var.name], keys(local.others)) : values(local.databases[name])[*].address])
+  networks      = { for region in var.world.regions : region.name => region.cidr }
+  tools         = module.nodes.tools
+  tools_policy  = module.nodes.tools_policy
+  metrics_from  = var.metrics_from
+  archive       = var.cockroach.archive
+  instance_type = var.cockroach.instance_type
+  disk_gib      = var.cockroach.disk_gib
+  kms_key_arn   = var.kms_key_arn
+  ami           = var.ami
+  key_name      = var.key_name
+
+  backup_locations = concat(var.cockroach.backup_buckets, [
+    for name in concat([var.name], keys(local.others)) : "${module.storage[0].prefix}-${name}-backups/cockroach" if var.world.storage
+  ])
 
   operators_security_group_id = module.network.operators_security_group_id
   permissions_boundary        = var.permissions_boundary
+}
+
+locals {
+  database_instances = { for name in keys(local.databases[var.name]) : name => module.cockroach[0].instance_ids[name] if var.cockroach != null }
 }
 
 module "monitoring" {
@@ -186,6 +195,7 @@ module "monitoring" {
 
   name         = var.name
   voters       = { for name in keys(local.voters[var.name]) : name => module.voters.instance_ids[name] }
+  databases    = local.database_instances
   balancer     = module.edge.metrics.balancer
   target_group = module.edge.metrics.target_group
   nodes        = var.edge.min

@@ -41,3 +41,8 @@ output "buckets" {
   description = "The names of the region's buckets for files and backups, or null unless world.yaml has storage: true."
   value       = local.own_buckets
 }
+
+output "databases" {
+  description = "The CockroachDB nodes' instances, by node name."
+  value       = local.database_instances
+}

@@ -139,6 +139,8 @@ variable "cockroach" {
     archive       = object({ url = string, sha256 = string })
     instance_type = string
     disk_gib      = number
+
+    backup_buckets = optional(list(string), []) # your own S3 buckets for BACKUP; the same in all regions
   })
   default = null
 }
