@@ -121,6 +121,9 @@ func (i *instance) planBlock(kind blockType, body *hclsyntax.Body, at hcl.Range,
 		}
 		all[name] = cty.TupleVal(blocks[name])
 	}
+	if path == "aws_ssm_parameter.this" { // policies derive paths from it
+		all["arn"] = cty.StringVal("parameter" + all["name"].AsString())
+	}
 	if path == "aws_caller_identity.this" { // bucket names contain it
 		all["account_id"] = cty.StringVal("123456789012")
 	}

@@ -63,7 +63,7 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 	write("bin/systemctl", "#!/bin/bash\necho \"$@\" >>\"$(dirname \"$0\")/../systemctl\"\n")
 	write("etc/region.env", "")
 	// The lines of setup.sh that write region.env.
-	must("bash", "-c", `aws_region=us-east-1 region=us-east disk=/dev/log authority=arn:authority template=arn:template parameters=/parley/us-east
+	must("bash", "-c", `aws_region=us-east-1 region=us-east disk=/dev/log relay_files= authority=arn:authority template=arn:template parameters=/parley/us-east
 . <(sed -n '/role=voter/,/region.env$/p' modules/nodes/setup.sh | sed "s|/etc/parley|$0/etc|")`, dir)
 	write("node.env", "PARLEY_NODE=us-east-1\nPARLEY_PEER_ADVERTISE=10.1.0.10:7946\nPARLEY_GOSSIP_ADVERTISE=10.1.0.10:7947\n")
 

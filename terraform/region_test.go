@@ -177,12 +177,18 @@ func TestEveryRoleHasThePermissionsBoundary(t *testing.T) {
 		}
 		for key := range called(t, root, name).blocks {
 			if strings.HasPrefix(key, "aws_iam_role.") {
-				require.Equal(t, "arn:boundary", planned(t, called(t, root, name), key).GetAttr("permissions_boundary").AsString(), key)
-				roles++
+				all := map[string]cty.Value{"": planned(t, called(t, root, name), key)}
+				if called(t, root, name).blocks[key].Body.Attributes["for_each"] != nil {
+					all = all[""].AsValueMap()
+				}
+				for _, role := range all {
+					require.Equal(t, "arn:boundary", role.GetAttr("permissions_boundary").AsString(), key)
+					roles++
+				}
 			}
 		}
 	}
-	require.Equal(t, 2, roles)
+	require.Equal(t, 3, roles)
 }
 
 // What a region is told about limits, objectives, disks, keys and its network is what its nodes and machines get.

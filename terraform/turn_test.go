@@ -36,7 +36,7 @@ func TestRelaysAreReachableOnThePortsThatTheyUse(t *testing.T) {
 	}
 	file := filepath.Join(t.TempDir(), "parley.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(text.AsString()), 0o600))
-	c, err := config.Load(file, append(regexp.MustCompile(`PARLEY_TURN_\S+`).FindAllString(userData, -1),
+	c, err := config.Load(file, append(regexp.MustCompile(`PARLEY_TURN_(LISTEN|ADDRESS|M.._PORT)=[^\s']+`).FindAllString(userData, -1),
 		"PARLEY_NODE=us-east-turn-2", "PARLEY_PEER_ADVERTISE=10.1.240.9:7946", "PARLEY_GOSSIP_ADVERTISE=10.1.240.9:7947"))
 	require.NoError(t, err)
 	require.Equal(t, ":3478", c.TURN.Listen)

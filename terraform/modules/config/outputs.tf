@@ -7,3 +7,8 @@ output "yaml" {
     error_message = "Invalid settings for ${var.region}:\n${join("\n", local.mistakes)}"
   }
 }
+
+output "relay" {
+  description = "The configuration of an instance that only relays calls, and the one file that it names."
+  value       = { yaml = yamlencode(local.relay), secret_file = try(var.settings.turn.secret_file, "turn.secret") }
+}

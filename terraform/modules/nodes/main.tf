@@ -46,6 +46,16 @@ resource "aws_ssm_parameter" "this" {
   value = each.value
 }
 
+# Nodes don't read below their own path, so this doesn't replace their parley.yaml.
+resource "aws_ssm_parameter" "relay" {
+  count = var.has_relays ? 1 : 0
+
+  name  = "/parley/${var.name}/relay/parley.yaml"
+  type  = "String"
+  tier  = "Intelligent-Tiering"
+  value = var.relay.yaml
+}
+
 # Nodes send their logs here. They outlast the machines.
 resource "aws_cloudwatch_log_group" "this" {
   name              = "/parley/${var.name}"

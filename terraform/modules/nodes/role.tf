@@ -1,4 +1,4 @@
-# What nodes may do in AWS: read what is the region's, and have their own certificates made.
+# What each kind of instance may do in AWS. buckets.tf adds S3.
 data "aws_iam_policy_document" "assume" {
   statement {
     actions = ["sts:AssumeRole"]
@@ -10,7 +10,16 @@ data "aws_iam_policy_document" "assume" {
   }
 }
 
+data "aws_iam_policy_document" "logs" {
+  statement {
+    actions   = ["logs:CreateLogStream", "logs:PutLogEvents"]
+    resources = ["${aws_cloudwatch_log_group.this.arn}:*"]
+  }
+}
+
 data "aws_iam_policy_document" "tools" {
+  source_policy_documents = [data.aws_iam_policy_document.logs.json]
+
   statement {
     actions   = ["acm-pca:GetCertificate"]
     resources = [aws_acmpca_certificate_authority.this.arn]
@@ -31,23 +40,19 @@ data "aws_iam_policy_document" "tools" {
     actions   = ["ssm:GetParameter"]
     resources = [aws_ssm_parameter.this["ca.pem"].arn]
   }
-
-  statement {
-    actions   = ["logs:CreateLogStream", "logs:PutLogEvents"]
-    resources = ["${aws_cloudwatch_log_group.this.arn}:*"]
-  }
 }
 
-data "aws_iam_policy_document" "nodes" {
+data "aws_iam_policy_document" "voter" {
   source_policy_documents = [data.aws_iam_policy_document.tools.json]
 
   statement {
-    actions = ["ssm:GetParametersByPath"]
-    resources = [
-      dirname(aws_ssm_parameter.this["parley.yaml"].arn),
-      "${dirname(aws_ssm_parameter.this["parley.yaml"].arn)}/*",
-    ]
+    actions   = ["ssm:GetParametersByPath"]
+    resources = [local.parameters_arn, "${local.parameters_arn}/*"]
   }
+}
+
+data "aws_iam_policy_document" "edge" {
+  source_policy_documents = [data.aws_iam_policy_document.voter.json]
 
   # Edge nodes say when they are ready.
   statement {
@@ -56,49 +61,65 @@ data "aws_iam_policy_document" "nodes" {
   }
 }
 
-resource "aws_iam_role" "nodes" {
-  name                 = "parley-${var.name}"
+# Access to a path would include every parameter below it, so a relay reads its two by name.
+data "aws_iam_policy_document" "relay" {
+  source_policy_documents = [data.aws_iam_policy_document.logs.json]
+
+  statement {
+    actions   = ["ssm:GetParameters"]
+    resources = [for name in local.relay_files : "${local.parameters_arn}/${name}"]
+  }
+}
+
+locals {
+  parameters_arn = dirname(aws_ssm_parameter.this["parley.yaml"].arn)
+
+  # Voters have the role that earlier versions gave to all instances. Those keep working until they are replaced.
+  roles = merge(
+    { voter = "parley-${var.name}", edge = "parley-${var.name}-edge" },
+    var.has_relays ? { relay = "parley-${var.name}-turn" } : {},
+  )
+  policies = {
+    voter = data.aws_iam_policy_document.voter.json
+    edge  = data.aws_iam_policy_document.edge.json
+    relay = data.aws_iam_policy_document.relay.json
+  }
+}
+
+resource "aws_iam_role" "this" {
+  for_each = local.roles
+
+  name                 = each.value
   assume_role_policy   = data.aws_iam_policy_document.assume.json
   permissions_boundary = var.permissions_boundary
 }
 
-resource "aws_iam_role_policy" "nodes" {
+resource "aws_iam_role_policy" "this" {
+  for_each = local.roles
+
   name   = "nodes"
-  role   = aws_iam_role.nodes.id
-  policy = data.aws_iam_policy_document.nodes.json
+  role   = aws_iam_role.this[each.key].id
+  policy = local.policies[each.key]
 }
 
-locals {
-  # By the names of their policies. No bucket has an underscore in its name.
-  buckets = merge(
-    { for bucket in var.buckets : bucket => bucket },
-    var.own_buckets == null ? {} : { own_files = var.own_buckets.files, own_backups = var.own_buckets.backups },
-  )
+resource "aws_iam_instance_profile" "this" {
+  for_each = local.roles
+
+  name = each.value
+  role = aws_iam_role.this[each.key].name
 }
 
-data "aws_iam_policy_document" "bucket" {
-  for_each = local.buckets
-
-  statement {
-    actions   = ["s3:ListBucket", "s3:GetBucketLocation", "s3:ListBucketMultipartUploads"]
-    resources = ["arn:${data.aws_partition.current.partition}:s3:::${each.value}"]
-  }
-
-  statement {
-    actions   = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
-    resources = ["arn:${data.aws_partition.current.partition}:s3:::${each.value}/*"]
-  }
+moved {
+  from = aws_iam_role.nodes
+  to   = aws_iam_role.this["voter"]
 }
 
-resource "aws_iam_role_policy" "bucket" {
-  for_each = local.buckets
-
-  name   = each.key
-  role   = aws_iam_role.nodes.id
-  policy = data.aws_iam_policy_document.bucket[each.key].json
+moved {
+  from = aws_iam_role_policy.nodes
+  to   = aws_iam_role_policy.this["voter"]
 }
 
-resource "aws_iam_instance_profile" "nodes" {
-  name = aws_iam_role.nodes.name
-  role = aws_iam_role.nodes.name
+moved {
+  from = aws_iam_instance_profile.nodes
+  to   = aws_iam_instance_profile.this["voter"]
 }

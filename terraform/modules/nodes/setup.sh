@@ -8,9 +8,11 @@ curl -sSfL --retry 5 -o /tmp/parley.deb "$package"
 echo "$sha256  /tmp/parley.deb" | sha256sum --check --quiet
 apt-get install -qy /tmp/parley.deb
 rm /tmp/parley.deb
-if [ "${disk:-}" ]; then role=voter; else role=edge; fi # only voters have a disk of their own
+if [ "${disk:-}" ]; then role=voter; elif [ "${relay:-}" ]; then role=relay; else role=edge; fi
 printf '%s\n' "AWS_DEFAULT_REGION=$aws_region" "region=$region" "role=$role" "authority=$authority" "template=$template" "parameters=$parameters" \
-  >/etc/parley/region.env
+  "relay_files=$relay_files" >/etc/parley/region.env
+
+if [ "$role" = relay ]; then parley-relay-variables /etc/parley "$region" "$relay" >>/etc/default/parley; fi
 
 # A new disk gets a file system. One that has one keeps it, with all that is there.
 if [ "${disk:-}" ]; then

@@ -1,14 +1,17 @@
 locals {
   template = "arn:${data.aws_partition.current.partition}:acm-pca:::template/EndEntityCertificate/V1"
 
+  relay_files = ["relay/parley.yaml", var.relay.secret_file]
+
   settings = {
-    region     = var.name
-    aws_region = var.aws_region
-    authority  = aws_acmpca_certificate_authority_certificate.this.certificate_authority_arn
-    template   = local.template
-    parameters = "/parley/${var.name}"
-    package    = var.package.url
-    sha256     = var.package.sha256
+    region      = var.name
+    aws_region  = var.aws_region
+    authority   = aws_acmpca_certificate_authority_certificate.this.certificate_authority_arn
+    template    = local.template
+    parameters  = "/parley/${var.name}"
+    relay_files = join(",", local.relay_files)
+    package     = var.package.url
+    sha256      = var.package.sha256
   }
 
   # Shell commands. What is in quotes has none itself: names, addresses and checksums.

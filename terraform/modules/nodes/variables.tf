@@ -53,7 +53,7 @@ variable "buckets" {
 }
 
 variable "permissions_boundary" {
-  description = "Optional ARN of an IAM policy to use as the role's permissions boundary."
+  description = "Optional ARN of an IAM policy to use as the roles' permissions boundary."
   type        = string
   default     = null
 }
@@ -62,4 +62,21 @@ variable "own_buckets" {
   description = "The region's own buckets, if any. An output of the storage module."
   type        = object({ files = string, backups = string })
   default     = null
+}
+
+variable "backup_buckets" {
+  description = "Those of buckets that hold only backups. Edge nodes get no access to them."
+  type        = list(string)
+  default     = []
+}
+
+variable "has_relays" {
+  description = "Whether the region has TURN relays."
+  type        = bool
+  default     = false
+}
+
+variable "relay" {
+  description = "The relays' configuration, and the name of the parameter with their secret. An output of the config module."
+  type        = object({ yaml = string, secret_file = string })
 }

@@ -56,6 +56,13 @@ module "nodes" {
   log_days      = var.log_days
   buckets       = var.buckets
   own_buckets   = local.own_buckets
+  has_relays    = var.turn.nodes > 0
+  relay         = module.config.relay
+
+  backup_buckets = [
+    for bucket in var.buckets : bucket
+    if try(startswith("${var.settings.backup.to}/", "s3://${bucket}/"), false) && !try(startswith("${var.settings.files.to}/", "s3://${bucket}/"), false)
+  ]
 
   permissions_boundary = var.permissions_boundary
 }
@@ -71,7 +78,7 @@ module "voters" {
     }
   }
   security_group_id = module.network.security_group_id
-  instance_profile  = module.nodes.instance_profile
+  instance_profile  = module.nodes.instance_profiles.voter
   setup             = module.nodes.setup
   ami               = var.ami
   key_name          = var.key_name
@@ -88,7 +95,7 @@ module "edge" {
   public_subnet_ids  = module.network.public_subnet_ids
   private_subnet_ids = module.network.private_subnet_ids
   security_group_id  = module.network.security_group_id
-  instance_profile   = module.nodes.instance_profile
+  instance_profile   = module.nodes.instance_profiles.edge
   setup              = module.nodes.setup
   certificate_arn    = var.certificate_arn
   ami                = var.ami
@@ -105,7 +112,8 @@ module "turn" {
   vpc_id            = module.network.vpc_id
   public_subnet_ids = module.network.public_subnet_ids
   security_group_id = module.network.security_group_id
-  instance_profile  = module.nodes.instance_profile
+  instance_profile  = var.turn.nodes == 0 ? null : module.nodes.instance_profiles.relay
+  package           = var.package
   setup             = module.nodes.setup
   ami               = var.ami
   key_name          = var.key_name

@@ -39,6 +39,13 @@ resource "aws_vpc_security_group_ingress_rule" "this" {
   to_port           = each.value.to
 }
 
+# What a relay learns only at its first boot.
+resource "terraform_data" "installed" {
+  for_each = local.nodes
+
+  input = { package = var.package, address = aws_eip.node[each.key].public_ip }
+}
+
 resource "aws_instance" "node" {
   for_each = local.nodes
 
@@ -50,18 +57,11 @@ resource "aws_instance" "node" {
   key_name               = var.key_name
   tags                   = { Name = each.key }
 
-  user_data_replace_on_change = true
   user_data = join("\n", [
     "#!/bin/bash",
     "node=${each.key}",
-    "mkdir -p /etc/systemd/system/parley.service.d",
-    "cat >/etc/systemd/system/parley.service.d/turn.conf <<'END'",
-    "[Service]",
-    "Environment=PARLEY_TURN_LISTEN=:${local.port}",
-    "Environment=PARLEY_TURN_ADDRESS=${aws_eip.node[each.key].public_ip}",
-    "Environment=PARLEY_TURN_MIN_PORT=${local.min_port}",
-    "Environment=PARLEY_TURN_MAX_PORT=${local.max_port}",
-    "END",
+    "relay='PARLEY_TURN_LISTEN=:${local.port} PARLEY_TURN_ADDRESS=${aws_eip.node[each.key].public_ip}'",
+    "relay+=' PARLEY_TURN_MIN_PORT=${local.min_port} PARLEY_TURN_MAX_PORT=${local.max_port}'",
     "# The instance reaches the internet only once it has its address.",
     "until apt-get -o APT::Update::Error-Mode=any update -q; do sleep 5; done",
     var.setup,
@@ -75,6 +75,12 @@ resource "aws_instance" "node" {
   root_block_device {
     volume_type = "gp3"
     encrypted   = true
+  }
+
+  lifecycle {
+    # A new version of the modules leaves calls alone. An instance keeps the role that its user data was written for.
+    ignore_changes       = [iam_instance_profile, user_data]
+    replace_triggered_by = [terraform_data.installed[each.key]]
   }
 }
 

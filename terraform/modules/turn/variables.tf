@@ -24,7 +24,7 @@ variable "security_group_id" {
 }
 
 variable "instance_profile" {
-  description = "Name of the nodes' instance profile."
+  description = "Name of the relays' instance profile."
   type        = string
 }
 
@@ -47,4 +47,9 @@ variable "key_name" {
   description = "EC2 key pair for operators' SSH access. If null, SSH access is disabled."
   type        = string
   default     = null
+}
+
+variable "package" {
+  description = "The package that setup installs. A change replaces the relays."
+  type        = object({ url = string, sha256 = string })
 }
