@@ -116,3 +116,15 @@ func TestRelayNeedsNoSecretButItsOwn(t *testing.T) {
 	require.Contains(t, string(out), "address: 203.0.113.7")
 	require.NoFileExists(t, filepath.Join(dir, "etc/node.pem"))
 }
+
+func TestBothCAsOfARotationAreTrustedAndBoundToTheRegion(t *testing.T) {
+	nodes := called(t, open(t, "modules/region", region(t, "us-east", "ca", fromYAML(t, "{trusted: [1, 2], signing: 2}"))), "nodes")
+	require.Len(t, strings.Fields(planned(t, nodes, "output.authority").AsString()), 2)
+	for _, number := range []string{"1", "2"} {
+		ca := planned(t, nodes, "aws_acmpca_certificate_authority.this").GetAttr(number)
+		subject := ca.GetAttr("certificate_authority_configuration").AsValueSlice()[0].GetAttr("subject").AsValueSlice()[0]
+		require.Equal(t, "Parley nodes of us-east", subject.GetAttr("common_name").AsString())
+	}
+	_, err := open(t, "modules/region", region(t, "us-east", "ca", fromYAML(t, "{trusted: [1], signing: 2}"))).value("var.ca")
+	require.ErrorContains(t, err, "including the signing one")
+}

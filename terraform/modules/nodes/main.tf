@@ -1,43 +1,10 @@
 data "aws_partition" "current" {}
 
-# The authority that says who is a node. Its key never leaves AWS, and its certificates last a week.
-resource "aws_acmpca_certificate_authority" "this" {
-  type                            = "ROOT"
-  usage_mode                      = "SHORT_LIVED_CERTIFICATE"
-  permanent_deletion_time_in_days = 7
-
-  certificate_authority_configuration {
-    key_algorithm     = "EC_prime256v1"
-    signing_algorithm = "SHA256WITHECDSA"
-
-    subject {
-      common_name = "Parley nodes of ${var.name}"
-    }
-  }
-}
-
-resource "aws_acmpca_certificate" "this" {
-  certificate_authority_arn   = aws_acmpca_certificate_authority.this.arn
-  certificate_signing_request = aws_acmpca_certificate_authority.this.certificate_signing_request
-  signing_algorithm           = "SHA256WITHECDSA"
-  template_arn                = "arn:${data.aws_partition.current.partition}:acm-pca:::template/RootCACertificate/V1"
-
-  validity {
-    type  = "YEARS"
-    value = 10
-  }
-}
-
-resource "aws_acmpca_certificate_authority_certificate" "this" {
-  certificate_authority_arn = aws_acmpca_certificate_authority.this.arn
-  certificate               = aws_acmpca_certificate.this.certificate
-}
-
 # What nodes read each minute. Operators put the secrets beside it, where neither Terraform nor its state sees them.
 resource "aws_ssm_parameter" "this" {
   for_each = merge(var.files, {
     "parley.yaml" = var.configuration
-    "ca.pem"      = join("\n", [for pem in concat([aws_acmpca_certificate.this.certificate], var.authorities) : trimspace(pem)])
+    "ca.pem"      = join("\n", [for pem in concat(local.own_authorities, var.authorities) : trimspace(pem)])
   })
 
   name  = "/parley/${var.name}/${each.key}"

@@ -20,8 +20,8 @@ output "instance_profiles" {
 }
 
 output "authority" {
-  description = "This region's CA certificate (PEM), for the other regions."
-  value       = aws_acmpca_certificate.this.certificate
+  description = "This region's CA certificates (PEM), for the other regions."
+  value       = join("\n", local.own_authorities)
 }
 
 output "log_group" {

@@ -22,12 +22,12 @@ data "aws_iam_policy_document" "tools" {
 
   statement {
     actions   = ["acm-pca:GetCertificate"]
-    resources = [aws_acmpca_certificate_authority.this.arn]
+    resources = values(aws_acmpca_certificate_authority.this)[*].arn
   }
 
   statement {
     actions   = ["acm-pca:IssueCertificate"]
-    resources = [aws_acmpca_certificate_authority.this.arn]
+    resources = values(aws_acmpca_certificate_authority.this)[*].arn
 
     condition {
       test     = "StringEquals"

@@ -6,7 +6,7 @@ locals {
   settings = {
     region      = var.name
     aws_region  = var.aws_region
-    authority   = aws_acmpca_certificate_authority_certificate.this.certificate_authority_arn
+    authority   = aws_acmpca_certificate_authority_certificate.this[var.ca.signing].certificate_authority_arn
     template    = local.template
     parameters  = "/parley/${var.name}"
     relay_files = join(",", local.relay_files)

@@ -80,3 +80,8 @@ variable "relay" {
   description = "The relays' configuration, and the name of the parameter with their secret. An output of the config module."
   type        = object({ yaml = string, secret_file = string })
 }
+
+variable "ca" {
+  description = "The numbers of the region's CAs, and the one that signs for new instances."
+  type        = object({ trusted = list(string), signing = string })
+}

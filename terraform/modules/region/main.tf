@@ -50,6 +50,7 @@ module "nodes" {
   name          = var.name
   aws_region    = local.self.aws
   configuration = module.config.yaml
+  ca            = var.ca
   authorities   = values(local.others)[*].authority
   package       = var.package
   files         = var.objectives == null ? {} : { "slo.yaml" = var.objectives }

@@ -210,3 +210,14 @@ variable "permissions_boundary" {
   type        = string
   default     = null
 }
+
+variable "ca" {
+  description = "The numbers of the region's CAs, and the one that signs for new instances. Change it only to rotate the CA, as modules/nodes/README.md describes."
+  type        = object({ trusted = list(number), signing = number })
+  default     = { trusted = [1], signing = 1 }
+
+  validation {
+    condition     = contains(var.ca.trusted, var.ca.signing) && length(var.ca.trusted) <= 2
+    error_message = "The trusted list must have one or two numbers, including the signing one, such as { trusted = [1, 2], signing = 1 }."
+  }
+}
