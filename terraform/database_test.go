@@ -58,6 +58,7 @@ func TestDatabaseNodeLoadsNewCAsOnce(t *testing.T) {
 	write("node.env", "address=10.1.0.100 host=db parameters=/parley/us-east")
 	write("parley-certificate", "#!/bin/sh\ntouch \"$1/node.key\" \"$1/node.pem\"")
 	write("aws", "#!/bin/sh\nif [ \"$2\" = get-parameter ]; then echo \"$CA\"; [ \"$CA\" ]; fi")
+	write("parley-authorities", "#!/bin/sh\necho more >>\"$1\"")
 	write("systemctl", "#!/bin/sh\nif [ \"$1\" = is-active ]; then echo \"$STATE\"; else echo \"$1\"; fi")
 	for _, step := range []struct{ ca, state, wantCA, wantCommand string }{
 		{"one", "inactive", "one", ""},
@@ -73,6 +74,6 @@ func TestDatabaseNodeLoadsNewCAsOnce(t *testing.T) {
 		require.Equal(t, step.wantCommand, strings.TrimSpace(string(out)))
 		ca, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
 		require.NoError(t, err)
-		require.Equal(t, step.wantCA+"\n", string(ca))
+		require.Equal(t, step.wantCA+"\nmore\n", string(ca))
 	}
 }

@@ -48,10 +48,11 @@ var functions = map[string]function.Function{
 		}
 		return cty.StringVal(sub.String()), nil
 	}, cty.String, cty.Number, cty.Number),
-	"concat":   stdlib.ConcatFunc,
-	"contains": stdlib.ContainsFunc,
-	"dirname":  text(func(s string) (string, error) { return path.Dir(s), nil }),
-	"distinct": stdlib.DistinctFunc,
+	"chunklist": stdlib.ChunklistFunc,
+	"concat":    stdlib.ConcatFunc,
+	"contains":  stdlib.ContainsFunc,
+	"dirname":   text(func(s string) (string, error) { return path.Dir(s), nil }),
+	"distinct":  stdlib.DistinctFunc,
 	"endswith": of(cty.Bool, func(args []cty.Value) (cty.Value, error) {
 		return cty.BoolVal(strings.HasSuffix(args[0].AsString(), args[1].AsString())), nil
 	}, cty.String, cty.String),
@@ -71,6 +72,7 @@ var functions = map[string]function.Function{
 		return cty.SetVal(names), err
 	}, cty.String, cty.String),
 	"flatten": stdlib.FlattenFunc,
+	"floor":   stdlib.FloorFunc,
 	"index": of(cty.Number, func(args []cty.Value) (cty.Value, error) {
 		for i, v := range args[0].AsValueSlice() {
 			if v.RawEquals(args[1]) {
@@ -82,9 +84,15 @@ var functions = map[string]function.Function{
 	"join":       stdlib.JoinFunc,
 	"jsonencode": stdlib.JSONEncodeFunc,
 	"keys":       stdlib.KeysFunc,
-	"length":     stdlib.LengthFunc,
-	"merge":      stdlib.MergeFunc,
-	"min":        stdlib.MinFunc,
+	"length": of(cty.Number, func(args []cty.Value) (cty.Value, error) {
+		if args[0].Type() == cty.String {
+			return stdlib.Strlen(args[0])
+		}
+		return stdlib.Length(args[0])
+	}, cty.DynamicPseudoType),
+	"max":   stdlib.MaxFunc,
+	"merge": stdlib.MergeFunc,
+	"min":   stdlib.MinFunc,
 	"one": function.New(&function.Spec{
 		Params: []function.Parameter{{Name: "list", Type: cty.DynamicPseudoType}},
 		Type: func(args []cty.Value) (cty.Type, error) {
@@ -106,6 +114,7 @@ var functions = map[string]function.Function{
 	"regex":   stdlib.RegexFunc,
 	"replace": stdlib.ReplaceFunc,
 	"slice":   stdlib.SliceFunc,
+	"split":   stdlib.SplitFunc,
 	"startswith": of(cty.Bool, func(args []cty.Value) (cty.Value, error) {
 		return cty.BoolVal(strings.HasPrefix(args[0].AsString(), args[1].AsString())), nil
 	}, cty.String, cty.String),

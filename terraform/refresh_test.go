@@ -27,7 +27,9 @@ case "$1 $2" in
   echo arn:issued ;;
 "acm-pca wait") [[ $* == *arn:issued* ]] ;;
 "acm-pca get-certificate") [ ! -e unavailable ] || { echo ServiceUnavailable >&2; exit 1; }; cat issued.pem ;;
-"ssm get-parameters-by-path") cat parameters.json ;;
+"ssm get-parameters-by-path")
+  if [ "$4" = /parley/us-east ]; then cat parameters.json; exit; fi
+  jq -n --rawfile pem more/ca.pem '{Parameters: [{Name: "1", Value: $pem}]}' ;;
 *) echo "aws $*" >&2; exit 1 ;;
 esac
 `
@@ -56,7 +58,8 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 	program, err := parleytest.Build(t.TempDir())
 	require.NoError(t, err)
 	must("install", "-D", program, at("bin/parley"))
-	must("cp", "modules/nodes/programs/parley-certificate", "modules/nodes/programs/parley-refresh", at("bin"))
+	require.NoError(t, os.CopyFS(at("bin"), os.DirFS("modules/nodes/programs")))
+	must("parley", "certs", "--out", at("more"), "--node", "another")
 	must("parley", "certs", "--out", at("certs"), "--node", "another")
 	t.Setenv("TMPDIR", dir)
 	write("bin/aws", aws)
@@ -97,6 +100,7 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 	require.Equal(t, reload, refresh(""))
 	must("bash", "-c", `set -a; . "$0/node.env"; parley config check "$0/etc/parley.yaml"`, dir)
 	require.Contains(t, must("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", at("etc/node.pem")), "DNS:us-east-1, URI:parley://us-east/us-east-1?role=voter")
+	require.Equal(t, string(authority)+"\n"+must("cat", at("more/ca.pem")), must("cat", at("etc/ca.pem")))
 	require.Empty(t, refresh(""), "nothing has changed")
 
 	good := parameters["parley.yaml"]

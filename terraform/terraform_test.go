@@ -3,6 +3,7 @@
 package terraform
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -82,6 +83,9 @@ func TestEveryResourceIsPlanned(t *testing.T) {
 		"turn", object("nodes", cty.NumberIntVal(2)),
 		"buckets", cty.ListVal([]cty.Value{cty.StringVal("example-files")}),
 	}
+	large, _ := largeWorld(t)
+	require.NoError(t, called(t, large, "nodes").all())
+	maps.Copy(planned, large.world.planned)
 	first, last := region(t, "us-east"), region(t, "ap-south")
 	for name, inputs := range map[string]map[string]cty.Value{
 		"the first region": first,
@@ -90,7 +94,7 @@ func TestEveryResourceIsPlanned(t *testing.T) {
 		"by the internet":  region(t, "eu-west", "world", with(first["world"], "link", cty.StringVal("internet"))),
 		"in a VPC that is there, with all that may be asked for": region(t, "us-east", more...),
 		"with a database": region(t, "eu-west", "cockroach", database),
-		"with buckets": withDefaults(t, "cockroach", database, "metrics_from", fromYAML(t, "[10.9.0.0/16]")),
+		"with buckets":    withDefaults(t, "cockroach", database, "metrics_from", fromYAML(t, "[10.9.0.0/16]")),
 	} {
 		root := open(t, "modules/region", inputs)
 		require.NoError(t, root.all(), name)
@@ -154,14 +158,6 @@ func TestMetricsAreForTheNetworksOfPrometheus(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, listen, c.Metrics.Listen)
 	}
-}
-
-// User data may have 16 KB. A region with longer names needs some more than this one.
-func TestUserDataFitsItsLimit(t *testing.T) {
-	root := open(t, "modules/region", region(t, "us-east"))
-	setup, err := root.refer("module", []string{"nodes", "setup"})
-	require.NoError(t, err)
-	require.Less(t, len(setup.AsString()), 15<<10)
 }
 
 // What is wrong in a module is found, and named by its place.

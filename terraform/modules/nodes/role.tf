@@ -40,6 +40,11 @@ data "aws_iam_policy_document" "tools" {
     actions   = ["ssm:GetParameter"]
     resources = [aws_ssm_parameter.this["ca.pem"].arn]
   }
+
+  statement {
+    actions   = ["ssm:GetParametersByPath"]
+    resources = ["${local.parameters_arn}/authorities", "${local.parameters_arn}/authorities/*"]
+  }
 }
 
 data "aws_iam_policy_document" "voter" {

@@ -51,7 +51,7 @@ module "nodes" {
   aws_region    = local.self.aws
   configuration = module.config.yaml
   ca            = var.ca
-  authorities   = values(local.others)[*].authority
+  authorities   = [for region in var.world.regions : region.authority if contains(keys(local.others), region.name)] # the newest last
   package       = var.package
   files         = var.objectives == null ? {} : { "slo.yaml" = var.objectives }
   log_days      = var.log_days

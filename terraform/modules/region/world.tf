@@ -16,7 +16,7 @@ locals {
   # database begin at the hundredth.
   voters = {
     for region in var.world.regions : region.name => {
-      for i in range(region.voters) : "${region.name}-${i + 1}" => { zone = i % 3, address = cidrhost(cidrsubnet(region.cidr, 4, i % 3), 10 + i) }
+      for i in range(region.voters) : "${region.name}-${i + 1}" => { number = i + 1, zone = i % 3, address = cidrhost(cidrsubnet(region.cidr, 4, i % 3), 10 + i) }
     }
   }
   databases = {
@@ -25,9 +25,12 @@ locals {
     }
   }
 
+  # parley.yaml has to fit in a parameter. Any of a region's voters accepts a link, and the first three span its zones.
+  addresses_per_link = max(3, floor(120 / max(1, length(keys(local.others)))))
+
   links = {
     for name, region in local.others : name => var.world.link == "internet" ? ["${name}.${var.world.domain}:7946"] : [
-      for voter in values(local.voters[name]) : "${voter.address}:7946"
+      for voter in values(local.voters[name]) : "${voter.address}:7946" if voter.number <= local.addresses_per_link
     ] if region.stage != "emptied"
   }
 
