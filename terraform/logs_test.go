@@ -1,6 +1,8 @@
 package terraform
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -64,4 +66,26 @@ esac
 	sent, err := os.ReadFile(filepath.Join(dir, "sent"))
 	require.NoError(t, err)
 	require.Equal(t, strings.Join(want, "\n")+"\n", string(sent))
+}
+
+func TestFailedFirstBootReachesCloudWatch(t *testing.T) {
+	dir := t.TempDir()
+	script, err := os.ReadFile("modules/nodes/common.sh")
+	require.NoError(t, err)
+	script = bytes.ReplaceAll(script, []byte("/var/log/cloud-init-output.log"), []byte("output"))
+	script, _, _ = bytes.Cut(script, []byte("about() {")) // the rest needs an instance
+	boot := exec.CommandContext(t.Context(), "bash", "-c", `
+		aws_region=us-east-1 region=us-east parameters=/parley/us-east
+		sleep() { :; }
+		apt-get() { printf 'E: no "curl"\tin C:\\\n'; return 100; }
+		aws() { if [ "$2" = put-log-events ]; then echo "${*: -1}" >sent; else return 1; fi; }
+		exec >output 2>&1
+		`+string(script))
+	boot.Dir = dir
+	require.EqualError(t, boot.Run(), "exit status 100")
+	sent, err := os.ReadFile(filepath.Join(dir, "sent"))
+	require.NoError(t, err)
+	var events []map[string]any
+	require.NoError(t, json.Unmarshal(sent, &events))
+	require.Equal(t, "parley-setup: failed\nE: no 'curl' in C:/\n", events[0]["message"])
 }

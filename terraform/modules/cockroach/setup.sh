@@ -60,6 +60,6 @@ WantedBy=multi-user.target
 END
 systemctl daemon-reload
 
-until cockroach-refresh; do sleep 10; done
+until systemctl start cockroach-refresh.service; do sleep 10; done
 systemctl enable --now cockroach-refresh.timer
 systemctl enable --now --no-block cockroach.service

@@ -9,6 +9,12 @@ locals {
         periods     = 2
         description = "A node can't refresh its configuration or renew its certificate, which has four days left when renewal is due."
       }
+      setup = {
+        metric      = "SetupFailures"
+        pattern     = "\"parley-setup: failed\""
+        periods     = 1
+        description = "A new instance failed to set itself up, and has to be replaced once the cause is fixed."
+      }
       database = {
         metric      = "DatabaseFailures"
         pattern     = "?\"cockroach-refresh.service: Failed with result\" ?\"cockroach-check: \""

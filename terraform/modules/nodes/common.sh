@@ -1,6 +1,21 @@
 # shellcheck shell=bash disable=SC2154
 # Prepares any new instance. The lines before have set the variables, and installed the programs.
 set -euo pipefail
+
+# Sends the end of this script's output to CloudWatch. It needs only the AWS CLI, which Debian's AMI includes.
+report_failure() {
+  local to=(--region "$aws_region" --log-group-name "$parameters" --log-stream-name "setup/${node:-$region-edge}/$HOSTNAME") output
+  sleep 1 # cloud-init copies the output to the file
+  output=$(tail -c 8000 /var/log/cloud-init-output.log | tr -c '[:print:]\n' ' ' | tr '"\\' "'/" | sed 's/$/\\n/' | tr -d '\n')
+  for _ in 1 2 3 4 5; do
+    aws logs create-log-stream "${to[@]}"
+    aws logs put-log-events "${to[@]}" \
+      --log-events "[{\"timestamp\": $(date +%s)000, \"message\": \"parley-setup: failed\\n$output\"}]" && break
+    sleep 30
+  done
+}
+trap '[ $? = 0 ] || { set +e; report_failure; }' EXIT
+
 export DEBIAN_FRONTEND=noninteractive
 apt-get -o Acquire::Retries=5 update -q
 apt-get -o Acquire::Retries=5 install -qy --no-install-recommends awscli ca-certificates curl jq openssl

@@ -44,7 +44,8 @@ WantedBy=timers.target
 END
 systemctl daemon-reload
 
-until parley-refresh; do
+# As a unit, so that its errors reach CloudWatch and raise the alarm.
+until systemctl start parley-refresh.service; do
   echo 'parley-refresh has failed: are the secrets of the region there? It is tried again.' >&2
   sleep 10
 done
