@@ -159,12 +159,15 @@ func TestEdgeMachinesAndDisksHaveTheDefaultTags(t *testing.T) {
 	for _, tags := range planned(t, edge, "aws_launch_template.edge").GetAttr("tag_specifications").AsValueSlice() {
 		tagged[tags.GetAttr("resource_type").AsString()] = tags.GetAttr("tags").AsValueMap()
 	}
-	for _, kind := range []string{"instance", "volume"} {
+	for _, kind := range []string{"instance", "volume", "network-interface"} {
+		require.Equal(t, "us-east", tagged[kind]["parley"].AsString())
 		require.Equal(t, "parley-us-east-edge", tagged[kind]["Name"].AsString())
 		for name, value := range planned(t, edge, "data.aws_default_tags.this").GetAttr("tags").AsValueMap() {
 			require.Equal(t, value, tagged[kind][name])
 		}
 	}
+	require.Contains(t, planned(t, edge, "aws_autoscaling_group.edge").GetAttr("tag").AsValueSlice(),
+		object("key", cty.StringVal("parley"), "value", cty.StringVal("us-east"), "propagate_at_launch", cty.False))
 }
 
 func TestEveryRoleHasThePermissionsBoundary(t *testing.T) {

@@ -2,7 +2,7 @@ data "aws_default_tags" "this" {}
 
 locals {
   # The provider does not add its default tags to machines and disks that an auto-scaling group creates.
-  tags = merge(data.aws_default_tags.this.tags, { Name = "parley-${var.name}-edge" })
+  tags = merge(data.aws_default_tags.this.tags, { Name = "parley-${var.name}-edge", parley = var.name })
 }
 
 resource "aws_launch_template" "edge" {
@@ -41,6 +41,11 @@ resource "aws_launch_template" "edge" {
     resource_type = "volume"
     tags          = local.tags
   }
+
+  tag_specifications {
+    resource_type = "network-interface"
+    tags          = local.tags
+  }
 }
 
 # A node that goes is first taken out of the load balancer, whose clients stay for deregistration_delay. Then its machine shuts
@@ -77,6 +82,13 @@ resource "aws_autoscaling_group" "edge" {
     key                 = "Name"
     value               = "parley-${var.name}-edge"
     propagate_at_launch = true
+  }
+
+  # Leftovers are listed by this tag, and the provider adds no default tags to a group.
+  tag {
+    key                 = "parley"
+    value               = var.name
+    propagate_at_launch = false
   }
 
   lifecycle {
