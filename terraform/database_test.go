@@ -67,7 +67,7 @@ func TestDatabaseNodeLoadsNewCAsOnce(t *testing.T) {
 		{"", "active", "two", ""}, // Parameter Store is unavailable
 		{"three", "active", "three", "reload"},
 	} {
-		refresh := exec.CommandContext(t.Context(), "modules/cockroach/programs/cockroach-refresh", dir)
+		refresh := exec.CommandContext(t.Context(), "modules/cockroach/programs/cockroach-refresh", dir, dir+"/node.env")
 		refresh.Env = []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "CA=" + step.ca, "STATE=" + step.state}
 		out, err := refresh.CombinedOutput()
 		require.Equal(t, step.ca != "", err == nil, "%s", out)

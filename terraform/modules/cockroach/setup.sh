@@ -13,7 +13,7 @@ systemctl start var-lib-cockroach.mount
 chown cockroach: /var/lib/cockroach
 install -d -o cockroach -m 700 /etc/cockroach
 printf '%s\n' "AWS_DEFAULT_REGION=$aws_region" "authority=$authority" "template=$template" "parameters=$parameters" \
-  "address=$address" "host=$host" >/etc/cockroach/node.env
+  "address=$address" "host=$host" >/etc/default/cockroach
 
 cat >/etc/systemd/system/cockroach-refresh.service <<'END'
 [Unit]
