@@ -102,13 +102,15 @@ func TestRelayNeedsNoSecretButItsOwn(t *testing.T) {
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755))
 	}
+	setup, err := filepath.Abs("modules/nodes/setup.sh")
+	require.NoError(t, err)
 	boot := exec.CommandContext(t.Context(), "bash", "-eac", strings.Join(variables, "\n")+`
-		PATH=$PWD:$PATH role=relay
-		mkdir etc && touch etc/region.env
-		{ echo PARLEY_NODE=us-east-turn-1; parley-relay-variables "$PWD/etc" "$region" "$relay"; } >node.env
+		PATH=$PWD:$PATH node=us-east-turn-1 address=10.1.240.9
+		mkdir etc
+		. <(sed -n "/role=voter/,/^} >/{s|/etc/parley|$PWD/etc|; s|/etc/default/parley|node.env|; p}" "$0")
 		parley-refresh "$PWD/etc" "$PWD/node.env"
 		. ./node.env
-		parley config check etc/parley.yaml`)
+		parley config check etc/parley.yaml`, setup)
 	boot.Dir = dir
 	out, err := boot.CombinedOutput()
 	require.NoError(t, err, "%s", out)

@@ -1,7 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Makes a new machine a node, after common.sh.
 address=$(about local-ipv4)
-printf '%s\n' "PARLEY_NODE=$node" "PARLEY_PEER_ADVERTISE=$address:7946" "PARLEY_GOSSIP_ADVERTISE=$address:7947" >/etc/default/parley
 
 # The package makes the user and the folders, and starts nothing.
 curl -sSfL --retry 5 -o /tmp/parley.deb "$package"
@@ -12,7 +11,14 @@ if [ "${disk:-}" ]; then role=voter; elif [ "${relay:-}" ]; then role=relay; els
 printf '%s\n' "AWS_DEFAULT_REGION=$aws_region" "region=$region" "role=$role" "authority=$authority" "template=$template" "parameters=$parameters" \
   "relay_files=$relay_files" >/etc/parley/region.env
 
-if [ "$role" = relay ]; then parley-relay-variables /etc/parley "$region" "$relay" >>/etc/default/parley; fi
+{
+  echo "PARLEY_NODE=$node"
+  if [ "$role" = relay ]; then
+    parley-relay-variables /etc/parley "$region" "$relay"
+  else
+    printf '%s\n' "PARLEY_PEER_ADVERTISE=$address:7946" "PARLEY_GOSSIP_ADVERTISE=$address:7947"
+  fi
+} >/etc/default/parley
 
 # A new disk gets a file system. One that has one keeps it, with all that is there.
 if [ "${disk:-}" ]; then
