@@ -143,6 +143,7 @@ notifications.webhook.url: text
 notifications.webhook.secret_file: text
 notifications.webhook.insecure: boolean
 turn: section
+turn.only: boolean
 turn.listen: text
 turn.tls_listen: text
 turn.address: text
