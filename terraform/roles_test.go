@@ -70,16 +70,6 @@ func TestOnlyVotersReachBackups(t *testing.T) {
 	}
 }
 
-// An apply that changed the role of a relay with earlier user data would take away its certificate.
-func TestRunningRelayKeepsItsRole(t *testing.T) {
-	turn := called(t, open(t, "modules/region", region(t, "us-east")), "turn")
-	var ignored []string
-	for _, changed := range inner(turn, "aws_instance.node", "lifecycle")["ignore_changes"].Expr.Variables() {
-		ignored = append(ignored, changed.RootName())
-	}
-	require.ElementsMatch(t, []string{"iam_instance_profile", "user_data"}, ignored)
-}
-
 func TestRelayNeedsNoSecretButItsOwn(t *testing.T) {
 	slowtest.Mark(t, "check-terraform")
 	root := open(t, "modules/region", withDefaults(t, "turn", fromYAML(t, "{nodes: 1}"),

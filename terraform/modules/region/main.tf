@@ -114,7 +114,6 @@ module "turn" {
   public_subnet_ids = module.network.public_subnet_ids
   security_group_id = module.network.security_group_id
   instance_profile  = var.turn.nodes == 0 ? null : module.nodes.instance_profiles.relay
-  package           = var.package
   setup             = module.nodes.setup
   ami               = var.ami
   key_name          = var.key_name

@@ -200,7 +200,7 @@ variable "settings" {
 }
 
 variable "buckets" {
-  description = "S3 buckets that nodes may use with iam_role in settings, for backups and files. Only voters reach the backups."
+  description = "S3 buckets that nodes may use with iam_role in settings, for backups and files. Only the voters' role reaches the backups."
   type        = list(string)
   default     = []
 }

@@ -39,13 +39,6 @@ resource "aws_vpc_security_group_ingress_rule" "this" {
   to_port           = each.value.to
 }
 
-# What a relay learns only at its first boot.
-resource "terraform_data" "installed" {
-  for_each = local.nodes
-
-  input = { package = var.package, address = aws_eip.node[each.key].public_ip }
-}
-
 resource "aws_instance" "node" {
   for_each = local.nodes
 
@@ -57,6 +50,7 @@ resource "aws_instance" "node" {
   key_name               = var.key_name
   tags                   = { Name = each.key }
 
+  user_data_replace_on_change = true
   user_data = join("\n", [
     "#!/bin/bash",
     "node=${each.key}",
@@ -75,12 +69,6 @@ resource "aws_instance" "node" {
   root_block_device {
     volume_type = "gp3"
     encrypted   = true
-  }
-
-  lifecycle {
-    # A new version of the modules leaves calls alone. An instance keeps the role that its user data was written for.
-    ignore_changes       = [iam_instance_profile, user_data]
-    replace_triggered_by = [terraform_data.installed[each.key]]
   }
 }
 

@@ -48,8 +48,3 @@ variable "key_name" {
   type        = string
   default     = null
 }
-
-variable "package" {
-  description = "The package that setup installs. A change replaces the relays."
-  type        = object({ url = string, sha256 = string })
-}
