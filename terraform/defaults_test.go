@@ -45,6 +45,8 @@ func loadedConfig(t *testing.T, root *instance) *config.Config {
 func TestNewInstallationHasFilesBackupsAndAccounts(t *testing.T) {
 	c := loadedConfig(t, open(t, "modules/region", withDefaults(t)))
 	require.Equal(t, "s3://parley-123456789012-us-east-files", c.Files.To)
+	require.Equal(t, "https://s3.us-east-1.amazonaws.com", c.Files.Endpoint)
+	require.Equal(t, c.Files.Endpoint, c.Backup.Endpoint)
 	require.Equal(t, "s3://parley-123456789012-us-east-backups", c.Backup.To)
 	require.True(t, c.Files.IAMRole && c.Backup.IAMRole && c.Auth.Accounts.Enabled)
 	require.Equal(t, "chat.example.net", c.Auth.Accounts.PasskeyDomain)

@@ -20,7 +20,7 @@ locals {
     var.standby == null ? {} : { standby = var.standby },
     {
       for key, bucket in var.buckets == null ? {} : { files = var.buckets.files, backup = var.buckets.backups } :
-      key => { to = "s3://${bucket}", iam_role = true, zone = var.region } if try(var.settings[key].to, null) == null
+      key => { to = "s3://${bucket}", endpoint = var.s3_endpoint, iam_role = true, zone = var.region } if try(var.settings[key].to, null) == null
     },
   )
 

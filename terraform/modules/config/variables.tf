@@ -107,6 +107,12 @@ variable "buckets" {
   default     = null
 }
 
+variable "s3_endpoint" {
+  description = "URL of S3 in the buckets' region. The global endpoint can't locate buckets in opt-in regions."
+  type        = string
+  default     = null
+}
+
 variable "passkey_domain" {
   description = "Turns on built-in accounts, with passkeys for this domain."
   type        = string

@@ -40,6 +40,7 @@ module "config" {
   metrics_listen = length(var.metrics_from) == 0 ? null : ":9081"
   follow_users   = var.world.follow_users
   buckets        = local.own_buckets
+  s3_endpoint    = "https://s3.${local.self.aws}.amazonaws.com"
   passkey_domain = var.world.accounts ? var.world.domain : null
   standby        = local.standby
 }
