@@ -43,10 +43,12 @@ func (w *writer) nodes(severity string) []rule {
 // availability returns the alerts about nodes, voters and links that do not work.
 func (w *writer) availability() []nodeAlert {
 	// The other voters report a voter that they cannot see. Prometheus reports any node that it cannot scrape, with the
-	// name from the node's last metrics.
+	// name from the node's last metrics. A relay without a node has no parley_ready.
 	gone := fmt.Sprintf(`max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
 or
-max by (region, node) (last_over_time(parley_ready[%s]) and on (job, instance) up == 0)`, w.time(24*time.Hour))
+max by (region, node) (
+  (last_over_time(parley_ready[%[1]s]) or last_over_time(parley_build_info[%[1]s])) and on (job, instance) up == 0)`,
+		w.time(24*time.Hour))
 	// Each voter is compared with the positions of the others some minutes ago, because they are scraped at different
 	// times. A voter without this metric can read only entries up to version 2.
 	behind := fmt.Sprintf(`parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset %s)

@@ -28,10 +28,10 @@ resource "aws_cloudwatch_metric_alarm" "ready" {
 }
 
 resource "aws_cloudwatch_metric_alarm" "machine" {
-  for_each = merge(var.voters, var.databases)
+  for_each = merge(var.voters, var.databases, var.relays)
 
   alarm_name          = "parley-${each.key}-machine"
-  alarm_description   = contains(keys(var.voters), each.key) ? "This voter's instance is failing. Run replace-voters to replace it." : "This database node's instance is failing. Replace it with terraform apply -replace."
+  alarm_description   = contains(keys(var.voters), each.key) ? "This voter's instance is failing. Run replace-voters to replace it." : "This instance is failing. Replace it with terraform apply -replace."
   namespace           = "AWS/EC2"
   metric_name         = "StatusCheckFailed"
   dimensions          = { InstanceId = each.value }

@@ -39,3 +39,9 @@ variable "databases" {
   type        = map(string)
   default     = {}
 }
+
+variable "relays" {
+  description = "The relays' instance IDs, by name."
+  type        = map(string)
+  default     = {}
+}

@@ -205,6 +205,7 @@ module "monitoring" {
   name         = var.name
   voters       = { for name in keys(local.voters[var.name]) : name => module.voters.instance_ids[name] }
   databases    = local.database_instances
+  relays       = module.turn.instance_ids
   balancer     = module.edge.metrics.balancer
   target_group = module.edge.metrics.target_group
   nodes        = var.edge.min

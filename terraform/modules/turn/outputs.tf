@@ -11,3 +11,8 @@ output "urls" {
     ]
   ])
 }
+
+output "instance_ids" {
+  description = "The relays' instance IDs, by name."
+  value       = { for name in keys(local.nodes) : name => aws_instance.node[name].id }
+}

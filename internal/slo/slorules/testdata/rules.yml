@@ -372,7 +372,8 @@ groups:
         expr: |-
           max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
           or
-          max by (region, node) (last_over_time(parley_ready[1d]) and on (job, instance) up == 0)
+          max by (region, node) (
+            (last_over_time(parley_ready[1d]) or last_over_time(parley_build_info[1d])) and on (job, instance) up == 0)
         for: 2m
         labels:
           severity: page

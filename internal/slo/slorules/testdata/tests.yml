@@ -118,6 +118,8 @@ tests:
       - { series: 'up{job="chat", instance="b"}', values: '1x9 0x30' }
       - { series: 'up{job="chat", instance="edge"}', values: '1x9 0x30' }
       - { series: 'up{job="other", instance="b"}', values: '0x40' }
+      - { series: 'up{job="chat", instance="relay"}', values: '1x9 0x30' }
+      - { series: 'parley_build_info{job="chat", instance="relay", region="us-east", node="us-east-turn-1", version="1"}', values: '1x9 stale' }
       - { series: 'parley_ready{job="chat", instance="a", region="us-east", node="us-east-1"}', values: '1x40' }
       - { series: 'parley_ready{job="chat", instance="b", region="us-east", node="us-east-2"}', values: '1x9 stale' }
       - { series: 'parley_ready{job="chat", instance="edge", region="us-east", node="us-east-9"}', values: '1x9 stale' }
@@ -130,6 +132,7 @@ tests:
           - { labels: 'ALERTS{alertname="ParleyNodeGone", alertstate="firing", severity="page", region="us-east", node="us-east-2"}', value: 1 }
           - { labels: 'ALERTS{alertname="ParleyNodeGone", alertstate="firing", severity="page", region="us-east", node="us-east-3"}', value: 1 }
           - { labels: 'ALERTS{alertname="ParleyNodeGone", alertstate="firing", severity="page", region="us-east", node="us-east-9"}', value: 1 }
+          - { labels: 'ALERTS{alertname="ParleyNodeGone", alertstate="firing", severity="page", region="us-east", node="us-east-turn-1"}', value: 1 }
 
   - name: a region is gone. One whose links are cut is not
     interval: 30s
