@@ -17,7 +17,7 @@ variable "world" {
 
     follow_users = optional(bool, false) # homes.follow_users of all regions
     storage      = optional(bool, false) # each region has buckets for its files and scheduled backups
-    accounts     = optional(bool, false) # built-in accounts, with passkeys for the domain
+    accounts     = optional(bool, false) # built-in accounts. Replace voters from earlier modules first: they would log the setup link
 
     regions = list(object({ # in the order in which they came
       name      = string
