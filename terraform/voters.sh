@@ -1,14 +1,11 @@
 # shellcheck shell=bash
 # How the scripts reach a region's state and voters. The functions run in the region's root module.
+# shellcheck source=terraform.sh
+. "$(dirname "${BASH_SOURCE[0]}")/terraform.sh"
 
 # The AWS CLI looks for the machines where the region's provider has them.
 region=$(sed -n 's/^  region *= *"\(.*\)"$/\1/p' main.tf 2>/dev/null || true)
 if [ "$region" ]; then export AWS_REGION=$region; fi
-
-# Runs TERRAFORM, which is terraform by default, or tofu where only that is installed.
-terraform() {
-  command "${TERRAFORM:-$(type -P terraform || echo tofu)}" "$@"
-}
 
 # evaluate EXPRESSION: prints its value in JSON. The marker tells it from Terraform's messages about a slow state lock.
 evaluate() {

@@ -5,11 +5,13 @@ set -euo pipefail
 shopt -s inherit_errexit
 # shellcheck source=voters.sh
 . ./voters.sh
+# shellcheck source=leftovers.sh
+. ./leftovers.sh
 export AWS_PAGER=''
 
 scratch=$(mktemp -d)
-current=
-trap 'rm -r "$scratch"; [ -z "$current" ] || echo "Stopped at step $current. Run the same command to resume." >&2' EXIT
+current='' draft=''
+trap 'rm -rf "$scratch" "$draft"; [ -z "$current" ] || echo "Stopped at step $current. Run the same command to resume." >&2' EXIT
 
 fail() {
   printf '%s\n' "$*" >&2
@@ -121,6 +123,16 @@ in_region() (
 
 # change apply|destroy [FLAG...]: Terraform shows its plan and, without --yes, asks.
 change() { terraform "$@" ${yes:+-auto-approve -input=false}; }
+
+# apply_shared PREFIX: applies the state root for the region, and for those that it already has. While a region is being
+# removed, nothing is refreshed, because its AWS region may be down.
+apply_shared() {
+  local unused refresh
+  unused=$(jq -c --arg name "$name" --argjson world "$world" -s '[$world.regions[].name] - [$name] -
+    [.[].resources[]?.instances[].index_key]' <<<"$shared")
+  refresh=$(query 'all(.regions[]; .stage != "removed")')
+  (cd state && change apply -var "prefix=$1" -var "unused=$unused" "-refresh=$refresh")
+}
 
 apply_others() {
   local other

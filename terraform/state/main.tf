@@ -11,8 +11,9 @@ terraform {
   }
 }
 
+# Each resource names its own AWS region. This one only verifies the credentials, so it must not be one that is lost.
 provider "aws" {
-  region = "us-east-1"
+  region = [for region in values(local.regions) : region.aws if try(region.stage, "") != "removed"][0]
 }
 
 variable "prefix" {
@@ -20,9 +21,15 @@ variable "prefix" {
   type        = string
 }
 
+variable "unused" {
+  description = "Entries of regions/world.yaml, such as the examples, that need no bucket or certificate yet."
+  type        = list(string)
+  default     = []
+}
+
 locals {
   world   = yamldecode(file("${path.module}/../regions/world.yaml"))
-  regions = { for region in local.world.regions : region.name => region }
+  regions = { for region in local.world.regions : region.name => region if !contains(var.unused, region.name) }
   names   = toset(concat([local.world.domain], [for name in keys(local.regions) : "${name}.${local.world.domain}"]))
 
   # How to prove that the names are ours: for each name the same in all certificates that have it.

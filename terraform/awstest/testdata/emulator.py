@@ -1,5 +1,6 @@
 """Runs moto, with the calls and behavior of AWS that it lacks. The file CALLS gets a line for calls that tests count."""
 import os
+import re
 import time
 import uuid
 
@@ -9,16 +10,27 @@ from moto.autoscaling.responses import AutoScalingResponse
 from moto.dynamodb.responses import DynamoHandler
 from moto.ec2.models.elastic_block_store import EBSBackend
 from moto.ec2.models.subnets import Subnet
+from moto.ec2.models.vpcs import VPCBackend
 from moto.ec2.responses import EC2Response
 from moto.ec2.responses.vpc_peering_connections import DESCRIBE_VPC_PEERING_CONNECTIONS_RESPONSE
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
 from moto.server import main
+from moto.servicequotas.models import ServiceQuotasBackend
 from moto.ssm.models import SimpleSystemManagerBackend
 
 
 def note(line):
     with open(os.environ["CALLS"], "a") as calls:
         print(line, file=calls)
+
+
+def setting(name):
+    """Returns the content of a file in HOME with which a test controls the emulator, or None."""
+    try:
+        with open(os.path.expanduser("~/" + name)) as file:
+            return file.read()
+    except FileNotFoundError:
+        return None
 
 
 def method_of(cls):
@@ -122,12 +134,43 @@ def delete_item(self, delete=DynamoHandler.delete_item):
     return delete(self)
 
 
+@method_of(ServiceQuotasBackend)
+def get_service_quota(self, service_code, quota_code, get=ServiceQuotasBackend.get_service_quota):
+    """moto lacks the quotas of EC2: Elastic IPs and vCPUs."""
+    if service_code == "ec2":
+        return {"Value": {"L-0263D0A3": 5.0, "L-1216C47A": 32.0}[quota_code]}
+    return get(self, service_code, quota_code)
+
+
+@method_of(VPCBackend)
+def create_vpc(self, *args, create=VPCBackend.create_vpc, **options):
+    """While the file hold exists, the VPC is created, but the response is held back."""
+    vpc = create(self, *args, **options)
+    if setting("hold") is not None and not options.get("is_default"):
+        note("Holding " + vpc.id)
+        while setting("hold") is not None:
+            time.sleep(0.1)
+    return vpc
+
+
+def is_down(environ):
+    """The file down names an AWS region that has failed. The global services keep working."""
+    scope = re.search(r"Credential=[^/]*/\d+/([^/]+)/([^/]+)/", environ.get("HTTP_AUTHORIZATION", ""))
+    if not scope or scope[1] != setting("down") or scope[2] in ("iam", "route53"):
+        return False
+    note("Unavailable " + scope[2])
+    return True
+
+
 alarms = {}
 
 
 @method_of(DomainDispatcherApplication)
 def __call__(self, environ, start_response, dispatch=DomainDispatcherApplication.__call__):
     """The provider speaks CBOR to CloudWatch, and moto doesn't."""
+    if is_down(environ):
+        start_response("503 Service Unavailable", [("Connection", "close")])
+        return [b""]
     if "GraniteService" not in environ["PATH_INFO"]:
         return dispatch(self, environ, start_response)
     call = environ["PATH_INFO"].split("/")[-1]
