@@ -57,3 +57,18 @@ caught_up() {
     (.shards[] | select(.leader == null) | "shard \(.shard) has no leader"),
     (select(.shards == []) | "there are no shards")' | sort -u
 }
+
+# Waits until all nodes have fetched a configuration that was just applied. Their timers fire every one to two minutes.
+await_configuration() { sleep "${REFRESH_SECONDS:-150}"; }
+
+# Restarts all of the region's nodes, one at a time.
+restart_nodes() {
+  local commands
+  read_voters
+  commands=$(on "${all[0]}" parley admin --help)
+  if [[ $commands == *restart* ]]; then
+    on "${all[0]}" parley admin restart
+  else
+    echo "Warning: this version of Parley lacks parley admin restart. Restart the nodes in $AWS_REGION yourself." >&2
+  fi
+}

@@ -7,6 +7,8 @@ shopt -s inherit_errexit
 . ./voters.sh
 # shellcheck source=leftovers.sh
 . ./leftovers.sh
+# shellcheck source=standby.sh
+. ./standby.sh
 export AWS_PAGER=''
 
 scratch=$(mktemp -d)
@@ -77,6 +79,9 @@ query() { jq -r --arg name "$name" "$1" <<<"$world"; }
 # field KEY [REGION]: prints a value of a region's entry, or nothing.
 field() { name=${2:-$name} query ".regions[] | select(.name == \$name) | .$1 // empty"; }
 
+# sets REGION KEY: reports whether a region's root module sets a variable or a setting, outside of comments.
+sets() { grep -qsE "^([^#]*[^#a-z_])?$2 *=" "regions/$1"/*.tf; }
+
 # parameters REGION AWS_REGION: prints the names of a region's parameters.
 parameters() {
   aws ssm get-parameters-by-path --region "$2" --path "/parley/$1" --output json | jq -r '.Parameters[].Name'
@@ -94,13 +99,13 @@ refuse_unfinished() {
 }
 
 # edit_entry CHANGES: changes the region's entry in world.yaml. CHANGES is a JSON object of new keys, which may also replace
-# the stage or set it to null. If CHANGES itself is null, the entry is deleted.
+# either the stage or the standby, or set it to null. If CHANGES itself is null, the entry is deleted.
 edit_entry() {
   local at want have
   at=$(query '.regions | (map(.name) | index([$name])) // length')
   want=$(jq -S --argjson at "$at" --argjson changes "$1" 'if $changes == null then del(.regions[$at])
-    else .regions[$at] |= (. + $changes | if .stage == null then del(.stage) else . end) end' <<<"$world")
-  AT=$at DELETE=$(jq -r 'if . == null then "*" elif has("stage") then "stage" else "" end' <<<"$1") \
+    else .regions[$at] |= (. + $changes | delpaths([$changes | paths(. == null)])) end' <<<"$world")
+  AT=$at DELETE=$(jq -r 'if . == null then "*" else first(keys[] | select(IN("stage", "standby"))) // "" end' <<<"$1") \
     ADD=$(jq -r '. // {} | to_entries[] | select(.value != null) | "\(.key): \(.value | tojson)"' <<<"$1") \
     LC_ALL=C awk -f edit_entry.awk regions/world.yaml >"$scratch/world.yaml"
   have=$(parse "$scratch/world.yaml" | jq -S .) || true
