@@ -22,12 +22,16 @@ func TestHomesFollowUsersOnlyIfTheWorldSaysSo(t *testing.T) {
 	}
 }
 
-// The other tests of add-region show that it doesn't add the line to an existing installation.
-func TestAddRegionLetsHomesFollowUsersInANewInstallation(t *testing.T) {
+// The other tests of add-region show that it doesn't add the lines to an existing installation.
+func TestAddRegionTurnsOnTheDefaultsOfANewInstallation(t *testing.T) {
 	t.Parallel()
 	c := newCheckout(t, "zone: example.net\ndomain: chat.example.net\nregions:\n"+
 		"  - name: sa-east\n    aws: sa-east-1\n    cidr: 10.4.0.0/16\n")
 	out, err := c.run(addThird + " --yes --package https://example.net/p.deb --sha256 " + emptySum)
 	require.NoError(t, err, out)
-	require.Equal(t, 1, strings.Count(c.read("regions/world.yaml"), "\nfollow_users: true "))
+	for _, key := range []string{"follow_users", "accounts", "storage"} {
+		require.Equal(t, 1, strings.Count(c.read("regions/world.yaml"), "\n"+key+": true "), key)
+	}
+	require.Contains(t, out, "https://sa-east.chat.example.net/#setup")
+	require.NotContains(t, out, "standby")
 }

@@ -31,10 +31,15 @@ regions:
   - name: "sa-east"
     aws: "sa-east-1"
     cidr: "10.4.0.0/16"
+    standby: "us-east"
     vpc: "vpc-4"
     addresses: ["192.0.2.4"]
     authority: "A\nB\n"
 `
+	// protected makes sa-east the standby of eu-west, and refusal is what Parley says about removing it then.
+	protected = "    standby: sa-east\n"
+	refusal   = "parley: the region cannot be removed yet:\n  sa-east is the standby of eu-west: change it\n"
+
 	emptySum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 	addThird = "add-region sa-east --aws sa-east-1 --cidr=10.4.0.0/16 --key key.pub"
 )
@@ -52,7 +57,7 @@ func newCheckout(t *testing.T, world string) checkout {
 	c := checkout{t, t.TempDir()}
 	for _, name := range []string{
 		"add-region", "remove-region", "world.sh", "voters.sh", "edit_entry.awk", "modules/region/remove-region",
-		"regions/main.tf.template",
+		"regions/main.tf.template", "database.sh", "leftovers.sh", "quotas.sh", "standby.sh", "terraform.sh",
 	} {
 		c.write(name, readFile(t, name))
 	}
@@ -93,7 +98,7 @@ func (c checkout) run(command string, env ...string) (string, error) {
 	cmd.Dir = c.dir
 	cmd.Env = append([]string{
 		"HOME=" + c.dir, "PATH=" + c.dir + ":" + c.dir + "/bin:" + os.Getenv("PATH"), "INTERVAL=0", "DNS_SECONDS=0",
-		"CHECKPOINT_DISABLE=1", "REAL_TERRAFORM=" + programtest.Path(c.t, "terraform"),
+		"REFRESH_SECONDS=0", "CHECKPOINT_DISABLE=1", "REAL_TERRAFORM=" + programtest.Path(c.t, "terraform"),
 	}, env...)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -139,6 +144,50 @@ func TestRemoveRegionResumesAfterAnyFailureAndDestroysLast(t *testing.T) {
 	}
 }
 
+func TestRemoveRegionEndsItsRoleAsAStandbyFirst(t *testing.T) {
+	t.Parallel()
+	c := newCheckout(t, twoRegions+protected+thirdRegion)
+	out, err := c.run("remove-region sa-east --yes --to us-east")
+	require.NoError(t, err, out)
+	require.Contains(t, c.events(), "leave GeoDNS, release eu-west, restart eu-west, move at sa-east")
+	require.Equal(t, twoRegions, c.read("regions/world.yaml"))
+	require.Contains(t, out, `Give eu-west a standby: add "standby: us-east"`)
+}
+
+func TestLostRegionIsDestroyedOnceItsAWSRegionIsBack(t *testing.T) {
+	t.Parallel()
+	c := newCheckout(t, twoRegions+thirdRegion)
+	c.write("down", "")
+	out, err := c.run("remove-region sa-east --yes --to us-east --lost")
+	require.NoError(t, err, out)
+	require.NotContains(t, c.events(), "destroy")
+	require.Equal(t, twoRegions+thirdRegion+"    stage: \"removed\"\n", c.read("regions/world.yaml"))
+
+	require.NoError(t, os.Remove(filepath.Join(c.dir, "down")))
+	out, err = c.run("remove-region sa-east --yes")
+	require.NoError(t, err, out)
+	require.Contains(t, c.events(), "keep disks, destroy, keep bucket")
+}
+
+// The second run finds all steps done, as a run after an interruption finds some.
+func TestAddRegionSetsUpTheDatabaseBeforeGeoDNSAndInitializesItOnlyOnce(t *testing.T) {
+	t.Parallel()
+	for databases, want := range map[string]string{
+		"sa-east":         "initialize, database nodes join, create database, migrate, statistics",
+		"sa-east eu-west": "refresh eu-west, database nodes join, migrate",
+	} {
+		c := newCheckout(t, twoRegions)
+		c.write("regions/sa-east/outputs.tf", "/*\n  cockroach = {}\n*/\n")
+		c.write("databases", databases)
+		for range 2 {
+			out, err := c.run(addThird+" --yes", "WAIT_MINUTES=1")
+			require.NoError(t, err, out)
+			require.Contains(t, out, "set CockroachDB's license")
+		}
+		require.Regexp(t, "link eu-west, "+want+", restart sa-east, .*, join GeoDNS$", c.events())
+	}
+}
+
 func TestAddRegionPausesForTheSettingsOfTheFirstRegion(t *testing.T) {
 	t.Parallel()
 	c := newCheckout(t, twoRegions)
@@ -174,6 +223,15 @@ func TestNothingChangesUnlessThePreconditionsHoldAndTheOperatorAgrees(t *testing
 			want:    "want " + emptySum,
 		},
 		{command: addThird + " --yes", file: "no-state", want: "state/terraform.tfstate is missing"},
+		{command: addThird + " --yes --standby ap-south", want: "want none, or a region in service: us-east eu-west"},
+		{command: addThird + " --yes --standby none", more: thirdRegion, want: "sa-east exists: change standby in"},
+		{command: addThird + " --standby eu-west --dry-run", want: "Its standby eu-west gets a copy"},
+		{command: addThird + " --standby none --dry-run", want: "wait for its voters\n"},
+		{command: addThird + " --dry-run", more: "    stage: removed\n", want: "other regions (us-east)"},
+		{command: addThird + " --yes", file: "quota", text: "11", want: "needs 12 vCPUs, but sa-east-1 allows 11"},
+		{command: addThird + " --yes", file: "quota", text: "4", want: "--quota-code L-0263D0A3 --desired-value 5"},
+		{command: addThird + " --yes", file: "lacking", text: "sa-east-1a", want: "want types that three availability zones"},
+		{command: addThird + " --yes", file: "regions/sa-east/main.tf", want: "zones: sa-east-1b: want zones that offer"},
 		{command: addThird + " --yes", more: "    stage: leaving\n", want: "run remove-region eu-west first"},
 		{
 			command: addThird + " --yes", more: unrecorded, file: "events", text: "put /parley/ap-south/parley.yaml\n",
@@ -193,6 +251,15 @@ func TestNothingChangesUnlessThePreconditionsHoldAndTheOperatorAgrees(t *testing
 		{command: remove, more: thirdRegion, want: "want the users' new home, one of: us-east eu-west"},
 		{command: remove + " --to sa-east", more: thirdRegion, want: "want the users' new home"},
 		{command: remove + " --to us-east", more: thirdRegion, file: "blocked", text: "a standby", want: "a standby"},
+		{
+			command: remove + " --to us-east --dry-run", more: protected + thirdRegion, file: "blocked", text: refusal,
+			want: "2. Stop using it as the standby of eu-west",
+		},
+		{command: remove + " --to us-east", more: thirdRegion, file: "blocked", text: refusal, want: "standby of eu-west"},
+		{
+			command: remove + " --to us-east", more: protected + thirdRegion, file: "blocked", text: refusal + "  no link\n",
+			want: "no link",
+		},
 		{command: remove + " --to us-east", want: "want a region in regions/world.yaml: us-east eu-west"},
 	} {
 		checkout := newCheckout(t, twoRegions+c.more)
