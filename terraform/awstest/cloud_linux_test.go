@@ -45,6 +45,22 @@ func enterSandbox(t *testing.T) bool {
 	return false
 }
 
+// step is a part of a test that builds on the parts before it.
+type step struct {
+	promise string
+	run     func(*testing.T)
+}
+
+// runSteps stops at the first step that fails.
+func runSteps(t *testing.T, steps []step) {
+	t.Helper()
+	for _, s := range steps {
+		if !t.Run(s.promise, s.run) {
+			return
+		}
+	}
+}
+
 // cloud is an emulated AWS account, and an operator's copy of the terraform directory.
 type cloud struct {
 	home string // has the copy in the directory terraform
@@ -59,7 +75,7 @@ func startCloud(t *testing.T) *cloud {
 		"HOME=" + home, "PATH=" + home + "/bin:" + os.Getenv("PATH"), "CALLS=" + home + "/calls",
 		"AWS_ACCESS_KEY_ID=testing", "AWS_SECRET_ACCESS_KEY=testing", "AWS_DEFAULT_REGION=us-east-1",
 		"AWS_ENDPOINT_URL=http://" + emulatorAddress, "AWS_EC2_METADATA_DISABLED=true", "AWS_MAX_ATTEMPTS=3",
-		"MOTO_ACM_VALIDATION_WAIT=1", "INTERVAL=1", "DNS_SECONDS=0",
+		"MOTO_ACM_VALIDATION_WAIT=1", "INTERVAL=1", "DNS_SECONDS=0", "REFRESH_SECONDS=0",
 		"TERRAFORM=tofu", "CHECKPOINT_DISABLE=1", "TF_CLI_CONFIG_FILE=" + home + "/tofurc", "TF_CLI_ARGS=-no-color",
 		"TF_CLI_ARGS_apply=-auto-approve", "TF_CLI_ARGS_destroy=-auto-approve",
 	}}
@@ -91,6 +107,8 @@ func startCloud(t *testing.T) *cloud {
 		conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", emulatorAddress)
 		return err == nil && conn.Close() == nil
 	}, 3*time.Minute, 100*time.Millisecond)
+	c.must(t, "aws route53 create-hosted-zone --name example.net --caller-reference test")
+	c.must(t, `ssh-keygen -q -t ed25519 -N '' -f ~/key`)
 	return c
 }
 
@@ -149,13 +167,14 @@ func (c *cloud) must(t *testing.T, script string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// mustFail runs a shell command that has to fail with a message.
-func (c *cloud) mustFail(t *testing.T, script, message string) {
+// mustFail runs a shell command that has to fail with a message, and returns all its output.
+func (c *cloud) mustFail(t *testing.T, script, message string) string {
 	t.Helper()
 	out, err := c.command(t, script).CombinedOutput()
 	words := strings.Join(strings.Fields(string(out)), " ") // Terraform wraps its messages
 	require.True(t, err != nil && strings.Contains(words, message), "%s: %v: want %q in\n%s", script, err, message,
 		tail(string(out)))
+	return string(out)
 }
 
 // tail returns the end of a command's output, because a plan has thousands of lines.

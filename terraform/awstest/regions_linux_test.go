@@ -2,6 +2,7 @@ package awstest
 
 import (
 	"bufio"
+	"fmt"
 	"os"
 	"reflect"
 	"slices"
@@ -13,8 +14,9 @@ import (
 	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
-// released is the commit whose modules create the first region.
-const released = "9ac2b742"
+// Released commits. The older one has the modules that create the first region. The newer one has the scripts and the
+// state root that do so, and the modules that create the second region.
+const olderRelease, newerRelease = "9ac2b742", "d6bc2d4f"
 
 // checksum is that of the empty package that the stand-in for curl downloads.
 const checksum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
@@ -22,16 +24,14 @@ const checksum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b8
 // Each step starts from the world that the step before has left.
 func TestRegionsAreAddedChangedAndRemoved(t *testing.T) {
 	slowtest.Mark(t, "check-aws")
+	t.Parallel()
 	if !enterSandbox(t) {
 		return
 	}
 	c := startCloud(t)
-	for _, step := range []struct {
-		promise string
-		run     func(*testing.T)
-	}{
+	runSteps(t, []step{
 		{"the oldest supported Terraform accepts the modules", c.validate},
-		{"one command creates the first region", c.addFirstRegion},
+		{"the released command creates the first region", c.addFirstRegion},
 		{"an upgrade of the released modules destroys nothing", c.upgradeModules},
 		{"a plain apply adds a region, which joins GeoDNS when told to", c.addRegionByHand},
 		{"one command adds a region, which joins GeoDNS once it is linked", c.addRegion},
@@ -44,11 +44,7 @@ func TestRegionsAreAddedChangedAndRemoved(t *testing.T) {
 		{"the same command then removes the region", c.removeRegion},
 		{"disks that were dropped from the state stay attached, and can be restored", c.forgetDisks},
 		{"the manual's commands remove a region by hand", c.removeRegionByHand},
-	} {
-		if !t.Run(step.promise, step.run) {
-			return
-		}
-	}
+	})
 }
 
 func (c *cloud) validate(t *testing.T) {
@@ -57,19 +53,25 @@ func (c *cloud) validate(t *testing.T) {
 	done`)
 }
 
-func (c *cloud) addFirstRegion(t *testing.T) {
-	repository, err := os.Getwd()
+// useReleased replaces files of the terraform directory with those of a commit.
+func (c *cloud) useReleased(t *testing.T, commit, files string) (restore func()) {
+	t.Helper()
+	here, err := os.Getwd()
 	require.NoError(t, err)
-	c.must(t, "mv modules ~/modules && git -C '"+repository+"/..' archive "+released+" modules | tar x")
-	c.must(t, "aws route53 create-hosted-zone --name example.net --caller-reference test")
-	c.must(t, `ssh-keygen -q -t ed25519 -N '' -f ~/key`)
-	c.must(t, "./add-region us-east --yes --prefix test --key ~/key.pub "+
-		"--package https://example.net/parley_1.0.0_amd64.deb --sha256 "+checksum)
+	saved := c.path(commit + ".tar")
+	c.must(t, fmt.Sprintf("tar cf %s %s && rm -r %[2]s && git -C '%s/..' archive %s %[2]s | tar x", saved, files, here, commit))
+	return func() { c.must(t, "rm -r "+files+" && tar xf "+saved) }
+}
+
+func (c *cloud) addFirstRegion(t *testing.T) {
+	defer c.useReleased(t, olderRelease, "modules")()
+	defer c.useReleased(t, newerRelease, "add-region world.sh voters.sh state/main.tf")()
+	c.must(t, addFirst)
 	require.Equal(t, "us-east", c.inGeoDNS(t))
 }
 
 func (c *cloud) upgradeModules(t *testing.T) {
-	c.must(t, "rm -r modules && mv ~/modules modules")
+	c.must(t, "tofu -chdir=regions/us-east init")
 	require.Empty(t, c.deletions(t, "us-east"))
 }
 
@@ -82,8 +84,12 @@ func (c *cloud) addRegionByHand(t *testing.T) {
 	c.replace(t, "regions/eu-west/main.tf", "  name            =", `  turn = { nodes = 1 }
 		cockroach = { archive = var.package, instance_type = "m7i.xlarge", disk_gib = 100 }
 		name =`)
+	restore := c.useReleased(t, newerRelease, "modules")
 	out := c.must(t, "cd regions/eu-west && tofu init && tofu apply")
+	restore()
 	require.Contains(t, out, "eu-west stays out of GeoDNS")
+	c.must(t, "tofu -chdir=regions/eu-west init")
+	require.Empty(t, c.deletions(t, "eu-west"), "by an upgrade of the modules")
 	require.Equal(t, "us-east", c.inGeoDNS(t))
 
 	entry := c.must(t, "tofu -chdir=regions/eu-west output -raw world")
@@ -122,6 +128,8 @@ func (c *cloud) addRegion(t *testing.T) {
 	for _, region := range []string{"us-east", "eu-west", "sa-east"} {
 		require.Equal(t, 3, strings.Count(c.parameter(t, region, "ca.pem"), "BEGIN CERTIFICATE"), region)
 	}
+	require.NotRegexp(t, "backup|files|accounts", c.parameter(t, "sa-east", "parley.yaml"), "the installation isn't new")
+	require.Contains(t, c.must(t, "tofu -chdir=state state list"), "ap-south", "the released command created that")
 	require.Equal(t, "6", c.must(t, "tofu -chdir=regions/us-east state list | grep -c link.aws_route"))
 	require.Equal(t, c.parameter(t, "us-east", "secret"), c.parameter(t, "sa-east", "secret"))
 	require.NotEqual(t, c.parameter(t, "us-east", "gossip.key"), c.parameter(t, "sa-east", "gossip.key"))
