@@ -46,12 +46,21 @@ migrate() {
 # create_database IS_FIRST: runs in the region's root module. Only the first region may initialize the cluster, or there
 # would be two.
 create_database() {
-  local table
+  local table found is_new=$1
   read_databases
   [ ${#all[@]} != 0 ] || return 0
+  found=$(terraform state pull)
+  if [[ $found != *cockroach-root* ]]; then
+    echo "The database nodes of $name are from earlier modules, so set them up by hand: see docs/operate/databases.md" >&2
+    return
+  fi
   if [ "$1" ]; then await initialized "${all[0]}"; fi
   await joined "${all[0]}"
-  if [ "$1" ]; then
+  if [[ $is_new && -z $(field stage) ]]; then # a database that is in service keeps its operator's settings
+    found=$(as_root "${all[0]}" sql --format=tsv -e 'SELECT database_name FROM [SHOW DATABASES]')
+    if grep -qx parley <<<"$found"; then is_new=; fi
+  fi
+  if [ "$is_new" ]; then
     # Histograms would keep samples of messages. See "Turn on statistics" in docs/operate/databases.md.
     as_root "${all[0]}" sql -e 'CREATE USER IF NOT EXISTS parley' -e 'CREATE DATABASE IF NOT EXISTS parley' \
       -e 'ALTER DATABASE parley OWNER TO parley' -e 'SET CLUSTER SETTING sql.stats.histogram_collection.enabled = false' \
@@ -60,7 +69,7 @@ create_database() {
 
   read_voters
   migrate "${all[0]}"
-  if [ "$1" ]; then
+  if [ "$is_new" ]; then
     read_databases
     for table in conversations events records; do
       as_root "${all[0]}" sql -d parley -e "ALTER TABLE $table RESET (sql_stats_automatic_collection_enabled)"

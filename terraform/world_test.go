@@ -188,6 +188,21 @@ func TestAddRegionSetsUpTheDatabaseBeforeGeoDNSAndInitializesItOnlyOnce(t *testi
 	}
 }
 
+func TestAddRegionLeavesADatabaseInServiceAlone(t *testing.T) {
+	t.Parallel()
+	for file, want := range map[string]string{"earlier-modules": "set them up by hand", "unused": "is in service"} {
+		c := newCheckout(t, twoRegions+thirdRegion)
+		c.write("regions/sa-east/outputs.tf", "/*\n  cockroach = {}\n*/\n")
+		c.write("databases", "sa-east")
+		c.write("events", "create database\nlink eu-west\n")
+		c.write(file, "")
+		out, err := c.run(addThird+" --yes", "WAIT_MINUTES=1")
+		require.NoError(t, err, out)
+		require.Contains(t, out, want)
+		require.NotContains(t, c.events(), "statistics")
+	}
+}
+
 func TestAddRegionPausesForTheSettingsOfTheFirstRegion(t *testing.T) {
 	t.Parallel()
 	c := newCheckout(t, twoRegions)
