@@ -167,6 +167,9 @@ func (c *cloud) replaceLostRegion(t *testing.T) {
 		c.read(t, "commands"))
 	require.NotContains(t, c.parameter(t, "eu-west", "parley.yaml"), "us-east")
 	require.Equal(t, "eu-west", c.inGeoDNS(t))
+	require.NotContains(t, c.must(t, `aws route53 list-resource-record-sets --query "ResourceRecordSets[?Type=='A'].Name" \
+		--hosted-zone-id "$(aws route53 list-hosted-zones | jq -r '.HostedZones[] | select(.Name == "example.net.").Id')"`),
+		"us-east")
 
 	c.write(t, "calls", "")
 	// With its variables, the command doesn't pause for the settings of eu-west.
