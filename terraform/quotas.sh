@@ -88,7 +88,7 @@ check_quotas() {
     jq --arg standard "$standard" '[.InstanceTypes[] | select(.InstanceType | test($standard)) |
       select(.InstanceType == $ARGS.positional[]).VCpuInfo.DefaultVCpus] | add // 0' --args "${types[@]}")
   vpcs=$(used vpcs '[.Vpcs[] | foreign] | length')
-  addresses=$(used addresses '[.Addresses[] | foreign] | length')
+  addresses=$(used addresses '[.Addresses[] | select(.ServiceManaged == null) | foreign] | length')
   running=$(used instances '[.Reservations[].Instances[] | foreign | select(.State.Name | IN("pending", "running")) |
     select(.InstanceLifecycle == null and (.InstanceType | test("'"$standard"'"))).CpuOptions | values |
     .CoreCount * .ThreadsPerCore] | add // 0')
