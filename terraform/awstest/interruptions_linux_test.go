@@ -173,7 +173,8 @@ func (c *cloud) replaceLostRegion(t *testing.T) {
 
 	c.write(t, "calls", "")
 	// With its variables, the command doesn't pause for the settings of eu-west.
-	c.write(t, "terraform/regions/sa-east/terraform.tfvars", c.read(t, "terraform/regions/eu-west/terraform.tfvars"))
+	c.must(t, `mkdir regions/sa-east &&
+		sed 's/^ami .*/ami = "ami-03cf127a"/' regions/eu-west/terraform.tfvars >regions/sa-east/terraform.tfvars`)
 	c.must(t, "./add-region sa-east --aws sa-east-1 --cidr 10.4.0.0/16 --key ~/key.pub --yes")
 	require.NotContains(t, c.read(t, "calls"), "Unavailable")
 	require.Equal(t, "eu-west sa-east", c.inGeoDNS(t))
