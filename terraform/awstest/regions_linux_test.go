@@ -89,7 +89,10 @@ func (c *cloud) addRegionByHand(t *testing.T) {
 	restore()
 	require.Contains(t, out, "eu-west stays out of GeoDNS")
 	c.must(t, "tofu -chdir=regions/eu-west init")
-	require.Empty(t, c.deletions(t, "eu-west"), "by an upgrade of the modules")
+	require.ElementsMatch(t, []string{
+		`module.region.module.turn.aws_eip_association.node["eu-west-turn-1"]`,
+		`module.region.module.turn.aws_instance.node["eu-west-turn-1"]`,
+	}, c.deletions(t, "eu-west"), "an upgrade of the modules replaces only the relay, which stores nothing")
 	require.Equal(t, "us-east", c.inGeoDNS(t))
 
 	entry := c.must(t, "tofu -chdir=regions/eu-west output -raw world")
