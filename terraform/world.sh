@@ -130,13 +130,17 @@ in_region() (
 change() { terraform "$@" ${yes:+-auto-approve -input=false}; }
 
 # apply_shared PREFIX: applies the state root for the region, and for those that it already has. While a region is being
-# removed, nothing is refreshed, because its AWS region may be down.
+# removed, its AWS region may be down. So nothing is refreshed, and other regions' locks are left out, because the
+# provider reads a table even to plan it.
 apply_shared() {
-  local unused refresh
+  local unused flags=()
   unused=$(jq -c --arg name "$name" --argjson world "$world" -s '[$world.regions[].name] - [$name] -
     [.[].resources[]?.instances[].index_key]' <<<"$shared")
-  refresh=$(query 'all(.regions[]; .stage != "removed")')
-  (cd state && change apply -var "prefix=$1" -var "unused=$unused" "-refresh=$refresh")
+  if [ "$(query 'any(.regions[]; .stage == "removed")')" = true ]; then
+    flags=(-refresh=false -target={"aws_dynamodb_table.lock[\"$name\"]",aws_s3_bucket_versioning.state}
+      -target={aws_acm_certificate.region,aws_route53_record.proof})
+  fi
+  (cd state && change apply -var "prefix=$1" -var "unused=$unused" "${flags[@]}")
 }
 
 apply_others() {
