@@ -272,6 +272,29 @@ func TestTargetGetsTheEventsFromBeforeItsPositionIsStored(t *testing.T) {
 }
 
 // A target that was away for longer than the log keeps its rows gets the events from the conversations.
+func TestFailingTargetKeepsItsErrorDuringARetry(t *testing.T) {
+	r, received := newTestRegion(t), newInbox(t)
+	var requests atomic.Int32
+	retrying, checked := make(chan struct{}), make(chan struct{})
+	r.SetTargets([]Target{received.webhook("one", func(int) bool {
+		n := requests.Add(1)
+		if n == 2 {
+			close(retrying)
+			<-checked
+		}
+		return n == 1
+	})})
+	r.begun("one")
+	room, joined := r.room()
+	<-retrying
+	during := r.Backlogs(t.Context(), room.Shard(2))
+	close(checked)
+	require.Error(t, during[0].Err)
+	received.expect(room, joined)
+	require.Eventually(t, func() bool { return r.Backlogs(t.Context(), room.Shard(2))[0].Err == nil },
+		time.Minute, time.Millisecond)
+}
+
 func TestTargetCatchesUpAfterCompaction(t *testing.T) {
 	r, received := newTestRegion(t), newInbox(t)
 	target := received.webhook("one", func(int) bool { return false })

@@ -118,7 +118,6 @@ func (r *reader) follow(ctx context.Context) (err error) {
 		return err
 	}
 	defer feed.Close()
-	r.failed.Store(nil)
 	for {
 		b, err := feed.Next(ctx)
 		if err != nil {
@@ -127,6 +126,7 @@ func (r *reader) follow(ctx context.Context) (err error) {
 		if err := r.sendRows(ctx, b.Rows); err != nil {
 			return err
 		}
+		r.failed.Store(nil) // not sooner, or a target that keeps failing would look healthy during each retry
 		r.sentUpTo.Store(b.Upto)
 		if end, err := r.shard.LastRow(ctx); err == nil && end <= b.Upto {
 			r.caughtUpAt.Store(time.Now())
