@@ -223,24 +223,26 @@ func TestLogContinuesWithoutTheDatabase(t *testing.T) {
 	url := server.Database(t)
 	migrate(t, url)
 	us := newTestRegion(t, "us-east", url)
-	us.cfg.MaxBacklogBytes = 64 << 10
+	us.cfg.MaxBacklogBytes = 16 << 10 // one message can fill it
 	st := us.open()
 	defer func() { require.NoError(t, st.Close()) }()
 	room := us.room("ann")
 	us.say(room, "ann", "before")
 	us.written(st)
 	require.NoError(t, server.Stop())
-	for i := range 100 {
+	for i := range 30 {
 		us.say(room, "ann", fmt.Sprint("meanwhile ", i))
 	}
-	for full := false; !full; { // messages accepted until then are written too
-		r, err := us.ShardOf(room).AppendSync(t.Context(), &logpb.Command{PostEvent: &logpb.Event{
-			Conv: room[:], From: "ann", Key: event.NewRoom().String(), Kind: event.KindMessage, Text: strings.Repeat("x", 1000),
-		}})
-		require.NoError(t, err)
-		full = r.Refusal != nil
-		require.True(t, !full || r.Refusal.Code == state.BacklogFull, r.Refusal)
+	require.False(t, st.IsBacklogFull(room.Shard(2)))
+	us.say(room, "ann", strings.Repeat("x", int(us.cfg.MaxBacklogBytes)))
+	for !st.IsBacklogFull(room.Shard(2)) { // updated at intervals
 	}
+	r, err := us.ShardOf(room).AppendSync(t.Context(), &logpb.Command{PostEvent: &logpb.Event{
+		Conv: room[:], From: "ann", Key: "refused", Kind: event.KindMessage, Text: "too much",
+	}})
+	require.NoError(t, err)
+	require.NotNil(t, r.Refusal)
+	require.Equal(t, state.BacklogFull, r.Refusal.Code)
 	require.NoError(t, server.Start(t.Context()))
 	us.written(st)
 	us.holds(url, room)
