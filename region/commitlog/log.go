@@ -54,6 +54,8 @@ type Config struct {
 	// ObserveTick is called whenever a busy node proposes the commands that it has held for a batch. It must not block.
 	// It may be nil.
 	ObserveTick func()
+	// Load returns the load on the processors since its last call, from 0 to 1; nil means that of the machine.
+	Load func() float64
 	// ObserveWrite receives the time that this voter's disk took to write entries. It must not block. It may be nil.
 	ObserveWrite func(time.Duration)
 	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in the
@@ -169,7 +171,10 @@ func (cfg *Config) setDefaults() {
 	if cfg.ObserveTick == nil {
 		cfg.ObserveTick = func() {}
 	}
-	cfg.tick = &commitTick{observe: cfg.ObserveTick, load: newLoadMeter()}
+	if cfg.Load == nil {
+		cfg.Load = newLoadMeter()
+	}
+	cfg.tick = &commitTick{observe: cfg.ObserveTick, load: cfg.Load}
 	if cfg.ObserveLeaderless == nil {
 		cfg.ObserveLeaderless = func(int, time.Duration) {}
 	}

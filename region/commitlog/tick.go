@@ -32,7 +32,7 @@ const (
 // for each result is never held, however fast it is. Nor is a command that follows a pause.
 type commitTick struct {
 	observe func()         // see Config.ObserveTick
-	load    func() float64 // returns the load since its last call; see newLoadMeter
+	load    func() float64 // see Config.Load
 
 	applied    atomic.Int64 // commands in this window
 	unanswered atomic.Int64

@@ -85,6 +85,7 @@ func (n *Node) commitLogConfig() commitlog.Config {
 		ReserveBytes:    uint64(n.cfg.Log.ReserveBytes),
 		SegmentBytes:    n.dev.SegmentBytes,
 		ObserveCommand:  n.dev.ObserveCommand,
+		Load:            n.dev.Load,
 		Now:             n.now,
 		StampClock:      n.steady,
 		Logger:          n.log,

@@ -78,6 +78,8 @@ type DevOptions struct {
 	MaxEntryVersion uint32
 	// ObserveCommand is as in commitlog.Config.
 	ObserveCommand func(*logpb.Command)
+	// Load is as in commitlog.Config.
+	Load func() float64
 }
 
 // network returns the network between the nodes of a region and their peers.

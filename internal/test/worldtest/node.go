@@ -127,6 +127,7 @@ func (n *Node) create(ctx context.Context) error {
 		SegmentBytes:              cmp.Or(w.cfg.SegmentBytes, 256<<10),
 		StoreNotificationSettings: true,
 		MaxEntryVersion:           r.EntryVersion,
+		Load:                      func() float64 { return 1 }, // the machine's would differ between runs of one seed
 	}
 	if observe := w.cfg.ObserveCommand; observe != nil {
 		dev.ObserveCommand = func(command *logpb.Command) { observe(r.Name, command) }
