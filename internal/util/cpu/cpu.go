@@ -45,17 +45,22 @@ func Read() Sample {
 	return s
 }
 
-// quota returns how many processors the process's control group (version 2) may use. GOMAXPROCS rounds that up, and to
-// at least 2.
+// quota returns how many processors the process's control group (version 2) and its parents allow. GOMAXPROCS rounds
+// that up, and to at least 2.
 func quota(root fs.FS) float64 {
 	groups, _ := fs.ReadFile(root, "proc/self/cgroup") // without either file, there is no limit
 	_, group, _ := strings.Cut(string(groups), "0::")
-	limit, _ := fs.ReadFile(root, path.Join("sys/fs/cgroup", strings.TrimSpace(group), "cpu.max"))
-	var allowed, period float64
-	if _, err := fmt.Sscan(string(limit), &allowed, &period); err != nil { // also "max"
-		return math.Inf(1)
+	lowest := math.Inf(1)
+	for group = path.Join("/", strings.TrimSpace(group)); ; group = path.Dir(group) {
+		limit, _ := fs.ReadFile(root, path.Join("sys/fs/cgroup", group, "cpu.max"))
+		var allowed, period float64
+		if _, err := fmt.Sscan(string(limit), &allowed, &period); err == nil { // fails for "max"
+			lowest = min(lowest, allowed/period)
+		}
+		if group == "/" {
+			return lowest
+		}
 	}
-	return allowed / period
 }
 
 // parseIdle returns the time for which processors had nothing to run, from the first line of /proc/stat.

@@ -48,6 +48,7 @@ func TestQuotaKeepsItsFraction(t *testing.T) {
 	}{
 		"in a container": {"0::/\n", "cpu.max", "50000 100000\n", 0.5},
 		"in a service":   {"0::/parley.service\n", "parley.service/cpu.max", "150000 100000\n", 1.5},
+		"in a slice":     {"0::/chat.slice/parley.service\n", "chat.slice/cpu.max", "50000 100000\n", 0.5},
 		"no limit":       {"0::/\n", "cpu.max", "max 100000\n", math.Inf(1)},
 		"no such file":   {"1:cpu:/\n", "other", "", math.Inf(1)},
 	} {
