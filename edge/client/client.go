@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -38,7 +39,8 @@ type Client struct {
 	isIncomplete       bool           // this connection lacks the conversations of a part of the region
 	hasListedOnce      bool           // all were listed on an earlier connection, so the user has joined each unknown conversation since
 
-	ids atomic.Uint64
+	ids    atomic.Uint64
+	runner atomic.Value // the goroutineID of run
 
 	mu       sync.Mutex
 	welcome  *wire.Welcome // of the present connection, or nil
@@ -89,11 +91,13 @@ func New(cfg Config) (*Client, error) {
 	return c, nil
 }
 
-// Close ends the client and waits for its goroutines. Handlers must not call it. Unanswered requests fail with
-// ErrClosed.
+// Close ends the client and waits for its goroutines. Unanswered requests fail with ErrClosed. In a handler, Close
+// returns at once: handlers may still receive the rest of the current frame, and Done reports the end.
 func (c *Client) Close() {
 	c.cancel(ErrClosed)
-	<-c.done
+	if !c.isInHandler() {
+		<-c.done
+	}
 }
 
 // Done returns a channel that is closed when the client has ended: it was closed, or the server has refused its token
@@ -104,22 +108,36 @@ func (c *Client) Done() <-chan struct{} { return c.done }
 func (c *Client) Err() error { return context.Cause(c.ctx) }
 
 // Connected waits until there is a connection and Handlers have been called for it. It returns the server's welcome.
+// If ctx ends first, the error also wraps the reason why the latest attempt failed.
 func (c *Client) Connected(ctx context.Context) (*wire.Welcome, error) {
 	for {
 		c.mu.Lock()
-		welcome, online, last := c.welcome, c.online, c.lastErr
+		welcome, online := c.welcome, c.online
 		c.mu.Unlock()
 		if welcome != nil {
 			return welcome, nil
+		}
+		if c.isInHandler() {
+			return nil, ErrInHandler
 		}
 		select {
 		case <-online:
 		case <-c.ctx.Done():
 			return nil, context.Cause(c.ctx)
 		case <-ctx.Done():
-			return nil, errors.Join(ctx.Err(), last)
+			return nil, c.withLastError(ctx.Err())
 		}
 	}
+}
+
+// withLastError adds the reason why there is no connection to err, if one is known.
+func (c *Client) withLastError(err error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.lastErr == nil {
+		return err
+	}
+	return fmt.Errorf("%w: %w", err, c.lastErr)
 }
 
 // RetryNow ends the delay in State.Retry, so that the client tries to connect at once. It does nothing while the
@@ -164,6 +182,7 @@ func (c *Client) selectNode(end connectionEnd) (isRoundOver bool) {
 // run makes connections, one after the other, until the client ends.
 func (c *Client) run() {
 	defer close(c.done)
+	c.runner.Store(goroutineID())
 	lost := time.Now() // when the latest session ended
 	for c.ctx.Err() == nil {
 		url, _ := c.endpoints.current()

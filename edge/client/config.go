@@ -22,7 +22,8 @@ type Config struct {
 	// welcome, the client tries the next one.
 	URLs []string
 	// Roam makes the client connect to other regions while none of URLs answers with a welcome. It learns them from
-	// /v1/locate and goaway frames. The client returns once the connection to one of URLs is clearly shorter.
+	// /v1/locate and goaway frames. The client returns once one of URLs is clearly nearer, or the user's home region is
+	// no farther away.
 	Roam bool
 	// Token returns a token. It is called before each connection. The client gives up if the server refuses a token
 	// and Token then returns the same one again.
@@ -61,7 +62,8 @@ type Config struct {
 }
 
 // Handlers are called one at a time, from the goroutine that reads the connection. A handler that blocks also blocks
-// the connection, and must not wait for an answer to the same client. Each handler is optional.
+// the connection. So methods that wait for the server, such as Send, return ErrInHandler there, and a handler must not
+// wait for another goroutine that calls them. Each handler is optional.
 type Handlers struct {
 	// Event receives each event, in the order of its origin.
 	Event func(*event.Event)

@@ -311,6 +311,9 @@ func (l *connection) stopListening() {
 // receive reads one frame. It reports and skips frames that cannot be decoded.
 func (l *connection) receive() (wire.ServerFrame, error) {
 	for {
+		if l.c.ctx.Err() != nil { // the transport may have buffered frames
+			return nil, context.Cause(l.c.ctx)
+		}
 		l.extendDeadline()
 		msg, err := l.to.read()
 		if err != nil {

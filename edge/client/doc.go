@@ -10,7 +10,7 @@
 //   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that either.
 //   - The client waits as long as the server asks before it sends or connects again.
 //   - Post and Send refuse text for an end-to-end encrypted conversation. Package e2e encrypts it.
-//   - No handler is called after Close.
+//   - No handler is called after Close, unless a handler has called it. A handler never waits for its own client.
 //
 // # Left to others
 //

@@ -110,6 +110,8 @@ func (c *Client) Post(f wire.Send, answer func(*wire.Sent, error)) error {
 
 // Send posts a message and waits for the result. If ctx ends first, the message is given up; the error then wraps
 // ErrUnanswered if it may have been accepted.
+//
+// In a handler, use Post. Send can't wait for the result there, and returns ErrInHandler.
 func (c *Client) Send(ctx context.Context, f wire.Send) (*wire.Sent, error) {
 	if err := refusePlainText(&f); err != nil {
 		return nil, err
@@ -136,10 +138,17 @@ func (c *Client) ask(ctx context.Context, r *request) (wire.ServerFrame, error) 
 	if err := c.put(r); err != nil {
 		return nil, err
 	}
+	if c.isInHandler() {
+		return nil, fmt.Errorf("%w: %w", ErrUnanswered, ErrInHandler)
+	}
+	var cause error
 	select {
 	case o := <-got:
 		return o.f, o.err
 	case <-ctx.Done():
+		cause = ctx.Err()
+	case <-c.ctx.Done(): // run can't fail the request while a handler waits for this goroutine
+		cause = context.Cause(c.ctx)
 	}
 	c.mu.Lock()
 	pending := c.queue.giveUp(r)
@@ -149,9 +158,9 @@ func (c *Client) ask(ctx context.Context, r *request) (wire.ServerFrame, error) 
 		return o.f, o.err
 	}
 	if r.wasSent {
-		return nil, fmt.Errorf("%w: %w", ErrUnanswered, ctx.Err())
+		return nil, fmt.Errorf("%w: %w", ErrUnanswered, cause)
 	}
-	return nil, ctx.Err()
+	return nil, cause
 }
 
 // roundTrip sends a frame and waits for its answer.

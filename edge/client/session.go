@@ -38,7 +38,7 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queue.pace = paceOf(w.Limits)
-	c.welcome = w
+	c.welcome, c.lastErr = w, nil
 	c.requeueMarksLocked()
 	close(c.online)
 }

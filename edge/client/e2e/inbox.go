@@ -78,10 +78,11 @@ func (d *Device) openPatiently(ctx context.Context, e *event.Event) (*Message, e
 		var retry, timeout <-chan time.Time
 		failure, isFailure := errors.AsType[*Error](err)
 		refusal, isRefusal := errors.AsType[*wire.Error](err)
+		isInHandler := errors.Is(err, client.ErrInHandler)
 		switch {
 		case isFailure && (failure.Code == CodeUnknownDevice || failure.Code == CodeNotMember) && d.isRecent(e):
 			timeout = giveUp
-		case isRefusal && refusal.Retryable(), errors.Is(err, client.ErrUnanswered):
+		case isRefusal && refusal.Retryable(), errors.Is(err, client.ErrUnanswered) && !isInHandler:
 			retry = time.After(retryDelay)
 		default:
 			return m, err
