@@ -108,7 +108,7 @@ func (c *Client) connect(url string) connectionEnd {
 		others.Go(func() { l.awaitSocket(url) })
 	}
 	if c.cfg.Roam {
-		others.Go(func() { l.roam(url, welcome.Better) })
+		others.Go(func() { l.roam(url, welcome) })
 	}
 	err = l.read()
 	refused := c.checkRefusedToken(token, err)

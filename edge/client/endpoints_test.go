@@ -69,6 +69,33 @@ func TestClientRoamsToTheNearestRegion(t *testing.T) {
 	})
 }
 
+func TestRelayedClientReturnsHomeOnceThatIsNoFartherAway(t *testing.T) {
+	var world regions
+	world.home.Store(int64(130 * time.Millisecond))
+	play(t, func(cfg *Config) {
+		cfg.URLs, cfg.Roam = []string{"http://home.test"}, true
+	}, func(t *testing.T, s *server, _ *Client, _ *record) {
+		s.show(&world)
+		p, _ := s.welcome(wire.Welcome{})
+		time.Sleep(time.Second) // virtual time, in which it learns the other regions
+		p.cut()
+		for range maxTries {
+			p = s.accept()
+			next[*wire.Hello](p)
+			p.cut()
+		}
+		p, _ = s.welcome(wire.Welcome{Region: "near", Home: "home"})
+		require.Equal(t, "near.test", p.host)
+		p.answerPings()
+		time.Sleep(time.Minute) // virtual time
+		require.Empty(t, s.peers, "it has left for a home that is farther away")
+		world.home.Store(int64(101 * time.Millisecond))
+		start := time.Now()
+		require.Equal(t, "home.test", s.accept().host)
+		require.Less(t, time.Since(start), 2*minCheckDelay)
+	})
+}
+
 // While no region serves a client, it soon asks the others again, of which one may be its standby.
 func TestUnservedClientAsksOtherRegionsInEachRound(t *testing.T) {
 	l := newEndpointList([]string{"a", "b"})

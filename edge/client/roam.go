@@ -1,11 +1,13 @@
 package client
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,14 +33,17 @@ type distance struct {
 // probes is how many round trips are measured for a distance. The shortest counts.
 const probes = 3
 
+// sameDistance is the difference up to which two round trips count as equal. It is well below what
+// wire.IsClearlyShorter requires, so a client that has returned home doesn't leave again.
+const sameDistance = 10 * time.Millisecond
+
 // reportTimeout is how long a move waits for the server's answer to the distances.
 const reportTimeout = 5 * time.Second
 
-// roam fetches the list of regions, and ends the connection if another region is clearly nearer. It checks this once on a
-// connection to one of the configured URLs, and repeatedly on others. url is that of the connection. better is the region
-// that the server recommends, or nil.
-func (l *connection) roam(url string, better *wire.Place) {
-	c := l.c
+// roam fetches the list of regions, and ends the connection if findNearer finds a better one. It checks this once on a
+// connection to one of the configured URLs, and repeatedly on others. url is that of the connection.
+func (l *connection) roam(url string, welcome *wire.Welcome) {
+	c, better := l.c, welcome.Better
 	web := &http.Client{Timeout: handshakeTimeout, Transport: httpTransport(&c.cfg)}
 	defer web.CloseIdleConnections()
 	var nodeLocation location
@@ -58,7 +63,7 @@ func (l *connection) roam(url string, better *wire.Place) {
 			}
 		}
 		better = nil
-		if nearer := l.findNearer(web, url, nodeLocation); nearer != "" {
+		if nearer := l.findNearer(web, url, nodeLocation, welcome); nearer != "" {
 			c.endpoints.moveTo(nearer)
 			l.cancel(errMoving)
 			return
@@ -70,8 +75,9 @@ func (l *connection) roam(url string, better *wire.Place) {
 }
 
 // findNearer measures the distances to other regions, and reports them to the server. It returns the URL of the nearest
-// one if that is clearly nearer than the present one, and otherwise "".
-func (l *connection) findNearer(web *http.Client, url string, nodeLocation location) string {
+// one if that is clearly nearer than the present one, and otherwise "". A client that has left the configured URLs
+// prefers its home region if that is no farther away, because every other region only relays its frames there.
+func (l *connection) findNearer(web *http.Client, url string, nodeLocation location, welcome *wire.Welcome) string {
 	current := l.distance(web, url)
 	nearest, shortest := "", current
 	known := map[string]bool{url: true} // URLs that need no measurement
@@ -102,11 +108,36 @@ func (l *connection) findNearer(web *http.Client, url string, nodeLocation locat
 				measure(own)
 			}
 		}
+		if welcome.Region != welcome.Home {
+			nearest = cmp.Or(l.findHome(web, welcome.Home, nodeLocation.Regions, shortest+sameDistance), nearest)
+		}
 	}
 	if nodeLocation.Region != "" && current != unreachable {
 		l.reportDistances(measured)
 	}
 	return nearest
+}
+
+// findHome returns a URL of the home region that is ready and within a distance, or "". It prefers the configured URLs.
+func (l *connection) findHome(web *http.Client, home string, regions []distance, within time.Duration) string {
+	var urls []string
+	for _, own := range l.c.endpoints.configured {
+		var at location
+		if l.get(web, own, "/v1/locate", &at) == nil && at.Region == home {
+			urls = append(urls, own)
+		}
+	}
+	for _, r := range regions {
+		if at, err := endpoints([]string{r.URL}); err == nil && r.Name == home && !slices.Contains(urls, at[0]) {
+			urls = append(urls, at[0])
+		}
+	}
+	for _, url := range urls {
+		if d := l.distance(web, url); d != unreachable && d <= within {
+			return url
+		}
+	}
+	return ""
 }
 
 // canBeNearer reports whether a region may be clearly nearer to the client than the current one, whose distance is current.

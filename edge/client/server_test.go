@@ -163,7 +163,8 @@ func (s *server) answerHello(w wire.Welcome) (*peer, *wire.Hello) {
 	s.t.Helper()
 	p := s.accept()
 	hello := next[*wire.Hello](p)
-	w.Re, w.User, w.Session, w.Region, w.Home = hello.ID, "alice", "s", "us-east", "us-east"
+	w.Re, w.User, w.Session = hello.ID, "alice", "s"
+	w.Region, w.Home = cmp.Or(w.Region, "us-east"), cmp.Or(w.Home, "us-east")
 	w.Node = cmp.Or(w.Node, "us-east-1")
 	if w.HeartbeatMS == 0 {
 		w.HeartbeatMS = patience.Milliseconds()

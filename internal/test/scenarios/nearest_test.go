@@ -2,7 +2,9 @@ package scenarios
 
 import (
 	"context"
+	"errors"
 	"net"
+	"sync"
 	"testing"
 	"time"
 
@@ -62,5 +64,49 @@ func TestMisroutedClientsMoveToTheNearestRegion(t *testing.T) {
 		require.Regexp(t, `(?m)^127\.0\.0\.0/16 +bb +4$`, aa.statusTable())
 		require.Nil(t, bb.status().Misrouted)
 		require.Nil(t, w.cc.status().Misrouted)
+	})
+}
+
+// As in parley dev, all regions are equally near the client, but far from each other.
+func TestClientReturnsHomeAfterAnOutage(t *testing.T) {
+	run(t, worldtest.Config{Delay: 60 * time.Millisecond}, func(t *testing.T, w *world) {
+		var (
+			mu     sync.Mutex
+			isDown bool
+			conns  []net.Conn
+		)
+		setDown := func(down bool) {
+			mu.Lock()
+			defer mu.Unlock()
+			isDown = down
+			for _, conn := range conns {
+				_ = conn.Close()
+			}
+		}
+		dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+			conn, err := w.Dial(ctx, network, address)
+			if err != nil || "http://"+address != w.aa.nodes.URL() {
+				return conn, err
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if isDown {
+				return nil, errors.Join(errors.New("aa is down"), conn.Close())
+			}
+			conns = append(conns, conn)
+			return conn, nil
+		}
+		token := client.StaticToken(w.Token("ann", "aa"))
+		ann := w.Connect("ann", client.Config{URLs: []string{w.aa.nodes.URL()}, Token: token, Roam: true, Dial: dial})
+		isHome := func() bool {
+			welcome, err := ann.Connected(w.ctx)
+			require.NoError(t, err)
+			return welcome.Region == "aa"
+		}
+		time.Sleep(time.Second) // virtual time, in which the client learns the other regions
+		setDown(true)
+		w.Eventually("ann is in another region", func() bool { return !isHome() })
+		setDown(false)
+		w.Eventually("ann is back in aa", isHome)
 	})
 }
