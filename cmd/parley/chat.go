@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
@@ -25,6 +26,7 @@ func newChat() *cobra.Command {
 		access                            chatAccess
 		with                              string
 		frames, plain, signOut, encrypted bool
+		timeout                           time.Duration
 	)
 	c := &cobra.Command{
 		Use:   "chat --url URL [--user NAME | --token-file FILE] [--with USER|CONVERSATION]",
@@ -37,7 +39,9 @@ Set NO_COLOR to turn off colors.
 
 With --plain, or if the input or output is not a terminal, the command sends each input line to the
 recipient in --with, and prints the messages from all of the user's conversations. It exits at the
-end of the input, once the server has acknowledged all messages.
+end of the input, once the server has acknowledged all messages. It keeps trying to connect unless
+you set --timeout. The printed lines are for people: they don't name the conversation, and line
+breaks are replaced. Scripts that read messages should use --json.
 
 With --json, it prints each frame from the server on its own line, and sends input lines that start
 with { as frames. Their ids must be less than 4294967296. It exits once the server has responded to
@@ -56,7 +60,7 @@ connection, or in the PARLEY_TOKEN environment variable. --token also works, but
 anyone who can list processes on the machine.`,
 		Example: `  parley chat --url https://chat.example.net
   parley chat --url https://chat.example.net --user alice
-  echo hello | PARLEY_TOKEN=$TOKEN parley chat --url http://127.0.0.1:8080 --with bob
+  echo hello | PARLEY_TOKEN=$TOKEN parley chat --url http://127.0.0.1:8080 --with bob --timeout 30s
   parley chat --url http://127.0.0.1:8080 --token-file token --json < frames`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -66,6 +70,9 @@ anyone who can list processes on the machine.`,
 			}
 			if encrypted && with == "" {
 				return usagef("--encrypted: no recipient: set --with")
+			}
+			if timeout < 0 {
+				return usagef("--timeout %s: want a duration such as 30s, or 0 to keep trying", timeout)
 			}
 			signIn, err := access.signIn(cmd)
 			if err != nil {
@@ -91,6 +98,7 @@ anyone who can list processes on the machine.`,
 					Encrypted: encrypted,
 					KeysDir:   chate2e.DefaultDir(url),
 					Frames:    frames,
+					Timeout:   timeout,
 					In:        cmd.InOrStdin(),
 					Out:       cmd.OutOrStdout(),
 				})
@@ -111,6 +119,7 @@ anyone who can list processes on the machine.`,
 	f.BoolVar(&encrypted, "encrypted", false, "use the end-to-end encrypted conversation for --with")
 	f.BoolVar(&plain, "plain", false, "use line mode even in a terminal")
 	f.BoolVar(&frames, "json", false, "print every frame, and send frames from the input")
+	f.DurationVar(&timeout, "timeout", 0, "in line mode, fail after `DURATION` without a connection (default: never)")
 	c.MarkFlagsMutuallyExclusive("token", "token-file", "user", "sign-out")
 	c.AddCommand(newChatEncryption())
 	return c

@@ -40,6 +40,8 @@ type Config struct {
 	In     io.Reader
 	Out    io.Writer
 
+	Timeout time.Duration // how long to be without a connection before giving up; 0 means forever
+
 	Encrypted bool   // With names an end-to-end encrypted conversation
 	KeysDir   string // see chate2e.Config.Dir
 }
@@ -51,6 +53,7 @@ type Chat struct {
 	to     event.Conv     // zero without --with
 	unsent sync.WaitGroup // counts messages until they are answered and received
 	slots  chan struct{}  // has an element for each unanswered message
+	lost   chan struct{}  // signals that a connection has ended or failed
 
 	encryption *chate2e.Session
 	sealed     *e2e.Inbox    // events of encrypted conversations
@@ -72,6 +75,7 @@ func New(cfg Config) (*Chat, error) {
 	c := &Chat{
 		cfg:           cfg,
 		slots:         make(chan struct{}, maxUnanswered),
+		lost:          make(chan struct{}, 1),
 		pendingFrames: make(map[uint64][][]byte),
 		pace:          rate.NewLimiter(rate.Inf, 0),
 		sealed:        e2e.NewInbox(),
@@ -82,6 +86,7 @@ func New(cfg Config) (*Chat, error) {
 	if cfg.Frames {
 		handlers, changed = client.Handlers{Frame: c.printFrame, State: c.handleState}, nil
 	}
+	handlers.State = c.signalingLoss(handlers.State)
 	var err error
 	c.client, err = client.New(client.Config{
 		URLs:     []string{cfg.URL},
@@ -95,7 +100,18 @@ func New(cfg Config) (*Chat, error) {
 }
 
 // Run sends the input, waits for the responses, and closes the connection.
-func (c *Chat) Run(ctx context.Context) (err error) {
+func (c *Chat) Run(ctx context.Context) error {
+	timedOut := make(chan error, 1)
+	go func() { timedOut <- c.closeAfterTimeout() }()
+	err := c.converse(ctx)
+	if cause := <-timedOut; cause != nil && err != nil { // err only says that the client was closed
+		return cause
+	}
+	return err
+}
+
+// converse is Run without the timeout.
+func (c *Chat) converse(ctx context.Context) (err error) {
 	defer c.client.Close()
 	defer c.encryption.Close()
 	if _, err := c.client.Connected(ctx); err != nil {
