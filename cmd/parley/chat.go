@@ -29,7 +29,7 @@ func newChat() *cobra.Command {
 		timeout                           time.Duration
 	)
 	c := &cobra.Command{
-		Use:   "chat --url URL [--user NAME | --token-file FILE] [--with USER|CONVERSATION]",
+		Use:   "chat --url URL [--user NAME | --token-file FILE] [--with USER|'#ROOM'|CONVERSATION]",
 		Short: "Chat in the terminal",
 		Long: `Chat in a full-screen terminal interface. Ctrl-K opens or starts a conversation, PgUp scrolls back,
 ? shows all shortcuts, and pressing Ctrl-C twice quits. Type @name to mention a user, @room for
@@ -61,6 +61,7 @@ anyone who can list processes on the machine.`,
 		Example: `  parley chat --url https://chat.example.net
   parley chat --url https://chat.example.net --user alice
   echo hello | PARLEY_TOKEN=$TOKEN parley chat --url http://127.0.0.1:8080 --with bob --timeout 30s
+  echo deployed | parley chat --url https://chat.example.net --with '#releases'
   parley chat --url http://127.0.0.1:8080 --token-file token --json < frames`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -115,7 +116,7 @@ anyone who can list processes on the machine.`,
 	access.addFlags(c)
 	f := c.Flags()
 	f.BoolVar(&signOut, "sign-out", false, "end the remembered session and exit")
-	f.StringVar(&with, "with", "", "`USER` or conversation to open, or to send the input to")
+	f.StringVar(&with, "with", "", "`USER`, '#room' or conversation ID to open, or to send the input to")
 	f.BoolVar(&encrypted, "encrypted", false, "use the end-to-end encrypted conversation for --with")
 	f.BoolVar(&plain, "plain", false, "use line mode even in a terminal")
 	f.BoolVar(&frames, "json", false, "print every frame, and send frames from the input")

@@ -6,4 +6,5 @@
 //	linechat   the mode for pipes and scripts
 //	chatlogin  sign-in, through a browser or with a password
 //	chate2e    end-to-end encryption for both modes
+//	roomname   finds the room for --with #NAME
 package terminal

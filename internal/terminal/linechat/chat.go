@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/terminal/roomname"
 	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/event"
@@ -35,7 +36,7 @@ var ErrNoRecipient = errors.New("no recipient: set --with")
 type Config struct {
 	URL    string
 	Token  func(context.Context) (string, error)
-	With   string // the user or conversation that gets the messages in the input; may be ""
+	With   string // the user, #room or conversation that gets the messages in the input; may be ""
 	Frames bool   // print every frame, and send input lines that start with { as frames
 	In     io.Reader
 	Out    io.Writer
@@ -168,6 +169,10 @@ func (c *Chat) hasGreeted() bool {
 
 // find returns the conversation for --with. It creates a direct conversation with a user if necessary.
 func (c *Chat) find(ctx context.Context, with string) (event.Conv, error) {
+	with, err := roomname.Resolve(ctx, c.client, with)
+	if err != nil {
+		return event.Conv{}, err
+	}
 	if c.cfg.Encrypted {
 		conv, err := c.encryption.Find(ctx, with)
 		if err != nil {

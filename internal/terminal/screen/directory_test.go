@@ -2,6 +2,7 @@ package screen
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -40,6 +41,12 @@ func (f *fake) Rooms(_ context.Context, q wire.ListRooms) (*wire.Rooms, error) {
 	differs := func(r wire.Room) bool { return !strings.Contains(strings.ToLower(r.Name), q.Query) }
 	rooms := slices.DeleteFunc(slices.Clone(f.directory.rooms), differs)
 	return &wire.Rooms{Rooms: rooms, Unreachable: f.directory.unreachable}, nil
+}
+
+func (f *fake) List(context.Context, wire.List) (*wire.Conversations, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return &wire.Conversations{Conversations: slices.Collect(maps.Values(f.convs))}, nil
 }
 
 func (f *fake) JoinRoom(_ context.Context, conv event.Conv) (*wire.Conversation, error) {
@@ -127,5 +134,13 @@ func TestUndoIsNotAttributedToItsSender(t *testing.T) {
 		other[len(other)-1]++
 		undo(bob(other, 1, "alice"), event.KindJoin)
 		require.Contains(t, p.screen(), "You were added back to")
+	})
+}
+
+func TestWithOpensARoomByItsName(t *testing.T) {
+	perform(t, Config{With: "#plans"}, func(t *testing.T, p *play) {
+		p.convs[room.ID] = room
+		p.join(dm, room)
+		p.look(func(m *model) { require.Equal(t, room.ID, m.open) })
 	})
 }

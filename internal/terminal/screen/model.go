@@ -14,6 +14,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/roomname"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -21,6 +22,7 @@ import (
 type clientAPI interface {
 	Post(wire.Send, func(*wire.Sent, error)) error
 	History(context.Context, wire.History) (*wire.Page, error)
+	List(context.Context, wire.List) (*wire.Conversations, error)
 	Info(context.Context, event.Conv) (*wire.Conversation, error)
 	Create(context.Context, wire.Create) (*wire.Conversation, error)
 	Members(context.Context, wire.Members) (*wire.MembersReply, error)
@@ -379,11 +381,15 @@ func (m *model) openFirst() tea.Cmd {
 			m.err = fmt.Errorf("--with %s: %w", m.cfg.With, err)
 			return tea.Quit
 		}
-		if !m.cfg.Encrypted {
-			return m.openNamed(m.cfg.With, failed)
-		}
 		return m.openFound(m.cfg.With, func(ctx context.Context) (*wire.Conversation, error) {
-			return m.encryption.Find(ctx, m.cfg.With)
+			with, err := roomname.Resolve(ctx, m.client, m.cfg.With)
+			switch {
+			case err != nil:
+				return nil, err
+			case m.cfg.Encrypted:
+				return m.encryption.Find(ctx, with)
+			}
+			return m.findNamed(ctx, with)
 		}, failed)
 	case len(m.order) > 0 && m.input.Length() == 0: // otherwise the unsent text would go to another conversation
 		m.hasOpenedFirst = true

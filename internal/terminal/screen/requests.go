@@ -157,11 +157,16 @@ func (m *model) ping() tea.Cmd {
 // openNamed opens a conversation by user or by ID. failed handles an error.
 func (m *model) openNamed(what string, failed func(*model, error) tea.Cmd) tea.Cmd {
 	return m.openFound(what, func(ctx context.Context) (*wire.Conversation, error) {
-		if conv, err := event.ParseConv(what); err == nil {
-			return m.client.Info(ctx, conv)
-		}
-		return m.client.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{what}, DisplayNames: true})
+		return m.findNamed(ctx, what)
 	}, failed)
+}
+
+// findNamed returns the conversation with an ID, or the direct conversation with a user.
+func (m *model) findNamed(ctx context.Context, what string) (*wire.Conversation, error) {
+	if conv, err := event.ParseConv(what); err == nil {
+		return m.client.Info(ctx, conv)
+	}
+	return m.client.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{what}, DisplayNames: true})
 }
 
 // openFound opens a conversation when the server has returned it. Keys that are pressed meanwhile belong to it.
