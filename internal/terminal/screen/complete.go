@@ -38,7 +38,7 @@ func (m *model) completeKey(name string) (tea.Cmd, bool) {
 		return nil, false
 	}
 	line := []rune(strings.Split(m.input.Value(), "\n")[m.input.Line()])
-	before := string(line[:min(m.input.Column(), len(line))])
+	before := strings.ReplaceAll(string(line[:min(m.input.Column(), len(line))]), "\t", " ")
 	if m.input.Line() == 0 && m.isCommand(before) {
 		if cmd, ok := m.completeCommand(strings.TrimLeft(before, " ")[1:]); ok {
 			return cmd, true
@@ -152,7 +152,7 @@ func (m *model) suggest(typed string, suggestions []suggestion, current int) {
 		return
 	}
 	for range utf8.RuneCountInString(typed) {
-		m.input, _ = m.input.Update(tea.KeyPressMsg{Code: tea.KeyBackspace})
+		m.input.update(tea.KeyPressMsg{Code: tea.KeyBackspace})
 	}
 	m.input.InsertString(suggestions[current].text)
 	m.resize()

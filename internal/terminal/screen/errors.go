@@ -25,7 +25,7 @@ const (
 	errNotARoom        = userError("This command only works in rooms. Create one with /room.")
 	errNotOwnMessage   = userError("You can only edit your own messages.")
 	errNoMessageChosen = userError("Select a message first.")
-	errTooLong         = userError("This message is too long. Shorten it and try again.")
+	errTooLong         = userError("This message is too long. Shorten it, or press Ctrl-X to discard it.")
 	errNoUserToBlock   = userError("Enter the name of one other user, or open your direct message with them.")
 	errViolation       = userError("The server sent unexpected data. Tell your administrator if this keeps happening.")
 )

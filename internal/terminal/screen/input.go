@@ -20,7 +20,7 @@ const (
 	typingInterval = 3 * time.Second
 )
 
-func newInput() textarea.Model {
+func newInput() editor {
 	in := textarea.New()
 	in.ShowLineNumbers, in.CharLimit, in.MaxWidth = false, 0, 0
 	in.SetPromptFunc(2, func(at textarea.PromptInfo) string {
@@ -38,7 +38,7 @@ func newInput() textarea.Model {
 	in.KeyMap.Paste.SetEnabled(false)
 	in.KeyMap.CopySelection.SetEnabled(false)
 	styleInput(&in, newStyles(true))
-	return in
+	return editor{in}
 }
 
 func styleInput(in *textarea.Model, s styles) {
@@ -155,6 +155,15 @@ func (m *model) submit() tea.Cmd {
 	}
 	m.typingSentAt = time.Time{}
 	return nil
+}
+
+// clearInput discards the whole input. The up arrow brings it back, unless it may be a recovery code.
+func (m *model) clearInput() {
+	if text := m.input.Value(); text != "" && !isEncryptionCommand(text) {
+		m.recall.add(text)
+	}
+	m.input.Reset()
+	m.resize()
 }
 
 // isCommand reports whether a text in the input is a command. In a reply, only /upload and /encryption are.

@@ -157,6 +157,9 @@ func (m *model) inputKey(name string, k tea.KeyPressMsg) tea.Cmd {
 	case name == "?" && m.input.Length() == 0 && m.target.kind == "":
 		m.panel = m.help()
 		return nil
+	case name == "ctrl+x":
+		m.clearInput()
+		return nil
 	case m.recallKey(name):
 		return nil
 	}
@@ -166,8 +169,7 @@ func (m *model) inputKey(name string, k tea.KeyPressMsg) tea.Cmd {
 // edit passes a key or pasted text to the input.
 func (m *model) edit(msg tea.Msg) tea.Cmd {
 	before := m.input.Value()
-	var cmd tea.Cmd
-	m.input, cmd = m.input.Update(msg)
+	cmd := m.input.update(msg)
 	m.inputChanged(before)
 	return cmd
 }

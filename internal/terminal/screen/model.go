@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"charm.land/bubbles/v2/textarea"
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
@@ -85,7 +84,7 @@ type model struct {
 	deleted map[event.Conv]bool // rooms whose late events and errors are ignored
 
 	chosen       event.ID // the message to which keys apply; zero if they apply to the input
-	input        textarea.Model
+	input        editor
 	target       target
 	savedDraft   *draft    // text that is restored after an edit or a reaction
 	typingSentAt time.Time // when the latest typing notice was sent
@@ -182,7 +181,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 	case tea.BackgroundColorMsg:
 		m.dark = msg.IsDark()
 		m.styles = newStyles(m.dark)
-		styleInput(&m.input, m.styles)
+		styleInput(&m.input.Model, m.styles)
 	case tea.ModeReportMsg: // makes the renderer measure text by grapheme
 		if msg.Mode == ansi.ModeUnicodeCore && (msg.Value == ansi.ModeReset || msg.Value == ansi.ModeSet || msg.Value == ansi.ModePermanentlySet) {
 			m.cells = cells{ansi.GraphemeWidth}

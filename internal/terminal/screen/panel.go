@@ -50,6 +50,7 @@ func (m *model) help() *panel {
 		{"Ctrl-K", "Find conversations, people and rooms"},
 		{"Alt-Up, Alt-Down", "Previous or next conversation"},
 		{"Alt-Enter, Ctrl-J", "Insert a new line"},
+		{"Ctrl-X", "Clear the input"},
 		{"Up, Down", "Browse your input history"},
 		{"PgUp, PgDn", "Scroll"},
 		{"Home, End", "Jump to oldest or newest messages"},

@@ -30,7 +30,7 @@ func cutPath(text string) (path, rest string) {
 			quote = 0
 		case quote == 0 && (r == '"' || r == '\''):
 			quote = r
-		case quote == 0 && (r == ' ' || r == '\n'):
+		case quote == 0 && (r == ' ' || r == '\t' || r == '\n'):
 			return out.String(), text[i:]
 		default:
 			out.WriteRune(r)
