@@ -86,9 +86,15 @@ func (m *model) findPeople(ctx context.Context, name string) []wire.Profile {
 	return people
 }
 
-// findRooms returns the first page of the public rooms that match a query.
+// findRooms returns the first page of the public rooms that match a query, first one with exactly that name.
 func (m *model) findRooms(ctx context.Context, query string) matches {
 	page, err := m.client.Rooms(ctx, wire.ListRooms{Query: query, Limit: wire.MaxPage})
+	if err == nil {
+		isNamed := func(r wire.Room) bool { return fold.Name(r.Name) == fold.Name(query) }
+		if i := slices.IndexFunc(page.Rooms, isNamed); i > 0 {
+			page.Rooms = slices.Concat(page.Rooms[i:i+1], page.Rooms[:i], page.Rooms[i+1:])
+		}
+	}
 	var refusal *wire.Error
 	switch {
 	case errors.As(err, &refusal) && refusal.Code == wire.CodeUnsupported:

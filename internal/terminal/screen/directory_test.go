@@ -144,3 +144,21 @@ func TestWithOpensARoomByItsName(t *testing.T) {
 		p.look(func(m *model) { require.Equal(t, room.ID, m.open) })
 	})
 }
+
+func TestSwitcherPrefersAnExactName(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		named := func(id byte, name string) *wire.Conversation {
+			return &wire.Conversation{ID: event.Conv{id}, Kind: event.ConvRoom, Name: name, MemberCount: 2}
+		}
+		p.directory.rooms = []wire.Room{{ID: event.Conv{8}, Name: "devops"}, {ID: event.Conv{9}, Name: "ops"}}
+		p.join(named(1, "r37"), named(2, "r3"), named(3, "r31"), named(4, "bob"), dm)
+		for filter, want := range map[string]event.Conv{"r3": {2}, "#R3": {2}, "bob": dm.ID, "#bob": {4}, "#ops": {9}} {
+			p.keys("ctrl+k")
+			p.write(filter)
+			awaitLookUp()
+			p.screen()
+			p.keys("enter")
+			p.look(func(m *model) { require.Equal(t, want, m.open, filter) })
+		}
+	})
+}

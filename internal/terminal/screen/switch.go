@@ -49,6 +49,7 @@ func (m *model) listChoices(p *panel) {
 			partners[partner] = partners[partner] || !conv.IsEncrypted() // the plain one is separate
 		}
 	}
+	slices.SortStableFunc(p.choices, func(a, b choice) int { return m.rank(a.conv, name) - m.rank(b.conv, name) })
 	for _, person := range p.matches.people {
 		if !partners[person.User] {
 			p.choices = append(p.choices, choice{user: person.User, text: personText(person)})
@@ -63,6 +64,18 @@ func (m *model) listChoices(p *panel) {
 			p.choices = append(p.choices, choice{conv: room.ID, text: roomText(room)})
 		}
 	}
+}
+
+// rank orders the conversations that match a name: exact matches come first. Among those, a username wins, because
+// anyone can choose a display name or the name of a room.
+func (m *model) rank(conv event.Conv, name string) int {
+	switch partner := m.directPartner(m.threads[conv]); {
+	case partner != "" && fold.Text(partner) == fold.Text(strings.TrimPrefix(name, "@")):
+		return 0
+	case name != "" && fold.Name(m.title(conv)) == fold.Name(name):
+		return 1
+	}
+	return 2
 }
 
 func (m *model) choicesView(p *panel, width int) (out []string) {
