@@ -21,8 +21,15 @@ func (c *Client) Profiles(ctx context.Context, users ...string) ([]wire.Profile,
 }
 
 // Find returns users with words in their names that begin like those of text. limit 0 means wire.MaxFound.
+// To learn whether users may be missing, use FindProfiles.
 func (c *Client) Find(ctx context.Context, text string, limit int) ([]wire.Profile, error) {
 	return profilesOf(c.roundTrip(ctx, &wire.Find{ID: c.newID(), Text: text, Limit: limit}))
+}
+
+// FindProfiles is Find with the whole response. If that is Incomplete, ask the user to type more.
+func (c *Client) FindProfiles(ctx context.Context, f wire.Find) (*wire.Profiles, error) {
+	f.ID = c.newID()
+	return replyAs[*wire.Profiles](c.roundTrip(ctx, &f))
 }
 
 func profilesOf(f wire.ServerFrame, err error) ([]wire.Profile, error) {

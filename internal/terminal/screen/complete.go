@@ -112,7 +112,7 @@ func (m *model) completeUser(typed, prefix string, users []string, usesDirectory
 	}
 	conv, input, column := m.open, m.input.Value(), m.input.Column()
 	return m.request(func(ctx context.Context) answerMsg {
-		found := m.findPeople(ctx, query)
+		found, _ := m.findPeople(ctx, query)
 		return func(m *model) tea.Cmd {
 			m.learn(found...)
 			for _, x := range found {

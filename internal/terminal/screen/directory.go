@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -52,7 +53,9 @@ func (m *model) lookUpSoon(p *panel) tea.Cmd {
 	lookUp := m.request(func(ctx context.Context) answerMsg {
 		found := m.findRooms(ctx, name)
 		if !onlyRooms {
-			found.people = m.findPeople(ctx, name)
+			var remark string
+			found.people, remark = m.findPeople(ctx, name)
+			found.remark = cmp.Or(found.remark, remark)
 		}
 		return whileCurrent(func(m *model) tea.Cmd {
 			m.showMatches(p, found)
@@ -78,12 +81,18 @@ func (m *model) showMatches(p *panel, found matches) {
 
 // findPeople returns the users who match a name, first the one with exactly that username. It ignores errors, because
 // a server may have no directory of users, and the switcher offers the name as typed anyway.
-func (m *model) findPeople(ctx context.Context, name string) []wire.Profile {
-	people, _ := m.client.Find(ctx, name, maxPeople)
+func (m *model) findPeople(ctx context.Context, name string) (people []wire.Profile, remark string) {
+	found, err := m.client.FindProfiles(ctx, wire.Find{Text: name, Limit: maxPeople})
+	if err != nil {
+		return nil, ""
+	}
+	if people = found.Users; found.Incomplete {
+		remark = "Keep typing to find more people."
+	}
 	if i := slices.IndexFunc(people, func(p wire.Profile) bool { return p.User == name }); i > 0 {
 		people[0], people[i] = people[i], people[0]
 	}
-	return people
+	return people, remark
 }
 
 // findRooms returns the first page of the public rooms that match a query, first one with exactly that name.

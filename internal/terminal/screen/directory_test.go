@@ -22,16 +22,19 @@ type fakeDirectory struct {
 	rooms       []wire.Room
 	unreachable []string
 
+	isIncomplete bool // of the users found
+
 	queries  []string
 	settings []wire.Configure
 	deleted  []event.Conv
 }
 
-func (f *fake) Find(_ context.Context, text string, _ int) ([]wire.Profile, error) {
+func (f *fake) FindProfiles(_ context.Context, q wire.Find) (*wire.Profiles, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	differs := func(p wire.Profile) bool { return !strings.HasPrefix(p.User, text) }
-	return slices.DeleteFunc(slices.Clone(f.directory.people), differs), nil
+	differs := func(p wire.Profile) bool { return !strings.HasPrefix(p.User, q.Text) }
+	people := slices.DeleteFunc(slices.Clone(f.directory.people), differs)
+	return &wire.Profiles{Users: people, Incomplete: f.directory.isIncomplete}, nil
 }
 
 func (f *fake) Rooms(_ context.Context, q wire.ListRooms) (*wire.Rooms, error) {
@@ -160,5 +163,15 @@ func TestSwitcherPrefersAnExactName(t *testing.T) {
 			p.keys("enter")
 			p.look(func(m *model) { require.Equal(t, want, m.open, filter) })
 		}
+	})
+}
+
+func TestSwitcherSaysThatPeopleMayBeMissing(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.directory.isIncomplete = true
+		p.join(room)
+		p.keys("ctrl+k", "a")
+		awaitLookUp()
+		require.Contains(t, p.screen(), "Keep typing to find more people.")
 	})
 }

@@ -29,7 +29,7 @@ type clientAPI interface {
 	Thread(ctx context.Context, conv event.Conv, root event.ID) (*wire.Thread, error)
 	Follow(ctx context.Context, conv event.Conv, root event.ID, follow bool) (*wire.Thread, error)
 	Search(context.Context, wire.Search) (*wire.Found, error)
-	Find(ctx context.Context, text string, limit int) ([]wire.Profile, error)
+	FindProfiles(context.Context, wire.Find) (*wire.Profiles, error)
 	Profiles(ctx context.Context, users ...string) ([]wire.Profile, error)
 	UploadFor(context.Context, event.Conv, event.File, io.ReaderAt) (string, error)
 	Download(ctx context.Context, conv event.Conv, id string) (io.ReadCloser, error)
