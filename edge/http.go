@@ -61,7 +61,10 @@ func (s *Server) newGate(page http.Handler) *api.Gate {
 
 func serveLiveness(w http.ResponseWriter, _ *http.Request) { writeStatus(w, http.StatusOK, "alive") }
 
-func (s *Server) serveReadiness(w http.ResponseWriter, _ *http.Request) {
+func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
+	if origin := r.Header.Get("Origin"); origin != "" && s.IsAllowedOrigin(r) {
+		w.Header().Set("Access-Control-Allow-Origin", origin) // a client that has failed over asks before it returns
+	}
 	if err := s.Ready(); err != nil {
 		writeStatus(w, http.StatusServiceUnavailable, err.Error())
 		return
