@@ -3,6 +3,7 @@
 
 import { Connection, RequestError } from './connection.mjs';
 import * as Cursor from './cursor.mjs';
+import { Listeners } from './listeners.mjs';
 import { uuid } from './uuid.mjs';
 
 const PAGE = 200; // events that one answer has at most
@@ -12,7 +13,7 @@ const LATER = new Set(['rate_limited', 'unavailable']);
 
 // system is what the client uses of a browser or of Node.js.
 const system = {
-  WebSocket: globalThis.WebSocket,
+  get WebSocket() { return globalThis.WebSocket; }, // a polyfill may be installed after this module is loaded
   fetch: (...args) => fetch(...args),
   now: () => performance.now(),
   setTimeout: (f, ms) => setTimeout(f, ms),
@@ -20,8 +21,20 @@ const system = {
   random: Math.random,
 };
 
+// originOf returns the HTTP origin of the option `url`. It throws if no connection could ever be made.
+function originOf(url) {
+  try {
+    const { origin } = new URL(url);
+    if (/^(http|ws)s?:/.test(origin)) return origin.replace(/^ws/, 'http');
+  } catch {
+    // The error below says what is right.
+  }
+  throw new TypeError(`url: ${JSON.stringify(url)}: want an http or https URL, such as https://chat.example.net`);
+}
+
 export class Client {
-  #listeners = new Map(); // name -> functions
+  #listeners = new Listeners();
+  #pauses = new Map(); // timer -> function that ends the pause
   #conversations = new Map(); // id -> {id, cursor, isOpen, filling, held, isLeftOut, since}, the latest active last
   #waiting = []; // {resolve, reject}: called with the next welcome, or when the client ends
   #sends = new Map(); // conversation -> promise of the last message
@@ -30,33 +43,48 @@ export class Client {
   #startedAt = 0; // the server's time of the first welcome, while no welcome has been complete
 
   constructor({ url, token, device = '', calls = false, cursors = {}, env = system }) {
+    if (!token || !['string', 'function'].includes(typeof token)) throw new TypeError('token: want a string, or a function that returns one');
     this.env = env;
+    // Private fields cannot be reached through a Proxy, such as Vue's ref.
+    for (const name of Object.getOwnPropertyNames(Client.prototype)) if (name !== 'constructor') this[name] = this[name].bind(this);
+    let hasStarted = false;
     for (const [id, cursor] of Object.entries(cursors)) this.#begin(id, Cursor.parse(cursor));
     this.connection = new Connection({
-      url,
+      url: originOf(url),
       token,
       device,
       calls,
       env,
       cursors: () => this.#hello(),
       on: {
-        state: () => this.#emit('state', { online: this.connection.state === 'online', reason: this.connection.reason }),
+        state: () => hasStarted && this.#emit('state', { online: this.connection.state === 'online', reason: this.connection.reason }),
         welcome: (frame) => this.#welcome(frame),
         frame: (frame) => this.#frame(frame),
+        tokenError: (error) => this.#emit('token_error', error),
         signedOut: (message) => this.#end(new RequestError({ code: 'unauthenticated', message })),
       },
     });
-    this.connection.open();
+    // A client that is closed at once, as in React's strict mode, opens no connection.
+    queueMicrotask(() => {
+      if (!this.#ended) this.connection.open();
+      hasStarted = true;
+    });
   }
 
   // on calls f with each event or other frame of a type, with `state` when the connection changes, and with `ended`.
   on(name, f) {
-    this.#listeners.set(name, [...this.#listeners.get(name) ?? [], f]);
+    this.#listeners.add(name, f);
+    return this;
+  }
+
+  // off removes a listener that `on` has added.
+  off(name, f) {
+    this.#listeners.remove(name, f);
     return this;
   }
 
   #emit(name, value) {
-    for (const f of this.#listeners.get(name) ?? []) f(value);
+    if (!this.#ended) this.#listeners.emit(name, value);
   }
 
   // connected resolves with the welcome of the present connection, or of the next one.
@@ -76,7 +104,11 @@ export class Client {
     if (this.#ended) return;
     this.#ended = error;
     for (const { reject } of this.#waiting.splice(0)) reject(error);
-    this.#emit('ended', error);
+    for (const [timer, resolve] of this.#pauses) {
+      this.env.clearTimeout(timer);
+      resolve();
+    }
+    this.#listeners.emit('ended', error);
   }
 
   // cursors returns what was delivered, by conversation, for the `cursors` of a later client.
@@ -137,8 +169,15 @@ export class Client {
     }
   }
 
-  #pause({ retry_ms: wait = 1000 }) {
-    return new Promise((resolve) => { this.env.setTimeout(resolve, wait); });
+  // pause waits as long as an error asks, or until the client ends.
+  async #pause({ retry_ms: wait = 1000 }) {
+    if (this.#ended) return;
+    let timer;
+    await new Promise((resolve) => {
+      timer = this.env.setTimeout(resolve, wait);
+      this.#pauses.set(timer, resolve);
+    });
+    this.#pauses.delete(timer);
   }
 
   // ---- delivery

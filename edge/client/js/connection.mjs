@@ -52,10 +52,14 @@ export class RequestError extends Error {
 }
 
 export class Connection {
-  // on: { state(), welcome(frame), frame(frame), signedOut(message) }. cursors() returns the cursors of hello, and away() whether
-  // the user is inactive.
+  // on: { state(), welcome(frame), frame(frame), signedOut(message), tokenError?(error) }. token is a string, or a function that
+  // returns one for each connection. cursors() returns the cursors of hello, and away() whether the user is inactive.
   constructor({ url, token, device = '', calls = false, cursors, away = () => false, on, env }) {
-    Object.assign(this, { token, device, calls, cursors, away, on, env });
+    Object.assign(this, { device, calls, cursors, away, on, env });
+    this.getToken = typeof token === 'function' ? token : null;
+    this.token = this.getToken ? '' : token; // of the latest connection
+    this.tokenCall = null; // the call of getToken that the next connection waits for
+    this.asks = new Map(); // AbortController of an unanswered HTTP request -> its timer
     this.places = new Places(url);
     this.clock = new ServerClock();
     this.waits = new Waits(() => env.now());
@@ -83,8 +87,41 @@ export class Connection {
     this.trial = null; // a WebSocket that may replace the event stream
   }
 
+  // Vue wraps only plain objects in a Proxy, through which private methods cannot be called.
+  get [Symbol.toStringTag]() {
+    return 'Connection';
+  }
+
   open() {
     this.#drop('reconnecting');
+    if (this.getToken) this.#renewToken();
+    else this.#dial();
+  }
+
+  // renewToken gets a token before it connects, because the server waits only briefly for hello.
+  async #renewToken() {
+    const call = {};
+    this.tokenCall = call;
+    const fail = (error) => {
+      if (this.tokenCall !== call) return;
+      this.#retry(`token: ${error?.message ?? error}`);
+      this.on.tokenError?.(error);
+    };
+    this.#timer('answer', ANSWER_WITHIN, () => fail(new Error(`the function has not returned within ${ANSWER_WITHIN / 1000} s`)));
+    let token;
+    try {
+      token = await this.getToken.call(undefined);
+      if (typeof token !== 'string' || token === '') throw new TypeError('the function must return a non-empty string');
+    } catch (error) {
+      fail(error);
+      return;
+    }
+    if (this.tokenCall !== call) return;
+    this.token = token;
+    this.#dial();
+  }
+
+  #dial() {
     let socket;
     try {
       socket = new Transport(this.places.at.url, this.env);
@@ -121,6 +158,10 @@ export class Connection {
   close() {
     this.#drop('signed out');
     this.state = 'closed';
+    for (const [limit, timer] of this.asks) {
+      this.env.clearTimeout(timer);
+      limit.abort();
+    }
   }
 
   // network records whether this device has a network. Without one, the connection ends at once instead of after a ping, and
@@ -179,15 +220,18 @@ export class Connection {
   }
 
   #request(frame) {
+    return new Promise((resolve, reject) => { this.#call(frame, resolve, reject); });
+  }
+
+  // call sends a request. One of the functions receives the outcome before any later frame is handled.
+  #call(frame, resolve, reject) {
     const id = this.nextId++;
-    return new Promise((resolve, reject) => {
-      this.requests.set(id, { resolve, reject });
-      if (frame.t === 'send') {
-        this.sends.set(id, this.env.now());
-        if (this.sends.size === 1) this.#watchSends();
-      }
-      this.socket.send(JSON.stringify({ ...frame, id }));
-    });
+    this.requests.set(id, { resolve, reject });
+    if (frame.t === 'send') {
+      this.sends.set(id, this.env.now());
+      if (this.sends.size === 1) this.#watchSends();
+    }
+    this.socket.send(JSON.stringify({ ...frame, id }));
   }
 
   // watchSends starts to measure the silence anew, if a send is unanswered. A node answers a ping at once, also while the send
@@ -204,16 +248,20 @@ export class Connection {
     });
   }
 
-  async #hello() {
+  #hello() {
     this.greeted = true;
     this.waits.noteActive(this.away());
-    try {
-      this.#online(await this.#request({ t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening() }));
-    } catch (error) {
-      if (SIGN_IN_CODES.has(error.code) && this.places.away && isCookie(this.token)) this.#wait(`this browser is not signed in to ${this.places.at.name}`);
-      else if (SIGN_IN_CODES.has(error.code)) this.#signOut(error.message);
-      else if (error.code !== 'lost') this.#wait(error.message, error.retry_ms, error.code);
-    }
+    const hello = { t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening() };
+    this.#call(hello, (welcome) => this.#online(welcome), (error) => this.#refused(error));
+  }
+
+  // refused handles the error that answers hello. A token function gets a second chance: it may have returned an old token.
+  #refused({ code, message, retry_ms: retryMs }) {
+    if (code === 'lost') return;
+    if (!SIGN_IN_CODES.has(code)) this.#wait(message, retryMs, code);
+    else if (this.places.away && isCookie(this.token)) this.#wait(`this browser is not signed in to ${this.places.at.name}`);
+    else if (code === 'unauthenticated' && this.getToken && ++this.refusals === 1) this.#retry(message, retryMs, code);
+    else this.#signOut(message);
   }
 
   #receive(frame) {
@@ -300,9 +348,11 @@ export class Connection {
   }
 
   // ask returns the answer of a place to an HTTP request, or null. In the mode no-cors, the browser only reports that there was one.
-  async #ask(path, place = this.places.own, mode = place === this.places.own ? 'same-origin' : 'no-cors', credentials = 'same-origin') {
+  async #ask(path, place = this.places.own, mode = place === this.places.own ? 'cors' : 'no-cors', credentials = 'same-origin') {
+    if (this.state === 'closed') return null;
     const limit = new AbortController();
     const timer = this.env.setTimeout(() => limit.abort(), ANSWER_WITHIN);
+    this.asks.set(limit, timer);
     try {
       const answer = await this.env.fetch(new URL(path, place.url).href, { signal: limit.signal, cache: 'no-store', mode, credentials });
       return answer.status < 500 ? await answer.json().catch(() => ({})) : null;
@@ -310,6 +360,7 @@ export class Connection {
       return null;
     } finally {
       this.env.clearTimeout(timer);
+      this.asks.delete(limit);
     }
   }
 
@@ -413,6 +464,10 @@ export class Connection {
       this.#signOut(reason || 'this session was signed out');
       return;
     }
+    if (code === TOKEN_CLOSE && this.state === 'online' && this.getToken) {
+      this.#retry(reason || 'the token has expired', this.env.now() - this.since > RETRY_FIRST ? 0 : undefined);
+      return;
+    }
     // Before welcome, the first such close may mean that hello was late, for example because the device slept.
     if (code === TOKEN_CLOSE && (this.state === 'online' || ++this.refusals > 1)) {
       this.#signOut(reason || 'the token has expired');
@@ -427,14 +482,19 @@ export class Connection {
     this.on.signedOut(message);
   }
 
-  // wait connects again after retryMs, the delay that the server has sent. Without it, the delay grows with the time since the
+  // wait is retry after a failure that counts against the place.
+  #wait(reason, retryMs, code) {
+    if (!this.offline) this.places.failed();
+    this.#retry(reason, retryMs, code);
+  }
+
+  // retry connects again after retryMs, the delay that the server has sent. Without it, the delay grows with the time since the
   // connection was lost.
-  #wait(reason, retryMs, code = '') {
+  #retry(reason, retryMs, code = '') {
     if (this.state === 'online') this.lostAt = null;
     this.lostAt ??= this.env.now();
     this.waits.noteActive(this.away());
     this.#drop(reason);
-    if (!this.offline) this.places.failed();
     const most = Math.min(RETRY_LONGEST, Math.max(RETRY_FIRST, RETRY_SHARE * (this.env.now() - this.lostAt)));
     const delay = retryMs ?? (most / 2) * (1 + this.env.random());
     this.reason = this.offline ? 'this device is offline' : reason;
@@ -449,7 +509,7 @@ export class Connection {
   #drop(reason) {
     for (const name of [...this.timers.keys()]) this.#clear(name);
     const { socket, trial } = this;
-    this.socket = this.trial = null;
+    this.socket = this.trial = this.tokenCall = null;
     trial?.close();
     this.greeted = false;
     this.state = 'connecting'; // before the requests are rejected

@@ -250,9 +250,10 @@ export interface Outage {
 }
 
 export interface Options {
-  /** The base URL of a node or region, such as https://chat.example.net. */
+  /** The base URL of a node or region, such as https://chat.example.net. Its path is ignored. */
   url: string;
-  token: string;
+  /** A token, or a function that returns one. The function is called for each connection, and when the token has expired. */
+  token: string | (() => string | Promise<string>);
   /** The device name to report to the server. */
   device?: string;
   /** Receive `signal` frames. */
@@ -269,15 +270,24 @@ export interface State {
 
 /** Receives each event once and in order, and sends each message once, across reconnects and region changes. */
 export class Client {
+  /** Starts to connect. Throws a `TypeError` if `url` or `token` could never work. */
   constructor(options: Options);
+  readonly connection: Connection;
   on(name: 'event', f: (event: Event) => void): this;
   on(name: 'thread_mark', f: (mark: ThreadMark) => void): this;
   on(name: 'signal', f: (signal: SignalNotice) => void): this;
   on(name: 'state', f: (state: State) => void): this;
   /** The client will not reconnect: it was closed, or the server rejected its token. */
   on(name: 'ended', f: (reason: RequestError) => void): this;
+  on(name: 'welcome', f: (welcome: Welcome) => void): this;
+  /** A listener has thrown or rejected. Delivery continues. */
+  on(name: 'listener_error', f: (error: unknown) => void): this;
+  /** The `token` function has failed. The client will call it again. */
+  on(name: 'token_error', f: (error: unknown) => void): this;
   /** Other frames that the server pushes, by type, such as `conversation`, `mark` and `presence`. */
   on(name: string, f: (frame: any) => void): this;
+  /** Removes a listener. */
+  off(name: string, f: (value: any) => void): this;
   /** Resolves with `welcome` once the client is connected. */
   connected(): Promise<Welcome>;
   /** Sends a message and retries until the server acknowledges it. Messages of one conversation keep their order. */
@@ -314,7 +324,72 @@ export class Client {
   cursors(): Record<string, string>;
   /** What is unavailable on this connection. It changes with `welcome` and `outage`. */
   outage(): Outage;
+  /** Ends the client for good. Unanswered calls fail. It is idempotent. */
   close(): void;
+}
+
+export interface ConnectionOptions extends Pick<Options, 'url' | 'token' | 'device' | 'calls'> {
+  /** Returns the cursors for the next `hello`. */
+  cursors(): Record<string, string>;
+  /** Reports whether the user is inactive. */
+  away?(): boolean;
+  on: {
+    state(): void;
+    welcome(frame: Welcome): void;
+    /** Receives the frames that the server pushes. */
+    frame(frame: Frame): void;
+    signedOut(message: string): void;
+    tokenError?(error: unknown): void;
+  };
+  /** The platform's network, timers and monotonic clock. */
+  env: {
+    WebSocket?: new (url: string, protocol: string) => unknown;
+    fetch(url: string, init: any): Promise<any>;
+    now(): number;
+    setTimeout(f: () => void, ms: number): unknown;
+    clearTimeout(timer: any): void;
+    random(): number;
+  };
+}
+
+/** A session that reconnects and fails over. Unlike `Client`, it doesn't order events or resend messages. */
+export class Connection {
+  constructor(options: ConnectionOptions);
+  readonly state: 'connecting' | 'online' | 'waiting' | 'closed';
+  /** Why the latest connection failed or ended. */
+  readonly reason: string;
+  /** The latest `welcome`. */
+  readonly welcome: Welcome | null;
+  /** The token of the latest connection. */
+  readonly token: string;
+  readonly hasOutage: boolean;
+  open(): void;
+  close(): void;
+  /** Skips the delay before the next attempt to connect. */
+  retryNow(): void;
+  /** Tells the connection whether the device has a network. */
+  network(isAvailable: boolean): void;
+  /** Pings the server, to detect a connection that was lost while the device slept. */
+  check(): void;
+  /** Fails with the code `lost` if disconnected. */
+  request(frame: Frame): Promise<any>;
+  post(frame: Frame): boolean;
+}
+
+/** A position in a conversation: the last `seq` from each origin. */
+export type Cursor = Map<string, number>;
+
+export namespace Cursor {
+  function parse(text?: string): Cursor;
+  function format(cursor: Cursor): string;
+  /** Reports whether a cursor covers an event. */
+  function has(cursor: Cursor, event: { origin: string; seq: number }): boolean;
+  /** Reports whether `a` covers all that `b` does. */
+  function covers(a: Cursor, b: Cursor): boolean;
+  /** The number of events after `a`, up to `b`. */
+  function count(a: Cursor, b: Cursor): number;
+  /** The cursor that covers both. */
+  function max(a: Cursor, b: Cursor): Cursor;
 }
 
 export class RequestError extends Error {

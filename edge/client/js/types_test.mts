@@ -1,6 +1,6 @@
 // Programs that must compile, and others that must not: `make check-types`.
 
-import { Client, compare, idOf, type Event, type Sent } from 'parley-client';
+import { Client, Connection, Cursor, compare, idOf, type Event, type Sent } from 'parley-client';
 import { attach, warningText } from 'parley-client/e2e';
 import { fileStore } from 'parley-client/e2e/file-store';
 
@@ -27,6 +27,14 @@ console.log(ice.servers[0].urls, ice.expires.toFixed());
 await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.
 await client.request({ conv: sent.conv });
+
+const renewing = new Client({ url: 'http://127.0.0.1:8080', token: async () => 'secret' });
+renewing.on('listener_error', console.error).off('listener_error', console.error);
+const connection: Connection = renewing.connection;
+const head: Cursor = Cursor.parse(room.head);
+console.log(connection instanceof Connection, connection.welcome?.user, Cursor.has(head, sent));
+// @ts-expect-error A token is a string.
+new Client({ url: 'http://127.0.0.1:8080', token: () => 7 });
 
 const e2e = await attach(client, fileStore('keys'));
 await client.send((await e2e.seal({ conv: (await e2e.createDirect('bob')).id, text: 'hello' })).frame);

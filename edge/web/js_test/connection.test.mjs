@@ -170,7 +170,8 @@ async function away() {
   t.connection = new Connection({
     url: 'https://us-east.test', token: 'token', cursors: () => ({}),
     on: { state: () => {}, welcome: () => {}, frame: () => {}, signedOut: () => {} },
-    env: { ...time.env(), WebSocket: net.FakeSocket, fetch: async (url) => {
+    env: { ...time.env(), WebSocket: net.FakeSocket, fetch: async (url, { mode }) => {
+      if (mode === 'same-origin') throw new TypeError('Failed to fetch'); // as for a page of another origin
       if (url === 'https://eu-west.test/v1/locate') await new Promise((resolve) => { time.env().setTimeout(resolve, t.distance); });
       if (url.endsWith('/v1/locate')) return { status: 200, json: async () => REGIONS };
       assert.equal(url, 'https://us-east.test/readyz');

@@ -35,6 +35,7 @@ test('a program gets the events of a hidden conversation since its first welcome
   const [time, net, delivered] = [new FakeTime(), sockets(), []];
   const env = { ...time.env(), WebSocket: net.FakeSocket, fetch: async () => { throw new Error('nobody there'); } };
   const client = new Client({ url: 'https://parley.test', token: 'secret', env });
+  await settle();
   client.on('event', ({ seq }) => delivered.push(seq));
   net.last().open();
   await net.last().answer('hello', welcome({ conversations: [], incomplete: true, now: 25 }));
