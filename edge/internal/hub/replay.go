@@ -202,6 +202,10 @@ func (s *Subscriber) nextReplayLocked() (event.Conv, *replayPosition) {
 			i++
 			continue
 		}
+		if p.announcement != nil && p.stopAt == nil { // a new conversation, which has no events before its announcement
+			s.queue.Send(p.announcement)
+			p.announcement = nil
+		}
 		lc := s.hub.conversations[id]
 		if lc == nil || p.stopAt != nil ||
 			p.cursor.Count(lc.head) <= uint64(knob.ReplayedEvents.Or(maxReplayedEvents)) {

@@ -1,0 +1,46 @@
+package edge
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A session that has fallen behind still learns of a new room before the room's first event.
+func TestSlowClientLearnsOfNewRooms(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		const messages = 100 // more than a session queues and writes at a time
+		n := startPipes(t, func(c *Config) { c.MaxQueuedEvents = 16 })
+		ben, _ := n.connect("ben")
+		ann, _ := n.connect("ann")
+		busy := ann.room(ben)
+		go func() {
+			for i := range messages {
+				ann.say(busy, fmt.Sprint(i))
+			}
+		}()
+		texts(ann, messages)
+		require.Equal(t, 1, n.behind())
+		ann.send(&wire.Create{ID: 1000, Kind: event.ConvRoom, Name: "new", Members: []string{"ben"}})
+		var room event.Conv
+		for isCreated := false; !isCreated; {
+			if e, ok := ann.read().(*wire.Event); ok {
+				room, isCreated = e.Event.Conv, true
+			}
+		}
+		for {
+			switch f := ben.read().(type) {
+			case *wire.Conversation:
+				require.Equal(t, room, f.ID)
+				return
+			case *wire.Event:
+				require.Equal(t, busy, f.Event.Conv, "the announcement comes first")
+			}
+		}
+	})
+}
