@@ -33,11 +33,9 @@ type Client struct {
 	user               string         // this user, as the server knows them
 	tasks              []*catchUpTask // waiting tasks
 	taskRequests       int            // number of unanswered requests of tasks
-	hasConnectedBefore bool           // an earlier connection had a welcome
-	firstWelcomeStamp  event.Stamp    // of the latest event in the first welcome
+	hasConnectedBefore bool           // an earlier connection had a welcome, perhaps that of an earlier client
 	isListed           bool           // all conversations are listed on this connection
 	isIncomplete       bool           // this connection lacks the conversations of a part of the region
-	hasListedOnce      bool           // all were listed on an earlier connection, so the user has joined each unknown conversation since
 
 	ids    atomic.Uint64
 	runner atomic.Value // the goroutineID of run
@@ -57,6 +55,9 @@ type Client struct {
 	// Only the goroutine of run changes convs, and delivered, isStartKnown and hasLeft of each conversation. It holds
 	// mu for that, and reads them without.
 	convs map[event.Conv]*conversation
+	// The same applies to these.
+	horizon  horizon
+	handling *event.Event // the event that Handlers.Event is receiving, or nil
 }
 
 // New starts a client. It connects in the background. Close ends it.
@@ -80,9 +81,7 @@ func New(cfg Config) (*Client, error) {
 
 		patience: minPatience, dialPatience: minPatience,
 	}
-	for conv, cursor := range cfg.Cursors {
-		c.convs[conv] = &conversation{id: conv, delivered: cursor, isStartKnown: true}
-	}
+	c.restore(cfg.Cursors, cfg.Resume)
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	if cfg.HandlersFor != nil {
 		c.cfg.Handlers = cfg.HandlersFor(c)
@@ -149,10 +148,15 @@ func (c *Client) RetryNow() {
 	}
 }
 
-// Cursors returns the cursors of the events that were delivered, by conversation. Pass them to Config.Cursors later.
+// Cursors returns the cursors of the events that were delivered, by conversation, for Config.Cursors. In
+// Handlers.Event they exclude the present event. Prefer ResumeState, which also covers new conversations.
 func (c *Client) Cursors() map[event.Conv]event.Cursor {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return c.cursorsLocked()
+}
+
+func (c *Client) cursorsLocked() map[event.Conv]event.Cursor {
 	out := make(map[event.Conv]event.Cursor, len(c.convs))
 	for conv, s := range c.convs {
 		if s.isStartKnown && !s.hasLeft {

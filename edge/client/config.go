@@ -32,7 +32,10 @@ type Config struct {
 	Device string
 	// Calls asks for the signals of other clients: see Client.Signal.
 	Calls bool
-	// Cursors are the events that the application has, from an earlier call of Client.Cursors.
+	// Resume is where delivery continues, from Client.ResumeState of an earlier client of the same user.
+	Resume ResumeState
+	// Cursors are the events that the application has, from an earlier call of Client.Cursors, in place of Resume. Other
+	// conversations begin after their head, even if they are new.
 	Cursors map[event.Conv]event.Cursor
 	// Handlers receive events and other notifications.
 	Handlers Handlers
@@ -106,6 +109,9 @@ func (cfg *Config) setDefaults() error {
 		return fmt.Errorf("client: URLs: %w", err)
 	}
 	cfg.URLs = urls
+	if len(cfg.Cursors) > 0 && (len(cfg.Resume.cursors) > 0 || cfg.Resume.isSet()) {
+		return errors.New("client: Resume, Cursors: want only one of them")
+	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}

@@ -84,11 +84,23 @@ func (c *Client) handleHead(info *wire.Conversation) {
 		c.update(s, s.delivered, false)
 	case c.wasMissed(info):
 		s.delivered = s.live
+	case len(s.heldEvents) > 0: // they are new, even if the head covers them
+		c.update(s, s.beforeHeld(info.Head), false)
 	default:
 		s.mayHaveGaps = true
 		c.update(s, info.Head, false)
 	}
 	c.startCatchUp(s)
+}
+
+// beforeHeld returns the part of a cursor that covers no held event.
+func (s *conversation) beforeHeld(cursor event.Cursor) event.Cursor {
+	for _, e := range s.heldEvents {
+		if cursor.Get(e.Origin) >= e.Seq {
+			cursor = cursor.With(e.Origin, e.Seq-1)
+		}
+	}
+	return cursor
 }
 
 // handleGap handles a gap frame: the live stream of a conversation continues after a head, and the events before it
@@ -107,7 +119,8 @@ func (c *Client) handleEvent(e *event.Event) {
 	s := c.conversation(e.Conv)
 	if !s.isLiveKnown && s.live.Get(e.Origin) == 0 {
 		s.live = s.live.With(e.Origin, e.Seq-1)
-		if s.mayHaveGaps || !s.isStartKnown && !c.hasConnectedBefore {
+		// During the list it is an old conversation, whose cursor needs the other origins too.
+		if s.mayHaveGaps || !s.isStartKnown && !c.hasConnectedBefore && c.isListed {
 			s.mayHaveGaps = true
 			c.update(s, s.delivered.With(e.Origin, e.Seq-1), false)
 		}
@@ -144,6 +157,8 @@ func (c *Client) deliver(s *conversation, e *event.Event) {
 	}
 	s.stamps[e.Origin] = e.Stamp
 	if h := c.cfg.Handlers.Event; h != nil {
+		c.setHandling(e)
+		defer c.setHandling(nil)
 		h(e)
 	}
 	s.mayHaveGaps = s.mayHaveGaps && !s.isLiveKnown
@@ -160,7 +175,8 @@ func (c *Client) namesSelf(e *event.Event) bool {
 // first, as many as fit into maxBytes. The other conversations catch up through list and history.
 func (c *Client) resume(maxBytes int) []wire.ConvCursor {
 	c.tasks, c.taskRequests = nil, 0
-	c.hasListedOnce, c.isListed = c.hasListedOnce || c.isListed && !c.isIncomplete, false
+	c.completeHorizon()
+	c.isListed = false
 	var out []wire.ConvCursor
 	for _, s := range c.latestFirst() {
 		s.live, s.isLiveKnown, s.mayHaveGaps, s.catchUp = nil, false, false, catchUp{}

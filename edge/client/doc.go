@@ -14,10 +14,11 @@
 //
 // # Left to others
 //
-// Nothing is stored on disk: the application saves Cursors and passes them to the next Config. A conversation without a
-// cursor begins after the head that the server reports, which Handlers.Conversation receives, or with the first live
-// event of each origin before that. Use History for earlier events. Requests other than messages are not repeated. Two
-// events with the same From and Key are one message that two regions have accepted; the application must merge them.
+// Nothing is stored on disk: the application saves ResumeState and passes it to the next Config. Without that, a
+// conversation begins after the head that the server reports, which Handlers.Conversation receives, or with the first
+// live event of each origin before that. Use History for earlier events. Requests other than messages are not
+// repeated. Two events with the same From and Key are one message that two regions have accepted; the application must
+// merge them.
 //
 // # Edge cases and reasons
 //

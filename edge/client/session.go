@@ -6,7 +6,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/event"
 )
 
 // startSession starts a session: it calls the handlers first, and then wakes callers of Connected.
@@ -14,18 +13,13 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 	c.user, c.isIncomplete = w.User, w.Incomplete
 	c.mu.Lock()
 	c.queue.outage.Incomplete = w.Incomplete
-	c.waits.noteWelcome(w.Node, !c.hasConnectedBefore, time.Now())
+	c.waits.noteWelcome(w.Node, c.waits.firstAt.IsZero(), time.Now())
 	c.mu.Unlock()
-	if w.Incomplete && !c.hasConnectedBefore { // the missing conversations may have later events than the listed ones
-		c.firstWelcomeStamp = event.Stamp{TS: w.Now}
-	}
+	c.setHorizon(w)
 	if h := c.cfg.Handlers.State; h != nil {
 		h(State{URL: url, Welcome: w})
 	}
 	for _, info := range w.Conversations {
-		if info.Last != nil && !c.hasConnectedBefore && info.Last.Stamp.CompareTime(c.firstWelcomeStamp) > 0 {
-			c.firstWelcomeStamp = info.Last.Stamp
-		}
 		c.handleConversation(info)
 	}
 	if w.More {
