@@ -2,13 +2,12 @@
 // changes of region.
 
 import { Connection, RequestError } from './connection.mjs';
-import * as Cursor from './cursor.mjs';
+import { Delivery } from './delivery.mjs';
 import { Listeners } from './listeners.mjs';
+import { Requests } from './requests.mjs';
+import { SessionState } from './session_state.mjs';
 import { uuid } from './uuid.mjs';
 
-const PAGE = 200; // events that one answer has at most
-const HELLO_BYTES = 200_000; // of cursors, which leaves room for a token in a frame
-const CURSOR_EXTRA = 48; // bytes of an entry of hello besides the cursor
 const LATER = new Set(['rate_limited', 'unavailable']);
 
 // system is what the client uses of a browser or of Node.js.
@@ -35,31 +34,34 @@ function originOf(url) {
 export class Client {
   #listeners = new Listeners();
   #pauses = new Map(); // timer -> function that ends the pause
-  #conversations = new Map(); // id -> {id, cursor, isOpen, filling, held, isLeftOut, since}, the latest active last
+  #delivery;
+  #session = new SessionState();
   #waiting = []; // {resolve, reject}: called with the next welcome, or when the client ends
   #sends = new Map(); // conversation -> promise of the last message
   #ended = null; // an error
-  #hasResumed = false; // there was a welcome
-  #startedAt = 0; // the server's time of the first welcome, while no welcome has been complete
 
-  constructor({ url, token, device = '', calls = false, cursors = {}, env = system }) {
+  constructor({ url, token, device = '', calls = false, cursors, resume, env = system }) {
+    if (resume && cursors) throw new TypeError('resume, cursors: want only one of them');
+    if (resume && typeof resume.cursors !== 'object') throw new TypeError('resume: want a result of resumeState()');
     if (!token || !['string', 'function'].includes(typeof token)) throw new TypeError('token: want a string, or a function that returns one');
     this.env = env;
     // Private fields cannot be reached through a Proxy, such as Vue's ref.
     for (const name of Object.getOwnPropertyNames(Client.prototype)) if (name !== 'constructor') this[name] = this[name].bind(this);
     let hasStarted = false;
-    for (const [id, cursor] of Object.entries(cursors)) this.#begin(id, Cursor.parse(cursor));
+    this.#delivery = new Delivery(resume ?? { cursors }, (name, frame) => this.#pass(name, frame));
     this.connection = new Connection({
       url: originOf(url),
       token,
       device,
       calls,
       env,
-      cursors: () => this.#hello(),
+      cursors: () => this.#delivery.hello(),
+      away: () => this.#session.isAway,
       on: {
         state: () => hasStarted && this.#emit('state', { online: this.connection.state === 'online', reason: this.connection.reason }),
         welcome: (frame) => this.#welcome(frame),
         frame: (frame) => this.#frame(frame),
+        answer: (frame) => this.#delivery.answer(frame),
         tokenError: (error) => this.#emit('token_error', error),
         signedOut: (message) => this.#end(new RequestError({ code: 'unauthenticated', message })),
       },
@@ -111,9 +113,14 @@ export class Client {
     this.#listeners.emit('ended', error);
   }
 
+  // resumeState returns what was delivered, for the `resume` of a later client. In a listener, it includes the present event.
+  resumeState() {
+    return this.#delivery.state();
+  }
+
   // cursors returns what was delivered, by conversation, for the `cursors` of a later client.
   cursors() {
-    return Object.fromEntries([...this.#conversations].map(([id, { cursor }]) => [id, Cursor.format(cursor)]));
+    return this.#delivery.state().cursors;
   }
 
   // outage returns what is unavailable while a part of the region is down.
@@ -125,10 +132,13 @@ export class Client {
   // request sends any frame of the protocol that has an answer, and resolves with that. It waits for a connection, and as long as
   // the server asks where there were too many. After a lost connection it fails with the code `lost`: the outcome is unknown.
   async request(frame) {
+    this.#session.sending(frame);
     for (;;) {
       await this.connected();
       try {
-        return await this.connection.request(frame);
+        const answer = await this.connection.request(frame);
+        this.#session.accepted(frame);
+        return answer;
       } catch (error) {
         if (error.code !== 'rate_limited') throw error;
         await this.#pause(error);
@@ -136,8 +146,10 @@ export class Client {
     }
   }
 
-  // post sends a frame without an answer, such as `typing`. It returns false if there is no connection.
+  // post sends a frame without an answer, such as `typing`. It returns false if there is no connection. A `mark` is repeated
+  // with each connection until the server has it.
   post(frame) {
+    this.#session.sending(frame);
     return this.connection.post(frame);
   }
 
@@ -180,109 +192,22 @@ export class Client {
     this.#pauses.delete(timer);
   }
 
-  // ---- delivery
-
-  #begin(id, cursor, isOpen = false) {
-    const c = { id, cursor, isOpen, filling: false, held: [], isLeftOut: false, since: 0 };
-    this.#conversations.set(id, c);
-    return c;
-  }
-
-  // hello returns the cursors to resume from, the latest active first, as many as fit.
-  #hello() {
-    const out = {};
-    let room = HELLO_BYTES;
-    for (const c of [...this.#conversations.values()].reverse()) {
-      const cursor = Cursor.format(c.cursor);
-      room -= cursor.length + CURSOR_EXTRA;
-      c.isLeftOut = room < 0;
-      c.isOpen = false;
-      c.held = [];
-      if (!c.isLeftOut) out[c.id] = cursor;
-    }
-    return out;
-  }
-
   #welcome(welcome) {
-    const known = [...this.#conversations.values()];
-    for (const about of [...welcome.conversations].reverse()) {
-      if (this.#conversations.has(about.id)) continue;
-      // One that the user has joined while there was no connection begins with what they have not read. One that an outage has
-      // hidden since the first welcome begins there.
-      const isMissed = this.#hasResumed && (about.last?.ts ?? Infinity) >= this.#startedAt;
-      const c = this.#begin(about.id, Cursor.parse(isMissed ? about.read : about.head));
-      if (!isMissed) continue;
-      c.since = this.#startedAt;
-      this.#fill(c);
-    }
-    if (!welcome.incomplete) this.#startedAt = 0;
-    else if (!this.#hasResumed) this.#startedAt = welcome.now;
-    this.#hasResumed = true;
-    for (const c of known) if (c.isLeftOut) this.#fill(c);
+    const requests = new Requests(this.connection, (ms) => this.#pause({ retry_ms: ms }));
+    this.#delivery.welcome(welcome, requests);
+    this.#session.restore(this.connection, requests);
     for (const { resolve } of this.#waiting.splice(0)) resolve(welcome);
     this.#emit('welcome', welcome);
   }
 
   #frame(frame) {
-    const c = this.#conversations.get(frame.conv ?? frame.id);
-    if (frame.t === 'event') {
-      this.#event(c ?? this.#meet(frame), frame);
-      return;
-    }
-    if (frame.t === 'gap' && c) this.#fill(c);
-    else if (frame.t === 'conversation' && !c) this.#begin(frame.id, Cursor.parse(frame.head));
-    else if (frame.t === 'conversation' && !Cursor.covers(c.cursor, Cursor.parse(frame.head))) this.#fill(c);
-    else if (frame.t === 'error' && frame.code === 'not_found' && c) this.#conversations.delete(c.id);
-    this.#emit(frame.t, frame);
+    this.#delivery.frame(frame);
+    if (frame.t !== 'event') this.#pass(frame.t, frame);
   }
 
-  // meet begins a conversation that an event alone has told of: each origin begins with its first event. For the next connection the
-  // head says where the others are.
-  #meet({ conv, origin, seq }) {
-    const c = this.#begin(conv, new Map([[origin, seq - 1]]), true);
-    this.connection.request({ t: 'info', conv }).then(({ head }) => {
-      for (const [other, last] of Cursor.parse(head)) if (!c.cursor.has(other)) c.cursor.set(other, last);
-    }, () => {}); // the connection was lost, or the user has left
-    return c;
-  }
-
-  #event(c, event) {
-    const next = (c.cursor.get(event.origin) ?? (c.isOpen ? event.seq - 1 : 0)) + 1;
-    if (event.seq < next) return; // delivered before
-    if (c.filling || event.seq > next) {
-      c.held.push(event);
-      this.#fill(c);
-      return;
-    }
-    this.#deliver(c, event);
-  }
-
-  #deliver(c, event) {
-    c.cursor.set(event.origin, event.seq);
-    this.#conversations.delete(c.id);
-    this.#conversations.set(c.id, c);
-    if (event.ts < c.since) return; // from before this client started
-    this.#emit('event', event);
-  }
-
-  // fill reads the events that were missed from history, and delivers them before those that came meanwhile.
-  async #fill(c) {
-    if (c.filling) return;
-    c.filling = true;
-    try {
-      for (let more = true; more;) {
-        const page = await this.request({ t: 'history', conv: c.id, after: Cursor.format(c.cursor), limit: PAGE });
-        for (const event of page.events) if (!Cursor.has(c.cursor, event)) this.#deliver(c, event);
-        more = page.more && page.events.length > 0;
-      }
-      c.filling = false;
-      c.since = 0;
-      for (const event of c.held.splice(0)) if (!Cursor.has(c.cursor, event)) this.#deliver(c, event);
-    } catch (error) {
-      c.filling = false;
-      if (error.code === 'not_found') this.#conversations.delete(c.id);
-      else if (error.code === 'unavailable') this.#pause(error).then(() => this.#fill(c));
-      // After a lost connection, the next one begins at the cursor.
-    }
+  // pass hands a frame to the application.
+  #pass(name, frame) {
+    this.#session.received(frame, this.connection.welcome?.user);
+    this.#emit(name, frame);
   }
 }

@@ -52,8 +52,8 @@ export class RequestError extends Error {
 }
 
 export class Connection {
-  // on: { state(), welcome(frame), frame(frame), signedOut(message), tokenError?(error) }. token is a string, or a function that
-  // returns one for each connection. cursors() returns the cursors of hello, and away() whether the user is inactive.
+  // on: { state(), welcome(frame), frame(frame), answer?(frame), signedOut(message), tokenError?(error) }. token is a string, or a
+  // function that returns one for each connection. cursors() returns the cursors of hello, and away() whether the user is inactive.
   constructor({ url, token, device = '', calls = false, cursors, away = () => false, on, env }) {
     Object.assign(this, { device, calls, cursors, away, on, env });
     this.getToken = typeof token === 'function' ? token : null;
@@ -285,6 +285,7 @@ export class Connection {
       return;
     }
     this.requests.delete(frame.re);
+    this.on.answer?.(frame);
     if (frame.t === 'error') request.reject(new RequestError(frame));
     else request.resolve(frame);
   }

@@ -258,8 +258,19 @@ export interface Options {
   device?: string;
   /** Receive `signal` frames. */
   calls?: boolean;
-  /** Where to resume: the result of `client.cursors()` from a previous client. */
+  /** Where to resume: the result of `client.resumeState()` from a previous client of the same user. */
+  resume?: ResumeState;
+  /** The result of `client.cursors()`, in place of `resume`. Conversations without a cursor start at their end. */
   cursors?: Record<string, string>;
+}
+
+/** What a client has delivered. Save it as JSON, and pass it on unchanged. The Go client has the same format. */
+export interface ResumeState {
+  cursors: Record<string, string>;
+  /** A conversation without a cursor is new, and starts with the user's join. */
+  complete?: boolean;
+  /** Without `complete`, such a conversation starts after this time, which is the server's. */
+  since?: { ts: number; n: number };
 }
 
 export interface State {
@@ -318,9 +329,11 @@ export class Client {
   request(frame: { t: 'ban' | 'unban'; conv: string; user: string }): Promise<Frame>;
   /** Sends a request and resolves with its response. After a lost connection it fails with the code `lost`: the outcome is unknown. */
   request(frame: Frame): Promise<any>;
-  /** Sends a frame that has no response, such as `typing`. Returns false if disconnected. */
+  /** Sends a frame that has no response, such as `typing`. Returns false if disconnected; a `mark` is then sent later. */
   post(frame: Frame): boolean;
-  /** The current position in each conversation. Pass it as `cursors` to resume later. */
+  /** What was delivered, including the event that a listener is handling. Pass it as `resume` to a later client. */
+  resumeState(): ResumeState;
+  /** The current position in each conversation. Unlike `resumeState`, it doesn't cover conversations that begin later. */
   cursors(): Record<string, string>;
   /** What is unavailable on this connection. It changes with `welcome` and `outage`. */
   outage(): Outage;
@@ -338,6 +351,8 @@ export interface ConnectionOptions extends Pick<Options, 'url' | 'token' | 'devi
     welcome(frame: Welcome): void;
     /** Receives the frames that the server pushes. */
     frame(frame: Frame): void;
+    /** Receives each response, before any later frame. */
+    answer?(frame: Frame): void;
     signedOut(message: string): void;
     tokenError?(error: unknown): void;
   };

@@ -28,7 +28,7 @@ await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.
 await client.request({ conv: sent.conv });
 
-const renewing = new Client({ url: 'http://127.0.0.1:8080', token: async () => 'secret' });
+const renewing = new Client({ url: 'http://127.0.0.1:8080', token: async () => 'secret', resume: client.resumeState() });
 renewing.on('listener_error', console.error).off('listener_error', console.error);
 const connection: Connection = renewing.connection;
 const head: Cursor = Cursor.parse(room.head);

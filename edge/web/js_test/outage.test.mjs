@@ -47,6 +47,7 @@ test('a program gets the events of a hidden conversation since its first welcome
   net.last().open();
   await net.last().answer('hello', welcome({ conversations: [conversation({ last: events[2] })] }));
   await settle();
-  await net.last().answer('history', { t: 'page', conv: CONV, events, more: false });
+  await net.last().answer('history', { t: 'page', conv: CONV, events, more: false }); // backward, to the start
+  await net.last().answer('history', { t: 'page', conv: CONV, events: events.slice(2), more: false });
   assert.deepEqual([delivered, client.outage().incomplete], [[3], false]);
 });
