@@ -233,3 +233,12 @@ test('two tabs send what either has said, and a message that one has sent is gon
   assert.deepEqual(unsent(first).map(([text]) => text), ['two']);
   assert.deepEqual(store.names('unsent.'), ['unsent.alice/key-2']);
 });
+
+test('a refused message is sent again although its timer fires early', async () => {
+  const t = await Tab.start();
+  t.client.send(CONV, { text: 'hello' });
+  await t.socket.answer('send', { t: 'error', code: 'rate_limited', retry_ms: 200 });
+  for (const timer of t.time.timers.values()) timer.at -= 0.5;
+  await t.time.pass(210);
+  assert.equal(t.socket.take('send').length, 1);
+});

@@ -41,10 +41,20 @@ export class Sender {
       if (error.code === 'lost') return; // said again after welcome
       error.message = client.explain(error, { t, ...said });
       const wait = client.outbox.refused(said.key, error, client.connection.hasOutage);
-      if (wait > 0) client.after(() => this.flush(), wait);
+      if (wait > 0) this.#flushAfter(wait);
       else this.#strand(said.conv, error);
     }
     this.flush();
+  }
+
+  // flushAfter flushes when the server's wait is over. A timer may fire a moment early, when nothing can go out yet.
+  #flushAfter(ms) {
+    const { client } = this;
+    client.after(() => {
+      const rest = client.outbox.holdUntil - client.now();
+      if (rest > 0) this.#flushAfter(Math.ceil(rest));
+      else this.flush();
+    }, ms);
   }
 
   // strand lists a conversation that the user is no longer in, where words for it were refused:
