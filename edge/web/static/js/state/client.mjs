@@ -2,6 +2,7 @@
 // Views read it, call its methods, and redraw on `changed`. New kinds of frames need no change here: see request and onFrame.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { fitCursors } from '../../../../client/js/resume.mjs';
 import { retryFailedLoads } from '../shared/retry.mjs';
 import { Activity } from './activity.mjs';
 import { Conversation } from './conversation.mjs';
@@ -30,7 +31,6 @@ const KEPT = 300; // so many stay
 const SCROLLED = 5000; // events held of one that the user has scrolled back and left
 const LISTED = 200; // members that one answer lists
 const NEARBY = 50; // of the list, as many others of direct conversations are watched
-const CURSOR_EXTRA = 48; // bytes of an entry of hello besides the cursor
 const OBSERVED_EVERY = 16; // ms in which changes are collected for onChange
 const ROOM_CHANGES = new Set(['rename', 'topic', 'role', 'setting']);
 const WORDED = new Set(['message', 'edit']); // what can mention users
@@ -172,20 +172,11 @@ export class Client {
   // cursors says what to resume from: the conversation in view first, then the latest active,
   // as many as fit a frame. How far the others have come is listed after welcome.
   cursors() {
-    const out = {};
-    let room = (this.connection.welcome?.limits?.frame_bytes ?? 65_536) - this.connection.token.length - 1000;
-    for (const c of this.#latestFirst().sort((a, b) => (b.id === this.open) - (a.id === this.open))) {
-      c.stale = false;
-      if (!c.member) continue;
-      if (c.restored && !c.log.loaded) { // nothing is held that a replay could continue
-        c.stale = true;
-        continue;
-      }
-      const cursor = Cursor.format(c.log.cursor);
-      room -= cursor.length + CURSOR_EXTRA;
-      if (room > 0) out[c.id] = cursor;
-      c.stale = room <= 0;
-    }
+    const room = (this.connection.welcome?.limits?.frame_bytes ?? 65_536) - this.connection.token.length - 1000;
+    const all = this.#latestFirst().sort((a, b) => (b.id === this.open) - (a.id === this.open));
+    const held = all.filter((c) => c.member && (!c.restored || c.log.loaded)); // a replay could not continue the others
+    const out = fitCursors(held.map((c) => [c.id, Cursor.format(c.log.cursor)]), room);
+    for (const c of all) c.stale = c.member && !(c.id in out);
     return out;
   }
 
@@ -417,9 +408,8 @@ export class Client {
   }
 
   #welcome(welcome) {
-    const { user, conversations, more } = welcome;
-    this.outbox.open(user);
-    this.directory.list(conversations, more);
+    this.outbox.open(welcome.user);
+    this.directory.welcome(welcome);
     for (const c of this.conversations.values()) {
       c.error = '';
       this.pages.show(c);
@@ -447,7 +437,10 @@ export class Client {
         else this.directory.meet(frame);
         break;
       case 'conversation': this.#announced(c, frame); break;
-      case 'gap': if (c) this.restart(c, Cursor.parse(frame.head)); break;
+      case 'gap':
+        if (c) this.restart(c, Cursor.parse(frame.head));
+        else this.directory.discover(frame.conv, Cursor.parse(frame.head));
+        break;
       case 'mark': if (c) this.#marked(c, frame); break;
       case 'presence': this.signals.onPresence(frame); break;
       case 'typing': if (c && frame.from !== this.me) this.signals.onTyping(c, frame.from); break;

@@ -2,18 +2,22 @@
 // events of conversations that were not known.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { isAfter, latestStamp } from '../../../../client/js/resume.mjs';
 import { explain } from '../shared/errors.mjs';
 import { Conversation } from './conversation.mjs';
 
 const LISTED = 200; // the most that one answer lists
+const NEVER = { ts: -1, n: 0 }; // a stamp before all others
 
 export class Directory {
   constructor(client) {
     this.client = client;
     this.more = false; // the server has more conversations to list
     this.last = undefined; // id of the last one listed
+    this.lastEvent = undefined; // the latest event of that one
+    this.since = null; // conversations with a later event than this stamp have yet to be listed
     this.listing = false;
-    this.strangers = new Map(); // conversations heard of by an event only -> cursor of what came
+    this.strangers = new Map(); // conversations heard of by an event or a gap only -> cursor of what came
     this.sought = new Set(); // ids of conversations that listAlso has asked for on this connection
     client.onFrame('welcome', () => this.sought.clear());
   }
@@ -77,11 +81,21 @@ export class Directory {
     }
   }
 
-  // catchUp lists the conversations whose cursors did not fit hello. Those that the list does not have became active
-  // while it was read, or the user has left them: info tells.
+  // welcome takes the first page of a connection's list.
+  welcome({ conversations, more }) {
+    const known = this.client.conversations;
+    if (known.size > 0) this.since ??= latestStamp(known.values());
+    this.list(conversations, more);
+  }
+
+  // catchUp lists the conversations that became active without a connection, and those whose cursors did not fit hello.
+  // Those that the list does not have became active while it was read, or the user has left them: info tells.
   async catchUp() {
     const stale = () => [...this.client.conversations.values()].filter((c) => c.stale);
-    if (await this.#listWhile(() => stale().length > 0)) for (const c of stale()) await this.refresh(c);
+    const isBehind = () => this.since === NEVER || (this.since !== null && isAfter(this.lastEvent, this.since));
+    if (!await this.#listWhile(() => isBehind() || stale().length > 0)) return;
+    this.since = null;
+    for (const c of stale()) await this.refresh(c);
   }
 
   // refresh asks how c stands: whether the user is in it, and who else.
@@ -109,6 +123,7 @@ export class Directory {
   list(frames, more) {
     for (const frame of frames) this.take(frame);
     this.last = frames.at(-1)?.id ?? this.last;
+    this.lastEvent = frames.at(-1)?.last;
     this.more = more && frames.length > 0;
   }
 
@@ -135,22 +150,31 @@ export class Directory {
   }
 
   // meet asks for a conversation of which only an event has told, or has told again.
-  async meet(event) {
+  meet(event) {
     const { conv, origin, seq } = event;
     if (event.isHailed) this.find(conv).then((c) => c?.counter.hail(event, c.read)).then(this.client.on.changed);
-    const met = this.strangers.get(conv);
-    if (met) {
-      met.set(origin, seq);
-      return;
+    this.discover(conv, new Map([[origin, seq]]));
+  }
+
+  // discover asks for a conversation whose live events have come as far as a cursor. During an import there are many,
+  // so it waits where the server says so.
+  async discover(conv, cursor) {
+    const { client, strangers } = this;
+    const met = strangers.get(conv);
+    strangers.set(conv, Cursor.max(met ?? cursor, cursor));
+    if (met) return;
+    for (;;) {
+      try {
+        const c = this.take(await client.connection.request({ t: 'info', conv }));
+        c.log.cursor = Cursor.max(c.log.cursor, strangers.get(conv));
+        break;
+      } catch (error) {
+        if (error.code === 'lost') this.since = NEVER; // it may be anywhere in the next connection's list
+        if (error.retry_ms === undefined) break;
+        await new Promise((resolve) => { client.after(resolve, error.retry_ms); });
+      }
     }
-    this.strangers.set(conv, new Map([[origin, seq]]));
-    try {
-      const c = this.take(await this.client.connection.request({ t: 'info', conv }));
-      c.log.cursor = Cursor.max(c.log.cursor, this.strangers.get(conv));
-    } catch {
-      // The next event or welcome tells of it again.
-    }
-    this.strangers.delete(conv);
-    this.client.on.changed();
+    strangers.delete(conv);
+    client.on.changed();
   }
 }
