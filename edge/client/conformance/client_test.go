@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"testing"
@@ -26,6 +27,8 @@ type client struct {
 	in      io.Writer
 	lines   chan frame
 	ignored string // an event that the client need not report
+	// isPage is set for the web client. It shows the events of conv in their final order, and the head of each room.
+	isPage bool
 }
 
 // run starts a client: a command, or the Go client in this process if there is none.
@@ -109,26 +112,38 @@ func (c *client) writes(name string, value any) {
 // receives checks that the client receives these events next, in this order.
 func (c *client) receives(ids ...string) {
 	c.t.Helper()
-	for _, id := range ids {
-		c.writes("event", id)
+	got := make([]string, len(ids))
+	for i, id := range ids {
+		if got[i], _ = c.next("event").(string); !c.isPage {
+			require.Equal(c.t, id, got[i])
+		}
 	}
+	require.ElementsMatch(c.t, ids, got)
 }
 
-// Both clients of this repository master all situations, or the one that -client names.
+// The clients of this repository master all situations, or the one that -client names.
 func TestClients(t *testing.T) {
-	clients := map[string]string{"Go": "", "JavaScript": "node --experimental-websocket edge/client/conformance/js_client.mjs"}
+	clients := map[string]string{
+		"Go":         "",
+		"JavaScript": "node --experimental-websocket edge/client/conformance/js_client.mjs",
+		"Web":        "node --experimental-websocket edge/client/conformance/web_client.mjs",
+	}
+	all := maps.Clone(situations)
+	maps.Copy(all, roomSituations)
 	if *command != "" {
 		clients = map[string]string{"client": *command}
 	}
 	for name, command := range clients {
-		for situation, play := range situations {
+		for situation, play := range all {
 			t.Run(name+" "+situation, func(t *testing.T) {
 				t.Parallel()
-				if name == "JavaScript" {
+				if name == "JavaScript" || name == "Web" {
 					programtest.Need(t, "node")
 				}
 				s := newServer(t)
-				play(t, s, run(t, command, s.http.URL))
+				c := run(t, command, s.http.URL)
+				c.isPage = name == "Web"
+				play(t, s, c)
 			})
 		}
 	}

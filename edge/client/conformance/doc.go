@@ -7,11 +7,13 @@
 //
 //	suite > {"send": {"conv": "17e0b3e9-...", "text": "hello"}}  send a message
 //	suite > {"order": true}                                      name all events received so far, in the order of the conversation
+//	suite > {"restart": true}                                    restart with the state saved in the latest event
 //	client > {"event": "us-east.k3f9ab/4"}                       an event was received
 //	client > {"sent": "us-east.k3f9ab/5"}                        the server has the message
 //	client > {"order": ["us-east.k3f9ab/4", "eu-west.k3fa/1"]}
 //	client > {"ended": "the token was revoked"}                  the client does not connect again with this token
 //
-// The client ends when its input does. Its log goes to standard error. situations_test.go has the situations. This package
-// also runs the two clients of this repository: go_client_test.go and js_client.mjs.
+// The client ends when its input does. Its log goes to standard error. situations_test.go and rooms_test.go have the
+// situations. This package also runs the clients of this repository: go_client_test.go, js_client.mjs and
+// web_client.mjs.
 package conformance

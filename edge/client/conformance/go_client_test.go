@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -17,37 +18,57 @@ import (
 
 // serveGoClient runs the Go client until the input ends.
 func serveGoClient(url, token string, in io.Reader, out io.Writer) {
-	var mu sync.Mutex // guards out and events
+	var mu sync.Mutex // guards out, events and saved
 	var events []*event.Event
 	write := func(name string, value any) {
 		_ = json.NewEncoder(out).Encode(frame{name: value}) // fails only when the test has ended
 	}
 	id := func(e *event.Event) string { return fmt.Sprint(e.Origin, "/", e.Seq) }
-	c, err := parley.New(parley.Config{URLs: []string{url}, Roam: true, Token: parley.StaticToken(token), Handlers: parley.Handlers{Event: func(e *event.Event) {
-		mu.Lock()
-		defer mu.Unlock()
-		events = append(events, e)
-		write("event", id(e))
-	}}})
-	if err != nil {
-		write("ended", err.Error())
-		return
+	saved := []byte("null") // the resume state as of the latest event
+	handlers := func(c *parley.Client) parley.Handlers {
+		return parley.Handlers{Event: func(e *event.Event) {
+			mu.Lock()
+			defer mu.Unlock()
+			events = append(events, e)
+			saved, _ = json.Marshal(c.ResumeState()) // start reports a failure
+			write("event", id(e))
+		}}
 	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		<-c.Done()
-		mu.Lock()
-		defer mu.Unlock()
-		write("ended", c.Err().Error())
-	}()
+	var running sync.WaitGroup
+	defer running.Wait()
+	start := func() *parley.Client {
+		cfg := parley.Config{URLs: []string{url}, Roam: true, Token: parley.StaticToken(token), HandlersFor: handlers}
+		err := json.Unmarshal(saved, &cfg.Resume)
+		var c *parley.Client
+		if err == nil {
+			c, err = parley.New(cfg)
+		}
+		if err != nil {
+			panic(err)
+		}
+		running.Go(func() {
+			<-c.Done()
+			mu.Lock()
+			defer mu.Unlock()
+			if !errors.Is(c.Err(), parley.ErrClosed) {
+				write("ended", c.Err().Error())
+			}
+		})
+		return c
+	}
+	c := start()
 	for lines := bufio.NewScanner(in); lines.Scan(); {
 		var line struct {
-			Send  *struct{ Conv, Text string }
-			Order bool
+			Send    *struct{ Conv, Text string }
+			Order   bool
+			Restart bool
 		}
 		if err := json.Unmarshal(lines.Bytes(), &line); err != nil {
 			break
+		}
+		if line.Restart {
+			c.Close()
+			c = start()
 		}
 		if line.Send != nil {
 			conv, _ := event.ParseConv(line.Send.Conv) // from the suite
@@ -73,5 +94,4 @@ func serveGoClient(url, token string, in io.Reader, out io.Writer) {
 		}
 	}
 	c.Close()
-	<-ended
 }

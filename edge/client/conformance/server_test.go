@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -27,7 +28,7 @@ const (
 
 type frame = map[string]any
 
-// server is a node whose part a test plays. It answers pings and requests for the events in history itself.
+// server is a node whose part a test plays. It answers pings, and requests for conversations and their history.
 type server struct {
 	t     *testing.T
 	http  *httptest.Server
@@ -35,7 +36,12 @@ type server struct {
 
 	mu      sync.Mutex
 	isDown  bool
-	history []frame
+	history []frame // of conv
+	rooms   []*room // the other conversations, the latest active first
+	clock   int     // the time of the latest event in a room
+	listed  []frame // the list of the latest connection, which keeps its order
+
+	isListHeld, isInfoRefused bool
 }
 
 func newServer(t *testing.T) *server {
@@ -76,6 +82,22 @@ func (s *server) setHistory(events ...frame) {
 	s.history = events
 }
 
+// record adds a live event of conv to its history, in the order of the conversation.
+func (s *server) record(f frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	isSame := func(e frame) bool { return idOf(e) == idOf(f) }
+	if f["t"] != "event" || f["conv"] != conv || slices.ContainsFunc(s.history, isSame) {
+		return
+	}
+	place := func(e frame) string {
+		epoch, _ := e["epoch"].(int)
+		return fmt.Sprintf("%4d %16d %5d %s", epoch, e["ts"], e["n"], e["origin"])
+	}
+	s.history = append(s.history, f)
+	slices.SortFunc(s.history, func(a, b frame) int { return strings.Compare(place(a), place(b)) })
+}
+
 // accept waits for a connection and its hello.
 func (s *server) accept() (p *peer, hello frame) {
 	s.t.Helper()
@@ -93,13 +115,17 @@ func (s *server) accept() (p *peer, hello frame) {
 func (s *server) welcome() (p *peer, cursor any) {
 	s.t.Helper()
 	p, hello := s.accept()
-	p.send(frame{
-		"t": "welcome", "re": hello["id"], "user": "alice", "session": "S", "region": "us-east", "home": "us-east", "node": "us-east-1", "heartbeat_ms": 30_000,
-		"conversations": []frame{about()}, "more": false,
-		"limits": frame{"frame_bytes": 262_144, "text_bytes": 16_384, "data_bytes": 65_536, "sends_per_second": 50, "send_burst": 200},
-	})
+	p.welcome(hello, []frame{about()}, false)
 	cursors, _ := hello["cursors"].(frame)
 	return p, cursors[conv]
+}
+
+func (p *peer) welcome(hello frame, conversations []frame, more bool) {
+	p.send(frame{
+		"t": "welcome", "re": hello["id"], "user": "alice", "session": "S", "region": "us-east", "home": "us-east", "node": "us-east-1", "heartbeat_ms": 30_000,
+		"conversations": conversations, "more": more,
+		"limits": frame{"frame_bytes": 262_144, "text_bytes": 16_384, "data_bytes": 65_536, "sends_per_second": 50, "send_burst": 200},
+	})
 }
 
 func about() frame {
@@ -143,29 +169,48 @@ func (p *peer) read() {
 			}
 		case "history":
 			p.send(p.server.page(f))
-		case "mark", "typing":
-		default:
+		case "list":
+			p.send(p.server.list(f))
+		case "info":
+			p.send(p.server.info(f))
+		case "hello", "send":
 			p.frames <- f
 		}
 	}
 }
 
-// page answers a request for the events after a cursor.
+// page answers a request for the events after a cursor, or else for those before an event or the end.
 func (s *server) page(f frame) frame {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	have := make(map[string]int)
-	after, _ := f["after"].(string)
+	after, isForward := f["after"].(string)
 	for pair := range strings.SplitSeq(after, ",") {
 		origin, seq, _ := strings.Cut(pair, ":")
 		have[origin], _ = strconv.Atoi(seq)
 	}
-	missing := slices.DeleteFunc(slices.Clone(s.history), func(e frame) bool { return e["seq"].(int) <= have[e["origin"].(string)] })
+	events := s.history
+	if r := s.roomLocked(f["conv"]); r != nil {
+		events = r.events
+	}
+	if i := slices.IndexFunc(events, func(e frame) bool { return idOf(e) == f["before"] }); i >= 0 {
+		events = events[:i]
+	}
+	missing := slices.DeleteFunc(slices.Clone(events), func(e frame) bool {
+		return e["seq"].(int) <= have[e["origin"].(string)]
+	})
 	limit := 50
 	if n, ok := f["limit"].(float64); ok {
 		limit = int(n)
 	}
-	return frame{"t": "page", "re": f["id"], "conv": conv, "events": missing[:min(limit, len(missing))], "more": len(missing) > limit}
+	page := missing[max(0, len(missing)-limit):]
+	if isForward {
+		page = missing[:len(page)]
+	}
+	return frame{
+		"t": "page", "re": f["id"], "conv": f["conv"],
+		"events": append([]frame{}, page...), "more": len(missing) > limit,
+	}
 }
 
 // next returns the next frame, which must be of a type.
@@ -187,6 +232,7 @@ func (p *peer) send(frames ...frame) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, f := range frames {
+		p.server.record(f)
 		_ = p.ws.WriteJSON(f) // fails only if the client has disconnected, which the test notices
 	}
 }
