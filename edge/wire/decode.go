@@ -257,8 +257,16 @@ func (r *reader) messageID(name string) event.ID {
 	return id
 }
 
+// checkEncoded refuses a field with bytes that are not in a string, such as an object or an array of numbers.
+func (r *reader) checkEncoded(name, encoding string) {
+	if value := r.opt(name); value != nil && value[0] != '"' {
+		r.fail(name, CodeBadRequest, "want a string with the bytes in %s", encoding)
+	}
+}
+
 // data reads base64. It returns nil if the field is missing or empty.
 func (r *reader) data(name string) []byte {
+	r.checkEncoded(name, `base64, such as "e30=" for {}`)
 	text := r.optStr(name, anySize)
 	if text == "" {
 		return nil

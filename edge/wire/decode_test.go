@@ -94,7 +94,16 @@ func TestDecodeClientRefuses(t *testing.T) {
 		{"data URL alphabet", send(`"key":"k","data":"-_-_"`), CodeBadRequest, "data: want standard base64", 3},
 		{"data unpadded", send(`"key":"k","data":"AA"`), CodeBadRequest, "data: want standard base64", 3},
 		{"data forwarded", send(`"key":"k","data":"AAAA","forward":{"conv":"` + convText + `","ref":"us-east.1/1"}`), CodeBadRequest, "data: not allowed with forward", 3},
-		{"data array", send(`"key":"k","data":[1]`), CodeBadRequest, "data: want a string", 3},
+		{"data array", send(`"key":"k","data":[1]`), CodeBadRequest, "data: want a string with the bytes in base64", 3},
+		{"data object", send(`"key":"k","data":{}`), CodeBadRequest, "data: want a string with the bytes in base64", 3},
+		{
+			"push key object", `{"t":"push","id":3,"subscription":{"endpoint":"https://a","keys":{"p256dh":{},"auth":""}}}`,
+			CodeBadRequest, "subscription: keys: p256dh: want a string with the bytes in base64url", 3,
+		},
+		{
+			"push secret array", `{"t":"push","id":3,"subscription":{"endpoint":"https://a","keys":{"p256dh":"","auth":[1]}}}`,
+			CodeBadRequest, "subscription: keys: auth: want a string with the bytes in base64url", 3,
+		},
 		{"many files", send(`"key":"k","files":[` + strings.Repeat(`{"id":"a.b"},`, 18_000) + `{"id":"a.b"}]`), CodeTooLarge, "files: want at most 10", 3},
 		{"limit 0", `{"t":"history","id":4,"conv":"` + convText + `","limit":0}`, CodeBadRequest, "limit: want an integer from 1 to 200", 4},
 		{"limit 201", `{"t":"list","id":4,"limit":201}`, CodeBadRequest, "limit: want an integer from 1 to 200", 4},

@@ -15,6 +15,8 @@ func (r *reader) pushSubscription() PushSubscription {
 	return object(r, "keys", r.need("keys"), func(r *reader) PushSubscription {
 		r.need("p256dh")
 		r.need("auth")
+		r.checkEncoded("p256dh", "base64url")
+		r.checkEncoded("auth", "base64url")
 		return PushSubscription{
 			Endpoint: endpoint,
 			P256DH:   r.checked("p256dh", checkPublicKey),
