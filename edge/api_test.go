@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strconv"
 	"strings"
@@ -284,10 +285,27 @@ func TestPagesOfAllowedOriginsUseTheAPI(t *testing.T) {
 	require.Equal(t, "https://app.example.net", header.Get("Access-Control-Allow-Origin"))
 	require.Contains(t, header.Get("Access-Control-Expose-Headers"), "Retry-After")
 	ann.doc = nil // does not describe OPTIONS
-	status, _, header = ann.call("OPTIONS", "/v1/conversations", "", "Origin: https://app.example.net", "Access-Control-Request-Method: POST")
+	const headers = "authorization,cache-control,idempotency-key,traceparent,x-request-id,x-requested-with"
+	status, _, header = ann.call("OPTIONS", "/v1/conversations", "", "Origin: https://app.example.net",
+		"Access-Control-Request-Method: POST", "Access-Control-Request-Headers: "+headers)
 	require.Equal(t, http.StatusNoContent, status)
 	require.Contains(t, header.Get("Access-Control-Allow-Methods"), "POST")
-	require.Contains(t, header.Get("Access-Control-Allow-Headers"), "Idempotency-Key")
+	require.Equal(t, headers, header.Get("Access-Control-Allow-Headers"))
+
+	allowedOrigin := func(request, origin string) string {
+		method, path, _ := strings.Cut(request, " ")
+		r := httptest.NewRequestWithContext(t.Context(), method, path, http.NoBody)
+		r.Header.Set("Origin", origin)
+		w := httptest.NewRecorder()
+		n.server.Handler(nil).ServeHTTP(w, r)
+		return w.Header().Get("Access-Control-Allow-Origin")
+	}
+	for _, request := range []string{
+		"GET /v1/team", "DELETE /v1/session", "DELETE /v1/sessions", "PUT /v1/push/subscription", "GET /v1/push/read",
+	} {
+		require.Equal(t, "https://app.example.net", allowedOrigin(request, "https://app.example.net"), request)
+		require.Empty(t, allowedOrigin(request, "https://elsewhere.example"), request)
+	}
 }
 
 // A request works at any region, and while the user's home region replaces its nodes. With its key it has its effect

@@ -90,14 +90,18 @@ func (h *Handler) Routes() []api.Route {
 		}
 		return api.Route{Pattern: pattern, Policy: policy.Public.Costing(cost), Serve: private}
 	}
+	forApps := func(r api.Route) api.Route {
+		r.ChecksOrigin = true
+		return r
+	}
 	return []api.Route{
 		route("GET "+Path, policy.SignInCost, h.begin),
 		route("GET "+callbackPath, policy.SignInCost, h.finish),
 		route("GET "+sessionPath, policy.SignInCost, h.whoami),
 		route("GET /v1/session/copy", policy.SignInCost, h.copy),
 		route("GET "+acceptPath, policy.SignInCost, h.accept),
-		route("DELETE "+sessionPath, policy.CrossRegionCost, h.signOut),
-		route("DELETE "+sessionPath+"s", policy.CrossRegionCost, h.signOutEverywhere),
+		forApps(route("DELETE "+sessionPath, policy.CrossRegionCost, h.signOut)),
+		forApps(route("DELETE "+sessionPath+"s", policy.CrossRegionCost, h.signOutEverywhere)),
 	}
 }
 

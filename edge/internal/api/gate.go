@@ -32,9 +32,10 @@ type Route struct {
 	// IsLongLived is for streams and transfers. Policy.Deadline then applies until the answer begins, and the handler
 	// extends the connection's deadlines while the client makes progress.
 	IsLongLived bool
+	// ChecksOrigin lets web pages of the allowed origins read the response, and refuses those of other origins.
+	ChecksOrigin bool
 
-	token        func(*http.Request) string // nil for bearerToken
-	checksOrigin bool                       // only web pages of the allowed origins may send it
+	token func(*http.Request) string // nil for bearerToken
 	// belongsToStream means that the request needs a connection beside that of its stream, so its address may have
 	// twice as many. Otherwise the streams of an address at its limit could send nothing.
 	belongsToStream bool
@@ -68,7 +69,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	if hasBody {
 		_ = controller.SetReadDeadline(deadline) // the HTTP server removes it at the end of the body
 	}
-	if route.checksOrigin && !h.checkOrigin(w, r) {
+	if route.ChecksOrigin && !h.checkOrigin(w, r) {
 		return
 	}
 	if hasBody || route.IsLongLived { // the others end without waiting for their client
@@ -203,8 +204,8 @@ func (h *handler) checkOrigin(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	header.Set("Access-Control-Allow-Methods", strings.Join(methods, ", ")+", HEAD")
-	header.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Idempotency-Key, Last-Event-ID, "+
-		"Tus-Resumable, Upload-Offset, Upload-Length, Upload-Metadata, "+methodOverride)
+	// Tracing and HTTP libraries add their own headers. Clients other than browsers can send any header anyway.
+	header.Set("Access-Control-Allow-Headers", r.Header.Get("Access-Control-Request-Headers"))
 	// The request itself may use a session cookie only from the cookie's own page.
 	header.Set("Access-Control-Allow-Credentials", "true")
 	header.Set("Access-Control-Max-Age", "3600")
