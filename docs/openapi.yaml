@@ -243,6 +243,7 @@ paths:
     patch:
       operationId: editMessage
       summary: Edit one of your messages
+      description: Replaces `text`, `data` and `mentions` together, so a field that you omit is cleared. To keep a field, send its current value again. Listing events with `message` returns the current values.
       tags: [messages]
       parameters:
         - { $ref: '#/components/parameters/key' }
