@@ -36,6 +36,12 @@ func BaseURL(s string) (string, bool) {
 	return s, isBase(s)
 }
 
+// Origin returns an origin as Load would read it for edge.origins, and reports whether it is valid there.
+func Origin(s string) (string, bool) {
+	s = canonicalOrigin(s)
+	return s, isOrigin(s)
+}
+
 // isBase reports whether a URL has only a scheme, a host and an optional port.
 func isBase(s string) bool {
 	u, err := url.Parse(s)

@@ -81,6 +81,7 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 	f.StringVar(&cfg.Data, "data", "", "`DIR` that keeps the data between runs (default: a temporary directory)")
 	f.IntVar(&cfg.Shards, "shards", 1, "shards per region; applies only to new data")
 	f.StringToStringVar(&cfg.Standby, "standby", nil, "regions and their standbys, such as us-east=eu-west")
+	f.StringSliceVar(&cfg.Origins, "origins", nil, "origins of web apps that may connect, such as http://localhost:5173")
 	f.StringVar(&cfg.Database, "store", "", "`URL` of a history database, such as postgres://parley@127.0.0.1/parley")
 	f.DurationVar(&cfg.Keep, "keep", 7*24*time.Hour, "with --store: how long the commit log keeps message content")
 	f.DurationVar(&cfg.HomesPeriod, "homes-period", config.Defaults().Homes.Period,
@@ -114,6 +115,12 @@ func checkDevFlags(cfg *dev.Config) error {
 	for lost, standby := range cfg.Standby {
 		if !seen[lost] || !seen[standby] || lost == standby {
 			return usagef("--standby %s=%s: want two different regions from --regions", lost, standby)
+		}
+	}
+	for i, origin := range cfg.Origins {
+		var isValid bool
+		if cfg.Origins[i], isValid = config.Origin(origin); !isValid {
+			return usagef("--origins %q: want a URL without a path, such as http://localhost:5173", origin)
 		}
 	}
 	switch regions := len(cfg.Regions); {

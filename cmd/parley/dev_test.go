@@ -45,6 +45,15 @@ func TestDevTakesANumberOfRegions(t *testing.T) {
 	require.ErrorContains(t, checkDevFlags(&cfg), "--regions 33: want 1 to 32")
 }
 
+func TestDevChecksOrigins(t *testing.T) {
+	cfg := dev.Config{Regions: []string{"1"}, Nodes: 1, Shards: 1, Origins: []string{"http://Localhost:5173/"}}
+	require.NoError(t, checkDevFlags(&cfg))
+	require.Equal(t, []string{"http://localhost:5173"}, cfg.Origins)
+
+	cfg.Origins = []string{"localhost:5173"}
+	require.ErrorContains(t, checkDevFlags(&cfg), `--origins "localhost:5173": want a URL without a path`)
+}
+
 func TestDevHelpListsItsPorts(t *testing.T) {
 	flags := newDev().Flags()
 	first, portErr := flags.GetInt("port")

@@ -56,6 +56,7 @@ type Config struct {
 	Delays          *wan.Table
 	Data            string            // the directory for the data; "" for a temporary one
 	Standby         map[string]string // by region
+	Origins         []string          // as edge.origins
 	Database        string            // URL; "" for none
 	Keep            time.Duration     // as log.keep
 	HomesPeriod     time.Duration     // as homes.period; 0 for its default

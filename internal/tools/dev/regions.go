@@ -41,6 +41,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c := config.Defaults()
 	c.Region, c.Node, c.DataDir = r.Name, n.Name, filepath.Join(d.dir, r.Name)
 	c.Standby = d.cfg.Standby[r.Name]
+	c.Edge.Origins = d.cfg.Origins
 	c.Admin.ObjectivesFile = d.cfg.ObjectivesFile
 	c.Auth.Keys = []config.Key{{SecretFile: d.SecretFile}}
 	c.Auth.Leeway = 0 // one machine has one clock
