@@ -212,6 +212,10 @@ check-client: ## run the conformance test on our clients, or on CLIENT="command"
 	@$(SUITE) install check-client
 	REQUIRE_PROGRAMS=1 go test -count=1 -v ./edge/client/conformance -client '$(CLIENT)'
 
+.PHONY: check-app
+check-app: ## run the example app in Chromium through a token renewal, a failover and the return (1 minute)
+	$(SLOW) check-app
+
 .PHONY: check-e2e
 check-e2e: ## test end-to-end encryption in the clients, and between them in three regions
 	$(SLOW) check-e2e -race

@@ -19,6 +19,7 @@
 //	encryption    encrypted conversations in the page, in three regions, for make check-e2e
 //	protocol      end-to-end encryption in the JavaScript client, also with the Go client, for make check-e2e
 //	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
+//	app           the example app, built from the packed JavaScript client and on its own origin, for make check-app
 //	engines       the core in Chromium, Firefox and WebKit, for make check-engines
 //	screens       accessibility and speed, for make check-web
 //
