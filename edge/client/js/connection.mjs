@@ -1,9 +1,9 @@
 // Connection maintains a session: hello, requests and their answers, pings, and reconnects. It does not interpret other frames.
 //
 // It connects to the configured URL or, while that does not answer, to another region (places.mjs). There it regularly checks
-// the configured URL, and returns when that answers again and is clearly nearer. Once on each connection to the configured URL
-// it measures the round trips to the other regions, and moves to one that is clearly nearer. On an event stream it regularly
-// tries a WebSocket, and continues on that.
+// the configured URL, and returns when that answers again and is clearly nearer, or is the user's home region and no farther
+// away. Once on each connection to the configured URL it measures the round trips to the other regions, and moves to one that
+// is clearly nearer. On an event stream it regularly tries a WebSocket, and continues on that.
 //
 // If nothing arrives while a send waits for its answer, it probes the node with a ping, and reconnects if that stays silent too.
 //
@@ -32,6 +32,7 @@ const STABLE_AFTER = 10_000; // a return to the configured URL succeeded if the 
 const HOME_EVERY = 10_000; // between checks of the configured URL from another region; doubles after each failed return
 const HOME_SELDOM = 320_000;
 const MEASURE_AFTER = 10_000; // after welcome, the round trips to the regions are measured
+const SAME_DISTANCE = 10; // ms; well below what isNearer requires, so that a client that has returned doesn't leave again
 const PROBES = 3; // measurements of a round trip; the shortest counts
 const SOCKET_AFTER = 60_000; // after this time on an event stream, a WebSocket is tried; doubles after each attempt
 const SOCKET_SELDOM = 1_800_000;
@@ -384,10 +385,10 @@ export class Connection {
     }));
   }
 
-  // goHome returns to the page's own host if that is ready again, and clearly nearer than the connected region.
+  // goHome returns to the page's own host if that is ready again, and better than the connected region.
   async #goHome() {
     const { socket } = this;
-    const nearer = await this.#ask('/readyz') && await this.#nearer();
+    const nearer = await this.#ask('/readyz') && await this.#isOwnBetter();
     if (this.socket !== socket) return; // the connection has changed meanwhile
     if (!nearer) {
       this.#timer('home', this.places.chosen ? HOME_SELDOM : this.homeEvery, () => this.#goHome());
@@ -398,10 +399,13 @@ export class Connection {
     this.open();
   }
 
-  // nearer returns whether the page's own host is clearly nearer than the connected region.
-  async #nearer() {
+  // isOwnBetter returns whether the page's own host is clearly nearer than the connected region. For the user's home region it
+  // is enough to be no farther away, because the others only relay to it.
+  async #isOwnBetter() {
+    const { region, home } = this.welcome;
+    const isRelayedToOwn = region !== home && this.places.own.name === home;
     const [own, connected] = [await this.#distance(this.places.own), await this.#distance(this.places.at)];
-    return isNearer(own, connected);
+    return isNearer(own, connected) || (isRelayedToOwn && own !== Infinity && own <= connected + SAME_DISTANCE);
   }
 
   // distance returns the round trip to a place, in ms.

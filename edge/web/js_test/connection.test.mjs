@@ -163,7 +163,7 @@ test('the clock trusts the shortest round trip', () => {
 const REGIONS = { region: 'us-east', regions: [{ name: 'us-east', url: 'https://us-east.test' }, { name: 'eu-west', url: 'https://eu-west.test' }] };
 
 // away has a page of us-east, which does not answer, connected to eu-west.
-async function away() {
+async function away(home = 'us-east') {
   const time = new FakeTime();
   const net = sockets();
   const t = { time, net, ready: false, distance: 80 };
@@ -180,7 +180,7 @@ async function away() {
   });
   t.online = async (region) => {
     net.last().open();
-    await net.last().answer('hello', welcome({ region }));
+    await net.last().answer('hello', welcome({ region, home }));
     const socket = net.last();
     const { send } = socket;
     socket.send = (data) => { // a node that answers pings
@@ -216,8 +216,8 @@ test('a region that does not answer is left for another, and returned to when it
   assert.deepEqual([t.connection.state, t.connection.places.away], ['online', false]);
 });
 
-test('nobody returns for nothing', async () => {
-  const t = await away();
+test('a client in its home region returns only to a host that is clearly nearer', async () => {
+  const t = await away('eu-west');
   Object.assign(t, { ready: true, distance: 9 });
   await t.time.pass(60_000);
   assert.deepEqual(t.hosts().slice(3), []);

@@ -1,0 +1,60 @@
+// The JavaScript client's choice of region, while its tokens expire.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Client } from '../../client/js/index.mjs';
+import { FakeTime, settle, sockets, welcome } from './fake.mjs';
+
+const [OWN, OTHER] = ['parley.test', 'eu.parley.test'];
+const REGIONS = { [OWN]: 'us-east', [OTHER]: 'eu-west' };
+
+/**
+ * Starts a client in two regions.
+ * @param {Record<string, number>} rtt ms by host; the test may change them, and Infinity is an outage
+ * @param {{home?: string, lifetime?: number}} [options] the user's region, and the ms after which a token expires
+ * @returns {Promise<(ms: number) => Promise<string>>} lets time pass, and returns the host of the latest connection
+ */
+async function start(rtt, { home = 'us-east', lifetime = Infinity } = {}) {
+  const [time, net] = [new FakeTime(), sockets()];
+  /** @param {string} url */
+  async function fetch(url) {
+    const { host } = new URL(url);
+    if (rtt[host] === Infinity) throw new Error('refused');
+    await new Promise((resolve) => { time.env().setTimeout(resolve, rtt[host]); });
+    const regions = Object.entries(REGIONS).map(([at, name]) => ({ name, url: `https://${at}` }));
+    return { status: 200, json: async () => ({ region: regions.find((region) => region.url.endsWith(`/${host}`))?.name, regions }) };
+  }
+  const env = { ...time.env(), WebSocket: net.FakeSocket, fetch };
+  const { connection } = new Client(/** @type {any} */ ({ url: `https://${OWN}`, token: () => 'secret', env }));
+  await settle();
+  const host = () => new URL(net.last().url).host;
+  return async (ms) => {
+    for (const end = time.t + ms; time.t < end; await time.pass(500)) {
+      const socket = net.last();
+      if (connection.state === 'waiting') continue;
+      if (rtt[host()] === Infinity) await socket.drop();
+      else if (connection.state === 'connecting') {
+        socket.open();
+        await socket.answer('hello', welcome({ region: host() === OWN ? 'us-east' : 'eu-west', home }));
+      } else if (time.t - connection.since >= lifetime) await socket.drop(4001, 'the token has expired');
+      else for (const { id } of socket.take('ping')) await socket.frame({ t: 'pong', re: id, now: time.t });
+    }
+    return host();
+  };
+}
+
+test('after an outage, the client returns to its home region if that is no farther away', async () => {
+  for (const { own, home, want } of [
+    { own: 40, home: 'us-east', want: OWN },
+    { own: 41, home: 'us-east', want: OTHER },
+    { own: 30, home: 'eu-west', want: OTHER },
+  ]) {
+    const rtt = { [OWN]: own, [OTHER]: 30 };
+    const pass = await start(rtt, { home });
+    await pass(1000);
+    rtt[OWN] = Infinity;
+    assert.equal(await pass(15_000), OTHER);
+    rtt[OWN] = own;
+    assert.equal(await pass(30_000), want, `${own} ms, home ${home}`);
+  }
+});
