@@ -78,6 +78,7 @@ export class Connection {
     this.greeted = false; // whether hello was sent, with its cursors
     this.socket = null;
     this.timers = new Map(); // name -> timer
+    this.due = new Map(); // name -> local time of a check of the present place, which a token renewal doesn't postpone
     this.requests = new Map(); // id -> {resolve, reject}
     this.sends = new Map(); // id of an unanswered send -> local time at which it was sent
     this.patience = PATIENCE_LEAST;
@@ -159,6 +160,7 @@ export class Connection {
   close() {
     this.#drop('signed out');
     this.state = 'closed';
+    this.due.clear();
     for (const [limit, timer] of this.asks) {
       this.env.clearTimeout(timer);
       limit.abort();
@@ -303,14 +305,14 @@ export class Connection {
     this.#ping();
     this.waits.noteWelcome(welcome.node);
     this.#reportWaits();
-    this.#timer('stable', STABLE_AFTER, () => {
+    this.#schedule('stable', STABLE_AFTER, () => {
       if (!this.places.away) this.homeEvery = HOME_EVERY;
     });
-    if (this.places.away) this.#timer('home', this.places.chosen ? HOME_SELDOM : this.homeEvery, () => this.#goHome());
+    if (this.places.away) this.#scheduleHome();
     else if (welcome.better) this.locate().then(() => this.#findNearer()); // other clients of this network have measured a nearer region
     else {
       this.locate();
-      this.#timer('nearer', MEASURE_AFTER, () => this.#findNearer());
+      this.#schedule('nearer', MEASURE_AFTER, () => this.#findNearer());
     }
     this.#trySocketAfter(SOCKET_AFTER);
     this.on.welcome(welcome);
@@ -385,13 +387,18 @@ export class Connection {
     }));
   }
 
+  #scheduleHome() {
+    this.#schedule('home', this.places.chosen ? HOME_SELDOM : this.homeEvery, () => this.#goHome());
+  }
+
   // goHome returns to the page's own host if that is ready again, and better than the connected region.
   async #goHome() {
     const { socket } = this;
     const nearer = await this.#ask('/readyz') && await this.#isOwnBetter();
     if (this.socket !== socket) return; // the connection has changed meanwhile
+    this.due.clear();
     if (!nearer) {
-      this.#timer('home', this.places.chosen ? HOME_SELDOM : this.homeEvery, () => this.#goHome());
+      this.#scheduleHome();
       return;
     }
     this.homeEvery = Math.min(HOME_SELDOM, this.homeEvery * 2);
@@ -436,10 +443,12 @@ export class Connection {
       if (isNearer(there, here) && there < shortest) [nearest, shortest] = [place, there];
     }
     if (this.socket !== socket || this.state !== 'online' || here === Infinity) return; // the connection has changed meanwhile
+    this.due.delete('nearer');
     this.rtt = rtt;
     if (!nearest) return;
     await this.#ping();
     if (this.socket !== socket) return;
+    this.due.clear();
     this.places.moveTo(nearest);
     this.open();
   }
@@ -490,6 +499,7 @@ export class Connection {
   // wait is retry after a failure that counts against the place.
   #wait(reason, retryMs, code) {
     if (!this.offline) this.places.failed();
+    this.due.clear();
     this.#retry(reason, retryMs, code);
   }
 
@@ -527,6 +537,12 @@ export class Connection {
     this.sends.clear();
     this.unavailable.clear();
     for (const { reject } of requests) reject(new RequestError({ code: 'lost', message: `Disconnected: ${reason}` }));
+  }
+
+  // schedule sets a timer, but keeps the time at which it was due on an earlier connection.
+  #schedule(name, ms, f) {
+    if (!this.due.has(name)) this.due.set(name, this.env.now() + ms);
+    this.#timer(name, Math.max(0, this.due.get(name) - this.env.now()), f);
   }
 
   #timer(name, ms, f) {

@@ -58,3 +58,12 @@ test('after an outage, the client returns to its home region if that is no farth
     assert.equal(await pass(30_000), want, `${own} ms, home ${home}`);
   }
 });
+
+test('token renewals postpone neither the move to a nearer region nor the return', async () => {
+  const rtt = { [OWN]: 100, [OTHER]: 30 };
+  const pass = await start(rtt, { lifetime: 8000 });
+  assert.equal(await pass(20_000), OTHER);
+  rtt[OWN] = 3;
+  assert.equal(await pass(280_000), OTHER);
+  assert.equal(await pass(40_000), OWN);
+});
