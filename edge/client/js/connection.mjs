@@ -346,7 +346,7 @@ export class Connection {
       this.trial = null;
       this.#drop('switching to a WebSocket');
       this.#use(trial);
-      this.#hello();
+      if (this.socket === trial) this.#hello(); // unless a listener has closed the connection
     };
     trial.onopen = move;
   }

@@ -392,3 +392,12 @@ test('in a new network, a client on an event stream tries a WebSocket at once', 
   await time.pass(1000);
   assert.equal(net.last().take('hello').length, 1);
 });
+
+test('a listener may close the connection while it switches to a WebSocket', async () => {
+  const { time, net, connection } = await blocked();
+  connection.network(true);
+  connection.on.state = () => connection.close();
+  net.last().open();
+  await time.pass(1000);
+  assert.deepEqual([connection.state, net.last().sent, time.timers.size], ['closed', [], 0]);
+});
