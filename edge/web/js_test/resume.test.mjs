@@ -77,3 +77,14 @@ test('watches, the away status and unconfirmed marks are restored', async () => 
   await reconnect();
   assert.deepEqual([net.last().take('mark'), net.last().take('watch')[0].users], [[], ['bob']]);
 });
+
+test('a conversation that a partition has delayed is delivered from its join, whatever its stamps', async () => {
+  const { client, net, online, reconnect } = await startApp();
+  const events = [{ ...event(EU, 1, 10), kind: 'join', text: 'alice bob' }, event(EU, 2, 20)];
+  const seqs = [];
+  client.on('event', ({ seq }) => seqs.push(seq));
+  await online({ conversations: [conversation({ id: 'other', last: event(US, 3, 30) })] });
+  await reconnect({ conversations: [conversation({ head: `${EU}:2`, last: events[1] })] });
+  for (let i = 0; i < 2; i++) await net.last().answer('history', page(...events)); // backward to the join, and then forward
+  assert.deepEqual(seqs, [1, 2]);
+});
