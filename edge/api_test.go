@@ -292,19 +292,22 @@ func TestPagesOfAllowedOriginsUseTheAPI(t *testing.T) {
 	require.Contains(t, header.Get("Access-Control-Allow-Methods"), "POST")
 	require.Equal(t, headers, header.Get("Access-Control-Allow-Headers"))
 
-	allowedOrigin := func(request, origin string) string {
+	serve := func(request, origin string) (status int, allowedOrigin string) {
 		method, path, _ := strings.Cut(request, " ")
 		r := httptest.NewRequestWithContext(t.Context(), method, path, http.NoBody)
 		r.Header.Set("Origin", origin)
 		w := httptest.NewRecorder()
 		n.server.Handler(nil).ServeHTTP(w, r)
-		return w.Header().Get("Access-Control-Allow-Origin")
+		return w.Code, w.Header().Get("Access-Control-Allow-Origin")
 	}
 	for _, request := range []string{
 		"GET /v1/team", "DELETE /v1/session", "DELETE /v1/sessions", "PUT /v1/push/subscription", "GET /v1/push/read",
 	} {
-		require.Equal(t, "https://app.example.net", allowedOrigin(request, "https://app.example.net"), request)
-		require.Empty(t, allowedOrigin(request, "https://elsewhere.example"), request)
+		want, allowed := serve(request, "https://app.example.net")
+		require.Equal(t, "https://app.example.net", allowed, request)
+		got, allowed := serve(request, "https://elsewhere.example")
+		require.Empty(t, allowed, request)
+		require.Equal(t, want, got, "%s: a proxy that changes Host makes any page look like this", request)
 	}
 }
 

@@ -32,7 +32,7 @@ func (s *Server) newGate(page http.Handler) *api.Gate {
 		// The hello has the token.
 		{Pattern: "GET /v1/ws", Policy: policy.Public, Serve: s.connect, IsLongLived: true},
 		{Pattern: "GET /v1/locate", Policy: policy.Public, Serve: s.locate},
-		{Pattern: "GET /v1/team", Policy: policy.Public, Serve: s.requests.ServeTeam, ChecksOrigin: true},
+		{Pattern: "GET /v1/team", Policy: policy.Public, Serve: s.requests.ServeTeam, AllowsApps: true},
 		{
 			Pattern: "GET " + request.PicturesPath + "{user}/{picture}",
 			Policy:  policy.Public,

@@ -91,7 +91,7 @@ func (h *Handler) Routes() []api.Route {
 		return api.Route{Pattern: pattern, Policy: policy.Public.Costing(cost), Serve: private}
 	}
 	forApps := func(r api.Route) api.Route {
-		r.ChecksOrigin = true
+		r.AllowsApps = true
 		return r
 	}
 	return []api.Route{

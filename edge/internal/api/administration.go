@@ -31,8 +31,8 @@ func AdminRoutes(admin AdminFunc) []Route {
 		admin(w, r, c.user, strings.TrimPrefix(r.URL.Path, AdminPrefix), c.body)
 	}
 	return []Route{
-		{Pattern: "POST " + AdminPrefix + "/", Policy: p, Serve: serve, IsLongLived: true, ChecksOrigin: true},
-		{Pattern: "GET " + AdminPrefix + "/export", Policy: p, Serve: serve, IsLongLived: true, ChecksOrigin: true},
-		{Pattern: "GET " + AdminPrefix + "/slo/report", Policy: p, Serve: serve, IsLongLived: true, ChecksOrigin: true},
+		{Pattern: "POST " + AdminPrefix + "/", Policy: p, Serve: serve, IsLongLived: true, checksOrigin: true},
+		{Pattern: "GET " + AdminPrefix + "/export", Policy: p, Serve: serve, IsLongLived: true, checksOrigin: true},
+		{Pattern: "GET " + AdminPrefix + "/slo/report", Policy: p, Serve: serve, IsLongLived: true, checksOrigin: true},
 	}
 }

@@ -24,6 +24,6 @@ func ExportRoute(export ExportFunc) Route {
 		},
 		Serve:        func(w http.ResponseWriter, r *http.Request) { export(w, r, callOf(r).user) },
 		IsLongLived:  true,
-		ChecksOrigin: true,
+		checksOrigin: true,
 	}
 }

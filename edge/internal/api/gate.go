@@ -32,10 +32,11 @@ type Route struct {
 	// IsLongLived is for streams and transfers. Policy.Deadline then applies until the answer begins, and the handler
 	// extends the connection's deadlines while the client makes progress.
 	IsLongLived bool
-	// ChecksOrigin lets web pages of the allowed origins read the response, and refuses those of other origins.
-	ChecksOrigin bool
+	// AllowsApps lets web pages of the allowed origins read the response. Requests from other origins are still served.
+	AllowsApps bool
 
-	token func(*http.Request) string // nil for bearerToken
+	token        func(*http.Request) string // nil for bearerToken
+	checksOrigin bool                       // only web pages of the allowed origins may send it
 	// belongsToStream means that the request needs a connection beside that of its stream, so its address may have
 	// twice as many. Otherwise the streams of an address at its limit could send nothing.
 	belongsToStream bool
@@ -69,7 +70,8 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	if hasBody {
 		_ = controller.SetReadDeadline(deadline) // the HTTP server removes it at the end of the body
 	}
-	if route.ChecksOrigin && !h.checkOrigin(w, r) {
+	checksOrigin := route.checksOrigin || route.AllowsApps && h.server.IsAllowedOrigin(r)
+	if checksOrigin && !h.checkOrigin(w, r) {
 		return
 	}
 	if hasBody || route.IsLongLived { // the others end without waiting for their client

@@ -42,7 +42,7 @@ func New(server Server, streams *Streams, files Files, frames []FrameRoute, more
 		if err := route.Policy.Check(); err != nil {
 			panic("route " + route.Pattern + ": " + err.Error())
 		}
-		route.ChecksOrigin = route.ChecksOrigin || i < len(own)
+		route.checksOrigin = route.checksOrigin || i < len(own)
 		h.mux.HandleFunc(route.Pattern, func(w http.ResponseWriter, r *http.Request) { h.enforce(&route, w, r) })
 	}
 	return &Gate{Routes: all, mux: h.mux}

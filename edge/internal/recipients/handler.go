@@ -35,8 +35,8 @@ func Routes(recipients *accounts.Recipients, notifier *notify.Notifier, log *slo
 	return []api.Route{
 		{Pattern: "GET " + notify.UnsubscribePath, Policy: policy.Public, Serve: confirmUnsubscribe},
 		{Pattern: "POST " + notify.UnsubscribePath, Policy: bySecret, Serve: h.unsubscribe},
-		{Pattern: "PUT /v1/push/subscription", Policy: bySecret, Serve: h.renew, ChecksOrigin: true},
-		{Pattern: "GET /v1/push/read", Policy: bySecret, Serve: h.listRead, ChecksOrigin: true},
+		{Pattern: "PUT /v1/push/subscription", Policy: bySecret, Serve: h.renew, AllowsApps: true},
+		{Pattern: "GET /v1/push/read", Policy: bySecret, Serve: h.listRead, AllowsApps: true},
 	}
 }
 
