@@ -95,6 +95,8 @@ func (s *Subscriber) endConversationLocked(lc *localConversation) {
 	p := s.positions[lc.id]
 	switch {
 	case p == nil:
+	case p.announcement != nil && p.stopAt == nil: // a new conversation, of which the client has received nothing
+		delete(s.positions, lc.id)
 	case p.announcement != nil:
 		p.announcement = nil // the user joined and left again before the client had read that far
 	case p.isBehind:
