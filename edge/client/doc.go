@@ -22,6 +22,9 @@
 //
 // # Edge cases and reasons
 //
+//   - A direct conversation that the user had hidden before the first start is in no list, so it gets no cursor. If it
+//     returns after a reconnect or restart, its old events are delivered too. It looks like a new conversation that a
+//     partition has delayed, so skipping events by their stamps would lose messages.
 //   - If a room has a member named here or channel, the web client treats the typed name as a mention of that member,
 //     and the terminal client as a mention of the room. Both clients resolve display names in mentions only in rooms of
 //     up to 200 members, because the server doesn't resolve them.
