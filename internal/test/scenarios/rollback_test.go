@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -56,6 +57,13 @@ func TestRolledBackRegionAcceptsNothingUntilItIsRecovered(t *testing.T) {
 		aa.Start()
 		waitForRollbackInStatus(w, "aa")
 		waitForRollbackInStatus(w, "bb")
+		w.WaitUntil("the room's shard has noticed, which each does on its own", func(ctx context.Context) error {
+			b, err := aa.Node().Region().ShardOf(room).Bootstrap(ctx)
+			if err == nil && b.GetRollback() == nil {
+				return errors.New("it has not")
+			}
+			return err
+		})
 
 		w.Isolate("aa")
 		aa.Restart() // it remembers
@@ -66,7 +74,9 @@ func TestRolledBackRegionAcceptsNothingUntilItIsRecovered(t *testing.T) {
 			sent <- err
 		}()
 		time.Sleep(20 * time.Second) // virtual time
-		require.Empty(t, sent)
+		if len(sent) > 0 {
+			t.Fatalf("the message got an answer: %v", <-sent)
+		}
 
 		w.Heal()
 		aa.Stop()
