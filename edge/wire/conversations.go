@@ -14,6 +14,10 @@ func (r *reader) firstMembers(f *Create, limit int) (members []string) {
 		if f.Public || f.Announcement {
 			r.fail("kind", CodeBadRequest, `"dm" is not allowed with public or announcement: want "room"`)
 		}
+	case event.ConvGroup:
+		r.need("members")
+		members = r.names("members", 0, limit, f.DisplayNames) // counted once the names are resolved
+		r.refuseRoomFields(f)
 	case event.ConvRoom:
 		r.need("members")
 		members = r.names("members", 0, limit, f.DisplayNames)
@@ -21,7 +25,21 @@ func (r *reader) firstMembers(f *Create, limit int) (members []string) {
 			r.fail("key", CodeBadRequest, "missing: want a random key, from which an encrypted room gets its ID")
 		}
 	default:
-		r.fail("kind", CodeBadRequest, `%.80q: want "dm" or "room"`, f.Kind)
+		r.fail("kind", CodeBadRequest, `%.80q: want "dm", "group" or "room"`, f.Kind)
 	}
 	return members
+}
+
+// refuseRoomFields fails if the request for a group has a field that only rooms have.
+func (r *reader) refuseRoomFields(f *Create) {
+	refuse := func(field string, isSet bool) {
+		if isSet {
+			r.fail(field, CodeBadRequest, `not allowed with kind group: want kind "room"`)
+		}
+	}
+	refuse("name", f.Name != "")
+	refuse("zone", f.Zone != "")
+	refuse("public", f.Public)
+	refuse("announcement", f.Announcement)
+	refuse("encrypted", f.Encrypted)
 }

@@ -110,7 +110,7 @@ func TestDecodeClientRefuses(t *testing.T) {
 		{"before and after", `{"t":"history","id":4,"conv":"` + convText + `","before":"us-east.1/1","after":""}`, CodeBadRequest, "want only one of them", 4},
 		{"after form", `{"t":"history","id":4,"conv":"` + convText + `","after":"us-east.1/1"}`, CodeBadRequest, "after: invalid cursor", 4},
 		{"list after", `{"t":"list","id":4,"after":"x"}`, CodeBadRequest, "after: invalid conversation", 4},
-		{"create kind", `{"t":"create","id":6,"kind":"channel","members":[]}`, CodeBadRequest, `want "dm" or "room"`, 6},
+		{"create kind", `{"t":"create","id":6,"kind":"channel","members":[]}`, CodeBadRequest, `want "dm", "group" or "room"`, 6},
 		{"create no kind", `{"t":"create","id":6,"members":["bob"]}`, CodeBadRequest, "kind: missing", 6},
 		{"create no members", `{"t":"create","id":6,"kind":"room"}`, CodeBadRequest, "members: missing", 6},
 		{"dm of none", `{"t":"create","id":6,"kind":"dm","members":[]}`, CodeBadRequest, "members: want at least 1", 6},

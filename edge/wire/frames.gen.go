@@ -814,7 +814,8 @@ func (r *reader) iceServer() (f ICEServer) {
 // Create creates a conversation, or returns it if it already exists.
 type Create struct {
 	ID uint64
-	// One of "dm" or "room".
+	// A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key. One of "dm",
+	// "room" or "group".
 	Kind string
 	Name string
 	// The other members. The sender is always added. Decoding removes duplicates.
@@ -965,7 +966,7 @@ type Conversation struct {
 	Topic string
 	// The zone that the room is pinned to. Only regions in that zone store the room.
 	Zone string
-	// Only for a direct conversation.
+	// Only for a direct conversation or group.
 	Members     []Member
 	MemberCount int
 	// Live events continue after this cursor.
@@ -998,6 +999,9 @@ type Conversation struct {
 	// It is the encrypted direct conversation of its `members`, although its `kind` is `room`. Its `name` is for
 	// clients that do not know this field.
 	Direct bool
+	// It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty,
+	// so derive a title from the members.
+	Group bool
 }
 
 // Type returns "conversation".
@@ -1035,18 +1039,21 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	if f.Direct {
 		dst = appendBool(append(dst, `,"direct":`...), f.Direct)
 	}
+	if f.Group {
+		dst = appendBool(append(dst, `,"group":`...), f.Group)
+	}
 	if len(f.Members) > 0 {
 		dst = appendItems(append(dst, `,"members":`...), f.Members, appendMember)
 	}
 	dst = appendInt(append(dst, `,"member_count":`...), f.MemberCount)
 	dst = appendCursor(append(dst, `,"head":`...), f.Head)
-	dst = appendCursor(append(dst, `,"read":`...), f.Read)
 	if f.RetentionDays != 0 {
 		dst = appendInt(append(dst, `,"retention_days":`...), f.RetentionDays)
 	}
 	if f.ExpiredBefore != 0 {
 		dst = appendInt(append(dst, `,"expired_before":`...), f.ExpiredBefore)
 	}
+	dst = appendCursor(append(dst, `,"read":`...), f.Read)
 	if f.Last != nil {
 		dst = AppendEvent(append(dst, `,"last":`...), f.Last)
 	}
@@ -1077,12 +1084,13 @@ func (f *Conversation) decode(r reader) *Error {
 	f.Archived = r.boolean("archived")
 	f.Encrypted = r.boolean("encrypted")
 	f.Direct = r.boolean("direct")
+	f.Group = r.boolean("group")
 	f.Members = objects(&r, "members", (*reader).member)
 	f.MemberCount = int(r.number("member_count"))
 	f.Head = r.cursor("head")
-	f.Read = r.optCursor("read")
 	f.RetentionDays = int(r.number("retention_days"))
 	f.ExpiredBefore = r.number("expired_before")
+	f.Read = r.optCursor("read")
 	f.Last = object(&r, "last", r.opt("last"), (*reader).event)
 	f.LastInRoom = object(&r, "last_in_room", r.opt("last_in_room"), (*reader).event)
 	f.Role = r.optStr("role", anySize)

@@ -96,6 +96,7 @@ func announcement(id event.Conv, info *state.ConversationInfo, user string) *wir
 		}
 	}
 	addEncryption(c)
+	addGroup(c)
 	for _, m := range info.ReadMarks {
 		if m.GetUser() == user {
 			c.Read = logpb.ToCursor(m.GetUpto())
@@ -125,6 +126,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 		}
 		addSettings(out[i], v.Settings)
 		addEncryption(out[i])
+		addGroup(out[i])
 		out[i].RetentionDays, out[i].ExpiredBefore = int(v.RetentionDays), v.ExpiredBefore
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}
@@ -164,6 +166,13 @@ func addEncryption(c *wire.Conversation) {
 		users = append(users, m.User)
 	}
 	c.Kind, c.Name = event.ConvRoom, strings.Join(users, ", ")+" (encrypted)"
+}
+
+// addGroup marks a group. It presents it as a room, because released clients expect two users in a direct conversation.
+func addGroup(c *wire.Conversation) {
+	if c.Group = c.ID.IsGroup(); c.Group {
+		c.Kind = event.ConvRoom
+	}
 }
 
 // announceDeletionLocked tells a client that a room is gone, as if it had resumed with the room's cursor.

@@ -63,6 +63,8 @@ func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Memb
 	parties := view.DirectMembers
 	i := slices.IndexFunc(parties, func(m event.Member) bool { return m.User != s.User })
 	switch {
+	case conv.IsGroup():
+		return nil, refusal(state.Forbidden, "Calls aren't available in groups.")
 	case view.Kind != event.ConvDM || i < 0:
 		return nil, refusal(state.Forbidden, "You can only call another person in a direct message.")
 	case state.IsBot(parties[i].User):

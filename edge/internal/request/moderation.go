@@ -110,6 +110,8 @@ func checkManagesBans(ctx context.Context, s *Session, conv event.Conv) error {
 	switch {
 	case err != nil:
 		return err
+	case v.ID.IsGroup():
+		return refusal(state.Forbidden, "You can't ban people from a group. Start a new one without them.")
 	case v.Kind != event.ConvRoom:
 		return refusal(state.Forbidden, "You can't ban people from a direct message. Block them instead.")
 	case v.Role != event.RoleOwner:

@@ -40,12 +40,17 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	if err != nil {
 		return nil, err
 	}
-	conv := conversationOf(s, f, members)
-	if f.Kind == event.ConvRoom {
+	conv, kind := conversationOf(s, f, members), f.Kind
+	switch kind {
+	case event.ConvRoom:
 		members[0].Role = event.RoleOwner
-		if err := s.checkActive(ctx, members[1:]); err != nil {
-			return nil, err
-		}
+		err = s.checkActive(ctx, members[1:])
+	case event.ConvGroup:
+		kind = event.ConvDM
+		conv, err = s.groupOf(ctx, members)
+	}
+	if err != nil {
+		return nil, err
 	}
 	settings, err := firstSettings(ctx, s, f, conv)
 	if err != nil {
@@ -54,7 +59,7 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	command, err := createCommand(s, f.Zone, &logpb.ConversationChange{
 		Conv:     conv[:],
 		By:       s.User,
-		Kind:     f.Kind,
+		Kind:     kind,
 		Name:     f.Name,
 		Members:  logpb.FromMembers(members),
 		Settings: settings,
@@ -75,7 +80,7 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	return describe(ctx, s, f.ID, conv)
 }
 
-// conversationOf returns the ID of the conversation to create. The user is the first of its members.
+// conversationOf returns the ID of a new room or direct conversation. The user is the first of its members.
 func conversationOf(s *Session, f *wire.Create, members []event.Member) event.Conv {
 	switch {
 	case f.Encrypted && f.Kind == event.ConvDM:

@@ -6,7 +6,13 @@ client:
     order: { decode: [key, zone, public, announcement, encrypted, display_names, members] }
     fields:
       - { name: id, number: 1, type: id, required: true }
-      - { name: kind, number: 2, type: convKind, required: true, read: 'r.str($name, anySize)' }
+      - name: kind
+        number: 2
+        type: string
+        enum: [dm, room, group]
+        required: true
+        read: r.str($name, anySize)
+        description: A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key.
       - { name: name, number: 3, type: string, max: event.MaxName }
       - name: members
         number: 4
@@ -77,10 +83,10 @@ server:
       conversation that is new to the session.
     pushed: true
     order:
-      json: [public, announcement, archived, encrypted, direct, members, member_count, head, read, last, last_in_room,
+      json: [public, announcement, archived, encrypted, direct, group, members, member_count, head, read, last, last_in_room,
         role, blocked, unread]
       proto: [members, member_count, head, read, retention_days, expired_before, last, last_in_room, role, blocked,
-        unread, topic, zone, public, announcement, archived, encrypted, direct]
+        unread, topic, zone, public, announcement, archived, encrypted, direct, group]
     fields:
       - { name: re, number: 1, type: id, description: Omitted in an announcement and in a list. }
       - { name: id, number: 2, type: conv, required: true }
@@ -91,7 +97,7 @@ server:
         number: 1000
         type: string
         description: The zone that the room is pinned to. Only regions in that zone store the room.
-      - { name: members, number: 5, type: array, items: member, description: Only for a direct conversation. }
+      - { name: members, number: 5, type: array, items: member, description: Only for a direct conversation or group. }
       - { name: member_count, number: 6, type: count, required: true }
       - { name: head, number: 7, type: cursor, required: true, description: Live events continue after this cursor. }
       - { name: read, number: 8, type: cursor, required: true, lenient: true, description: How far the user has read. }
@@ -133,6 +139,12 @@ server:
         description: >-
           It is the encrypted direct conversation of its `members`, although its `kind` is `room`. Its `name` is for
           clients that do not know this field.
+      - name: group
+        number: 3540
+        type: boolean
+        description: >-
+          It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is
+          empty, so derive a title from the members.
 
   - name: conversations
     number: 2

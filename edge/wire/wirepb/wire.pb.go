@@ -2152,8 +2152,9 @@ func (x *GetICE) GetId() uint64 {
 type Create struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Kind  string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
-	Name  *string                `protobuf:"bytes,3,opt,name=name,proto3,oneof" json:"name,omitempty"`
+	// A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key.
+	Kind string  `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Name *string `protobuf:"bytes,3,opt,name=name,proto3,oneof" json:"name,omitempty"`
 	// The other members. The sender is always added.
 	Members []string `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
 	// Makes the request idempotent for the same user and `zone`. Reusing the key of a room that everyone has left is
@@ -5322,7 +5323,7 @@ type Conversation struct {
 	Id   string  `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	Kind string  `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
 	Name string  `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
-	// Only for a direct conversation.
+	// Only for a direct conversation or group.
 	Members     []*Member `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
 	MemberCount uint64    `protobuf:"varint,6,opt,name=member_count,json=memberCount,proto3" json:"member_count,omitempty"`
 	// Live events continue after this cursor.
@@ -5358,7 +5359,10 @@ type Conversation struct {
 	Encrypted *bool `protobuf:"varint,2000,opt,name=encrypted,proto3,oneof" json:"encrypted,omitempty"`
 	// It is the encrypted direct conversation of its `members`, although its `kind` is `room`. Its `name` is for
 	// clients that do not know this field.
-	Direct        *bool `protobuf:"varint,2001,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
+	Direct *bool `protobuf:"varint,2001,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
+	// It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty,
+	// so derive a title from the members.
+	Group         *bool `protobuf:"varint,3540,opt,name=group,proto3,oneof" json:"group,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5543,6 +5547,13 @@ func (x *Conversation) GetEncrypted() bool {
 func (x *Conversation) GetDirect() bool {
 	if x != nil && x.Direct != nil {
 		return *x.Direct
+	}
+	return false
+}
+
+func (x *Conversation) GetGroup() bool {
+	if x != nil && x.Group != nil {
+		return *x.Group
 	}
 	return false
 }
@@ -10044,7 +10055,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\aexpires\x18\x04 \x01(\x04H\x01R\aexpires\x88\x01\x01B\r\n" +
 	"\v_relay_onlyB\n" +
 	"\n" +
-	"\b_expires\"\xb5\a\n" +
+	"\b_expires\"\xdb\a\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -10072,7 +10083,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\barchived\x18\xfa\n" +
 	" \x01(\bH\fR\barchived\x88\x01\x01\x12\"\n" +
 	"\tencrypted\x18\xd0\x0f \x01(\bH\rR\tencrypted\x88\x01\x01\x12\x1c\n" +
-	"\x06direct\x18\xd1\x0f \x01(\bH\x0eR\x06direct\x88\x01\x01B\x05\n" +
+	"\x06direct\x18\xd1\x0f \x01(\bH\x0eR\x06direct\x88\x01\x01\x12\x1a\n" +
+	"\x05group\x18\xd4\x1b \x01(\bH\x0fR\x05group\x88\x01\x01B\x05\n" +
 	"\x03_reB\x11\n" +
 	"\x0f_retention_daysB\x11\n" +
 	"\x0f_expired_beforeB\a\n" +
@@ -10089,7 +10101,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\t_archivedB\f\n" +
 	"\n" +
 	"_encryptedB\t\n" +
-	"\a_direct\"\xae\x01\n" +
+	"\a_directB\b\n" +
+	"\x06_group\"\xae\x01\n" +
 	"\rConversations\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12D\n" +
 	"\rconversations\x18\x02 \x03(\v2\x1e.parley.client.v1.ConversationR\rconversations\x12\x12\n" +

@@ -34,7 +34,8 @@ func (b *Backend) maskDirectConversations(ctx context.Context, entries []*logpb.
 	defer cancel()
 	mask := func(id string) string {
 		conv, _ := event.ParseConv(strings.ToLower(id)) // it has matched the pattern
-		if plain, _ := conv.DirectPair(); uuid.UUID(plain).Version() == 5 && b.checkIsRoom(ctx, conv) != nil {
+		plain, _ := conv.DirectPair()
+		if conv.IsGroup() || uuid.UUID(plain).Version() == 5 && b.checkIsRoom(ctx, conv) != nil {
 			return maskedID
 		}
 		return id

@@ -101,6 +101,9 @@ func (c Conversation) Title() string {
 	for i, m := range c.Members {
 		users[i] = m.User
 	}
+	if last := len(users) - 1; last > 1 { // a group
+		users = []string{strings.Join(users[:last], ", "), users[last]}
+	}
 	return cmp.Or(strings.Join(users, " and "), "Direct message "+c.ID)
 }
 

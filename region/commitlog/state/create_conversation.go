@@ -27,6 +27,9 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 	if len(m.GetName()) > event.MaxName || !utf8.ValidString(m.GetName()) {
 		return refuse(BadRequest, "name: %d bytes, want UTF-8 up to %d", len(m.GetName()), event.MaxName), nil
 	}
+	if err := t.checkGroup(id, m.GetKind(), m.GetMembers()); err != nil {
+		return refuse(BadRequest, "%v", err), nil
+	}
 	c, err := t.loadConversation(id)
 	if err != nil {
 		return Result{}, err

@@ -8,9 +8,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The members of a direct conversation never change. Each of the two can leave it, which hides it from their list
-// until there is a new message, and can block the other one. These settings travel with the user's read mark, and the
-// other user is not told. The latest change of each setting counts: see fields.go.
+// The members of a direct conversation never change. Each can leave it, which hides it from their list until there is
+// a new message, and can block the other one unless it is a group. These settings travel with the user's read mark, and
+// the others are not told. The latest change of each setting counts: see fields.go.
 //
 // Two users may have both a plain and an encrypted conversation, in the same shard. A block in either holds in both.
 
@@ -55,6 +55,9 @@ func (t *txn) createDirect(c *conversation, by string, members []event.Member) (
 
 // changeDirect is changeDMSettings, and blocks or unblocks in the other conversation of the two users as well.
 func (t *txn) changeDirect(c *conversation, user, kind string) (Result, error) {
+	if t.isGroup(c.id) && (kind == BlockUser || kind == UnblockUser) {
+		return refuse(Forbidden, "You can't block a group. Mute or hide it instead."), nil
+	}
 	other, err := t.otherDirect(c)
 	if other != nil && (kind == BlockUser || kind == UnblockUser) {
 		_, err = t.changeDMSettings(other, user, kind)
@@ -180,7 +183,7 @@ func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSe
 // checkBlocks refuses a message in a direct conversation if either user has blocked the other. A blocked user learns
 // only that the message cannot be sent.
 func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
-	if t.version < versionDMSettings || !c.hasBlocks {
+	if t.version < versionDMSettings || !c.hasBlocks || t.isGroup(c.id) {
 		return nil, nil
 	}
 	hasBlocked, isBlocked, err := t.blocksBetween(c.id, from)
@@ -222,7 +225,7 @@ func (t *txn) checkBlocksFor(c *conversation, e *event.Event) (*Refusal, error) 
 
 // isBlocked reports whether the other user of a direct conversation blocks a user, for the rules from version 4 on.
 func (t *txn) isBlocked(c *conversation, user string) (bool, error) {
-	if t.version < versionGrants || !c.hasBlocks {
+	if t.version < versionGrants || !c.hasBlocks || t.isGroup(c.id) {
 		return false, nil
 	}
 	_, isBlocked, err := t.blocksBetween(c.id, user)

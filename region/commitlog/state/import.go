@@ -102,6 +102,9 @@ func (t *txn) checkImport(x *logpb.Import) (event.Conv, error) {
 		return id, fmt.Errorf("name and topic: want up to %d and %d bytes", event.MaxName, event.MaxTopic)
 	}
 	errs := []error{t.checkOriginalTime(x.GetCreated())}
+	if len(x.GetMembers()) > 0 {
+		errs = append(errs, t.checkGroup(id, x.GetKind(), x.GetMembers()))
+	}
 	for _, m := range logpb.ToMembers(slices.Concat(x.GetMembers(), x.GetFormerMembers())) {
 		m.Role = event.RoleMember
 		errs = append(errs, m.Check())

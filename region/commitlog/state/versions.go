@@ -149,6 +149,8 @@ const (
 const (
 	// VersionTenures is the first version that notices when its disks were rolled back: see rollback.go.
 	VersionTenures = 6
+	// VersionGroups is the first version that has groups: see groups.go.
+	VersionGroups = 6
 	// VersionRoaming is the first version that records where users connect, and who is exempt from moving there.
 	VersionRoaming = 6
 	// versionAllDecisions is the first version whose snapshots have all decisions of a room, and in which a region that

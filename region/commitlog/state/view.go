@@ -98,7 +98,7 @@ func (r Reader) addUserFields(v *View, c *conversation, user string, limit *coun
 	}
 	if c.kind == event.ConvDM {
 		v.Hidden = c.isHiddenFor(m)
-		if c.hasBlocks {
+		if c.hasBlocks && !c.id.IsGroup() {
 			v.HasBlocked, v.IsBlocked, err = r.blocksBetween(c.id, user)
 		}
 		return err

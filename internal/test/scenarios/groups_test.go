@@ -1,0 +1,77 @@
+package scenarios
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func groupWith(others ...string) wire.Create {
+	return wire.Create{Kind: event.ConvGroup, Members: others}
+}
+
+func TestRegionsCreateTheSameGroupWithFixedMembers(t *testing.T) {
+	worldtest.Run(t, worldtest.Config{}, func(t *testing.T, w *worldtest.World) {
+		ctx := t.Context()
+		ann, ben, cid := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben"), w.Region("cc").SignIn("cid")
+		w.Region("aa").SignIn("dan")
+		w.WaitLinked()
+		ann.CreateRoom("tea", ben, cid)
+		ben.CreateRoom("coffee", ann, cid)
+
+		w.Isolate("aa")
+		id := event.Group("ann", "ben", "cid")
+		for u, f := range map[*worldtest.User]wire.Create{
+			ann: groupWith("cid", "ben", "ann", "cid"),
+			ben: groupWith("ann", "cid"),
+		} {
+			c, err := u.Create(ctx, f)
+			require.NoError(t, err)
+			require.Equal(t, []any{id, event.ConvRoom, true, "", 3}, []any{c.ID, c.Kind, c.Group, c.Name, len(c.Members)})
+			u.Say(id, "from "+u.Name)
+		}
+		w.Heal()
+		ann.WaitFor(id, "from ben")
+		cid.WaitFor(id, "from ann")
+		cid.WaitFor(id, "from ben")
+
+		for _, err := range []error{
+			ann.Add(ctx, id, "dan"), ann.Remove(ctx, id, "ben"), ann.Rename(ctx, id, "ours"),
+			ann.SetTopic(ctx, id, "tea"), ann.Block(ctx, id),
+			ann.ReportCall(ctx, wire.ReportCall{Conv: id, Call: "c1", State: "started"}),
+		} {
+			require.ErrorContains(t, err, wire.CodeForbidden)
+		}
+		_, err := ann.Create(ctx, groupWith("ben", "ann"))
+		require.ErrorContains(t, err, "want 2 to 8 other users")
+
+		isListed := func() bool {
+			list, err := cid.List(ctx, wire.List{Limit: wire.MaxPage})
+			require.NoError(t, err)
+			return slices.ContainsFunc(list.Conversations, func(c *wire.Conversation) bool { return c.ID == id })
+		}
+		require.NoError(t, cid.Remove(ctx, id, "cid"))
+		require.False(t, isListed())
+		ann.Say(id, "come back")
+		w.Eventually("the group returns", isListed)
+	})
+}
+
+func TestGroupsWaitForEveryRegionsUpgrade(t *testing.T) {
+	cfg := worldtest.Config{EntryVersions: map[string]uint32{"bb": 5}}
+	worldtest.Run(t, cfg, func(t *testing.T, w *worldtest.World) {
+		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
+		cid := w.Region("cc").SignIn("cid")
+		w.WaitLinked()
+		ann.CreateRoom("tea", ben, cid)
+		for _, u := range []*worldtest.User{ann, ben} {
+			_, err := u.Create(t.Context(), groupWith("ann", "ben", "cid"))
+			require.ErrorContains(t, err, wire.CodeUnsupported)
+		}
+	})
+}

@@ -1,0 +1,27 @@
+package state
+
+import (
+	"fmt"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A group is a direct conversation of three to nine users, whose ID shows that it is one. It differs only in having no
+// blocks. A region at an earlier version treats its replica as any direct conversation, so it stores the same events
+// and lets nobody change the members. It may accept a block, which has no effect from VersionGroups on.
+
+// isGroup reports whether the rules of groups apply to a conversation.
+func (t *txn) isGroup(id event.Conv) bool { return t.version >= VersionGroups && id.IsGroup() }
+
+// checkGroup returns an error if a new conversation has the ID of a group without being that group.
+func (t *txn) checkGroup(id event.Conv, kind string, members []*logpb.Member) error {
+	if !t.isGroup(id) {
+		return nil
+	}
+	want, err := event.GroupOf(logpb.ToMembers(members))
+	if err == nil && (id != want || kind != event.ConvDM) {
+		return fmt.Errorf("conv: %s of kind %q: want %s of kind %s for these members", id, kind, want, event.ConvDM)
+	}
+	return err
+}
