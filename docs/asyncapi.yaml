@@ -1556,18 +1556,18 @@ components:
         archived: { type: boolean, description: 'The room is read-only.' }
         encrypted: { type: boolean, description: 'It is end-to-end encrypted.' }
         direct: { type: boolean, description: 'It is the encrypted direct conversation of its `members`, although its `kind` is `room`. Its `name` is for clients that do not know this field.' }
-        group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
         members: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'Only for a direct conversation or group.' }
         member_count: { $ref: '#/components/schemas/count' }
         head: { $ref: '#/components/schemas/cursor', description: 'Live events continue after this cursor.' }
+        read: { $ref: '#/components/schemas/cursor', description: 'How far the user has read.' }
         retention_days: { type: integer, minimum: 1, description: 'For how many days messages are kept. Absent for forever.' }
         expired_before: { type: integer, description: 'Unix milliseconds. Earlier messages have expired: hide them, and delete cached copies. The announcement of a new conversation has neither this field nor `retention_days`.' }
-        read: { $ref: '#/components/schemas/cursor', description: 'How far the user has read.' }
         last: { $ref: '#/components/schemas/server.event', description: 'The latest event, for a list of conversations, with the text and data of its latest edit. A call appears as a `message` with a text such as "Missed voice call", but keeps its `kind` in an encrypted conversation.' }
         last_in_room: { $ref: '#/components/schemas/server.event', description: 'The latest event that the room shows, if `last` stays in its thread.' }
         role: { type: string, description: 'The user''s role in the room, `owner` or `member`.' }
         blocked: { type: boolean, description: 'The user has blocked the other user in this direct conversation.' }
         unread: { $ref: '#/components/schemas/unread' }
+        group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
     server.conversations:
       type: object
       required: [t, re, conversations, more]

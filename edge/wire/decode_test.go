@@ -115,6 +115,7 @@ func TestDecodeClientRefuses(t *testing.T) {
 		{"create no members", `{"t":"create","id":6,"kind":"room"}`, CodeBadRequest, "members: missing", 6},
 		{"dm of none", `{"t":"create","id":6,"kind":"dm","members":[]}`, CodeBadRequest, "members: want at least 1", 6},
 		{"dm of three", `{"t":"create","id":6,"kind":"dm","members":["a","b","c"]}`, CodeTooLarge, "members: want at most 2 users", 6},
+		{"named group", `{"t":"create","id":6,"kind":"group","name":"x","members":["a","b"]}`, CodeBadRequest, "name: not allowed", 6},
 		{"name long", `{"t":"create","id":6,"kind":"room","name":"` + long(event.MaxName+1) + `","members":[]}`, CodeTooLarge, "name: 257 bytes", 6},
 		{"many members", `{"t":"create","id":6,"kind":"room","members":[` + users(MaxUsers+1) + `]}`, CodeTooLarge, "members: want at most 200 users", 6},
 		{"member form", `{"t":"create","id":6,"kind":"room","members":["a b"]}`, CodeBadRequest, "members: invalid user", 6},

@@ -1039,21 +1039,18 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	if f.Direct {
 		dst = appendBool(append(dst, `,"direct":`...), f.Direct)
 	}
-	if f.Group {
-		dst = appendBool(append(dst, `,"group":`...), f.Group)
-	}
 	if len(f.Members) > 0 {
 		dst = appendItems(append(dst, `,"members":`...), f.Members, appendMember)
 	}
 	dst = appendInt(append(dst, `,"member_count":`...), f.MemberCount)
 	dst = appendCursor(append(dst, `,"head":`...), f.Head)
+	dst = appendCursor(append(dst, `,"read":`...), f.Read)
 	if f.RetentionDays != 0 {
 		dst = appendInt(append(dst, `,"retention_days":`...), f.RetentionDays)
 	}
 	if f.ExpiredBefore != 0 {
 		dst = appendInt(append(dst, `,"expired_before":`...), f.ExpiredBefore)
 	}
-	dst = appendCursor(append(dst, `,"read":`...), f.Read)
 	if f.Last != nil {
 		dst = AppendEvent(append(dst, `,"last":`...), f.Last)
 	}
@@ -1068,6 +1065,9 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	}
 	if f.Unread != nil {
 		dst = appendUnread(append(dst, `,"unread":`...), *f.Unread)
+	}
+	if f.Group {
+		dst = appendBool(append(dst, `,"group":`...), f.Group)
 	}
 	return append(dst, '}')
 }
@@ -1084,18 +1084,18 @@ func (f *Conversation) decode(r reader) *Error {
 	f.Archived = r.boolean("archived")
 	f.Encrypted = r.boolean("encrypted")
 	f.Direct = r.boolean("direct")
-	f.Group = r.boolean("group")
 	f.Members = objects(&r, "members", (*reader).member)
 	f.MemberCount = int(r.number("member_count"))
 	f.Head = r.cursor("head")
+	f.Read = r.optCursor("read")
 	f.RetentionDays = int(r.number("retention_days"))
 	f.ExpiredBefore = r.number("expired_before")
-	f.Read = r.optCursor("read")
 	f.Last = object(&r, "last", r.opt("last"), (*reader).event)
 	f.LastInRoom = object(&r, "last_in_room", r.opt("last_in_room"), (*reader).event)
 	f.Role = r.optStr("role", anySize)
 	f.Blocked = r.boolean("blocked")
 	f.Unread = optObject(&r, "unread", (*reader).unread)
+	f.Group = r.boolean("group")
 	return r.err
 }
 

@@ -190,6 +190,7 @@ func serverFrames() []ServerFrame {
 			Conversations: []*Conversation{{ID: convB, Kind: event.ConvRoom, Name: "Legal", Zone: "eu", MemberCount: 2}}, Zones: []string{"de", "eu"}},
 		&Welcome{Re: 1, User: "alice", Region: "eu-west", Home: "eu-west", HeartbeatMS: 25000, Encryption: true},
 		&Conversation{ID: event.EncryptedDirect("alice", "bob"), Kind: event.ConvRoom, Encrypted: true, Direct: true},
+		&Conversation{ID: event.Group("alice", "bob", "carol"), Kind: event.ConvRoom, Group: true},
 		&Records{Re: 10, Sets: []RecordSet{
 			{User: "bob", Watched: true},
 			{Conv: convB, Digest: digest, Records: []string{"eyJ.e30.c2ln"}, More: true, After: digest},

@@ -83,10 +83,10 @@ server:
       conversation that is new to the session.
     pushed: true
     order:
-      json: [public, announcement, archived, encrypted, direct, group, members, member_count, head, read, last, last_in_room,
+      json: [public, announcement, archived, encrypted, direct, members, member_count, head, read, last, last_in_room,
         role, blocked, unread]
       proto: [members, member_count, head, read, retention_days, expired_before, last, last_in_room, role, blocked,
-        unread, topic, zone, public, announcement, archived, encrypted, direct, group]
+        unread, topic, zone, public, announcement, archived, encrypted, direct]
     fields:
       - { name: re, number: 1, type: id, description: Omitted in an announcement and in a list. }
       - { name: id, number: 2, type: conv, required: true }

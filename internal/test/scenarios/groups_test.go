@@ -32,7 +32,8 @@ func TestRegionsCreateTheSameGroupWithFixedMembers(t *testing.T) {
 		} {
 			c, err := u.Create(ctx, f)
 			require.NoError(t, err)
-			require.Equal(t, []any{id, event.ConvRoom, true, "", 3}, []any{c.ID, c.Kind, c.Group, c.Name, len(c.Members)})
+			require.Equal(t, []any{id, event.ConvRoom, true, "", 3},
+				[]any{c.ID, c.Kind, c.Group, c.Name, len(c.Members)})
 			u.Say(id, "from "+u.Name)
 		}
 		w.Heal()
