@@ -36,7 +36,7 @@ type content struct {
 	subject string // the latest message, or what was read
 }
 
-// contentOf returns the content for a user. names has the display names of senders, by user.
+// contentOf returns the content for a user. names has the display names of senders and of the members of groups.
 func (w *worker) contentOf(n *notification, names map[string]string) content {
 	latest := n.latest()
 	id := latest.ID().String()
@@ -51,7 +51,7 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 		return c
 	}
 	c.From = cmp.Or(names[latest.From], latest.From)
-	c.Title = cmp.Or(n.chat.Name, c.From)
+	c.Title = cmp.Or(titleOf(n.chat, n.settings.GetUser(), names), c.From)
 	c.Text = textOf(latest)
 	return c
 }

@@ -230,7 +230,7 @@ func (w *worker) addToDigest(ctx context.Context, d *digest, chat *state.View, u
 	if w.hidesContentOf(chat) {
 		return nil
 	}
-	var users []string
+	users := titleUsers(chat, d.user)
 	for _, e := range unread {
 		users = append(users, e.From)
 	}
@@ -242,6 +242,6 @@ func (w *worker) addToDigest(ctx context.Context, d *digest, chat *state.View, u
 		part.lines = append(part.lines, shorten(cmp.Or(names[e.From], e.From)+": "+oneLine(textOf(e)), maxDigestLine))
 	}
 	latest := unread[len(unread)-1].From
-	part.title = cmp.Or(oneLine(chat.Name), names[latest], latest)
+	part.title = cmp.Or(oneLine(titleOf(chat, d.user, names)), names[latest], latest)
 	return nil
 }

@@ -147,6 +147,7 @@ func (w *worker) namesFor(ctx context.Context, questions []*question) (map[strin
 	for _, q := range questions {
 		for _, n := range q.found {
 			users = append(users, n.latest().From)
+			users = append(users, titleUsers(n.chat, n.settings.GetUser())...)
 		}
 	}
 	return w.namesOf(ctx, users)
