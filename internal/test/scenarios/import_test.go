@@ -117,7 +117,7 @@ func TestImportedHistoryIsLikeAnyOtherButAlreadyRead(t *testing.T) {
 			[]any{general.Public, general.Archived, general.Topic, general.MemberCount})
 		require.True(t, convs["old-times"].Archived)
 		require.False(t, convs["plans"].Public)
-		require.Equal(t, []string{"Just us three"}, ben.Messages(convs["Ada Álvarez, Ben, Cem"].ID))
+		require.Equal(t, []string{"Just us three"}, ben.Messages(event.Group("ada", "ben", "cem")))
 		require.Equal(t, []string{"Psst", "What?"}, ben.Messages(event.Direct("ada", "ben")))
 
 		pins, err := ben.Pins(w.ctx, wire.ListPins{Conv: general.ID})

@@ -33,6 +33,7 @@ type Target struct {
 	Regions         []string          `json:"regions"`
 	HasAccounts     bool              `json:"has_accounts"`
 	HasSingleSignOn bool              `json:"has_single_sign_on"`
+	HasGroups       bool              `json:"has_groups"`
 	MaxFileBytes    int64             `json:"max_file_bytes"` // 0 without file storage
 	RetentionDays   uint32            `json:"retention_days"` // 0 for forever
 	PublicRooms     map[string]string `json:"public_rooms"`   // their names, by ID
@@ -46,11 +47,14 @@ func (s *Session) Target(ctx context.Context) (Target, error) {
 func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, error) {
 	days, err := im.RetentionDays(ctx)
 	public, listErr := im.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
+	bootstrap, bootstrapErr := im.Region.UserShard(event.Administrator).Bootstrap(ctx)
+	hasGroups := bootstrap.GetInUse() >= state.VersionGroups && im.Region.Peers.CheckVersions(state.VersionGroups) == nil
 	t := Target{
 		Region:          im.RegionName,
 		Regions:         im.AllRegions(),
 		HasAccounts:     im.SignIn.HasAccounts(),
 		HasSingleSignOn: im.SignIn.IssuerURL() != "",
+		HasGroups:       hasGroups,
 		MaxFileBytes:    im.Files.MaxBytes(),
 		RetentionDays:   days,
 		PublicRooms:     make(map[string]string),
@@ -58,7 +62,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 	for _, room := range public.Rooms {
 		t.PublicRooms[shard.ToConv(room.GetConv()).String()] = room.GetName()
 	}
-	return t, cmp.Or(err, listErr)
+	return t, cmp.Or(err, listErr, bootstrapErr)
 }
 
 // Conversation says how far a conversation was imported. It is the zero value if no region has it.

@@ -52,6 +52,12 @@ func (r *run) findDestination(
 		if d.isSeparate = n > 0 || d.before != ""; c.kind == directMessages && !d.isSeparate {
 			d.id = event.Direct(members[0].user, members[len(members)-1].user)
 		}
+		if c.kind == groupMessages && !d.isSeparate {
+			var err error
+			if d.id, err = r.groupOrRoom(ctx, c, members, d.id); err != nil {
+				return nil, err
+			}
+		}
 		found, err := r.api.FindConversation(ctx, d.id)
 		if err != nil || found.IsDeleted {
 			return nil, err
@@ -59,6 +65,9 @@ func (r *run) findDestination(
 		isOurs := strings.HasPrefix(found.LastKey, c.keyPrefix())
 		if isOurs {
 			d.first, d.after = cmp.Or(d.first, found.FirstKey), max(d.after, found.LastKey)
+		}
+		if d.id.IsGroup() && !r.canWriteGroup(c, members) {
+			continue
 		}
 		d.isPublic = d.isPublic && (found.IsPublic || !found.Exists) // what is private here or in Slack stays so
 		if !found.IsInUse && (isOurs || found.LastKey == "") && found.IsPublic == (d.isPublic && found.Exists) {
@@ -151,7 +160,7 @@ func (r *run) header(c *conversation, d *destination) *logpb.Import {
 		Created: min(cmp.Or(c.Created, c.first), c.first, r.now).millis(),
 		Public:  d.isPublic,
 	}
-	if c.kind == directMessages && !d.isSeparate {
+	if c.kind == directMessages && !d.isSeparate || d.id.IsGroup() {
 		x.Kind, x.Name = event.ConvDM, ""
 	}
 	return x

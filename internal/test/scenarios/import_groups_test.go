@@ -1,0 +1,76 @@
+package scenarios
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/transfer/slackimport"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// groupsExport returns an export of group conversations among ada, ben, and u3 to u10. Each has the first users as its
+// members, as many as its size says, and a message of ada with its index. In the last one, u10 has written too.
+func groupsExport(t *testing.T, sizes ...int) string {
+	t.Helper()
+	dir := t.TempDir()
+	write := func(name string, items ...string) {
+		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte("["+strings.Join(items, ",")+"]"), 0o600))
+	}
+	var ids, users, groups []string
+	for name := range strings.FieldsSeq("ada ben u3 u4 u5 u6 u7 u8 u9 u10") {
+		id := `"U0` + strings.ToUpper(name) + `"`
+		ids, users = append(ids, id), append(users, fmt.Sprintf(`{"id": %s, "name": %q}`, id, name))
+	}
+	for i, size := range sizes {
+		members := strings.Join(ids[:size], ",")
+		groups = append(groups, fmt.Sprintf(`{"id": "G%d", "name": "mpdm-%[1]d", "members": [%s]}`, i, members))
+		messages := []string{fmt.Sprintf(`{"user": "U0ADA", "ts": "1700000000.000100", "text": "%d"}`, i)}
+		if i == len(sizes)-1 {
+			messages = append(messages, `{"user": "U0U10", "ts": "1700000001.000100", "text": "Bye"}`)
+		}
+		write(fmt.Sprintf("mpdm-%d/2023-11-14.json", i), messages...)
+	}
+	write("users.json", users...)
+	write("channels.json")
+	write("mpims.json", groups...)
+	return dir
+}
+
+func TestImportMakesRoomsOfWhatNoGroupCanHold(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		o := slackimport.Options{Archive: groupsExport(t, 3, 3, 2, 10, 4)}
+		require.Equal(t, 6, w.aa.mustImport(o).Imported.Messages)
+		require.Zero(t, w.aa.mustImport(o).Imported.Messages)
+		ada := w.aa.user("ada")
+		convs := w.conversationsOf(ada, 5)
+		require.Len(t, convs, 5, "only the group has no name")
+		require.Equal(t, event.Group("ada", "ben", "u3"), convs[""].ID)
+		require.Equal(t, []string{"0"}, ada.Messages(convs[""].ID))
+		require.Equal(t, []string{"1"}, ada.Messages(convs["ada, ben, u3 (Slack history)"].ID))
+	})
+}
+
+func TestGroupThatWasImportedAsARoomStaysOne(t *testing.T) {
+	cfg := twoRegions
+	cfg.EntryVersions = map[string]uint32{"aa": 5}
+	run(t, cfg, func(t *testing.T, w *world) {
+		o := slackimport.Options{Archive: groupsExport(t, 3, 4)}
+		require.Equal(t, 3, w.aa.mustImport(o).Imported.Messages)
+		w.aa.nodes.EntryVersion = 0
+		w.aa.restart()
+		w.WaitUntil("aa is finalized", func(ctx context.Context) error {
+			_, err := w.aa.nodes.Admin().FinalizeUpgrade(ctx)
+			return err
+		})
+		w.WaitLinked()
+		require.Zero(t, w.aa.mustImport(o).Imported.Messages)
+		require.NotContains(t, w.conversationsOf(w.aa.user("ada"), 2), "")
+	})
+}
