@@ -86,6 +86,7 @@ var personalVerbs = []verb{
 		return c.issuesBotToken("/v1/bots/bot/token", object{})
 	}},
 	{"direct", topicPersonal, 2, byUser, args(argNewDirect, argNewMember), openDirect},
+	{"group", topicPersonal, 2, byUser, args(argNewDirect, argNewMember, argNewMember), openGroup},
 	{"block", topicPersonal, 1, byMember, args(argDirect, argOnOff), func(c *call) error {
 		c.uses(active(c.actor()))
 		c.sets(valueOf(c.arg(1) == "on"), fact{kind: hasBlocked, room: c.arg(0), name: c.actor()})
