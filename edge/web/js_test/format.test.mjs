@@ -39,3 +39,9 @@ test('initials are whole characters', () => {
     ['bob', 'BO'], ['Release 2.4', 'R2'], ['', '#'], ['…', '…'], ['🎉', '🎉'], ['👩🏽‍🚀 crew', 'CR'], ['नमस्ते', 'नम'], ['e\u0301clair', 'E\u0301C'], ['שלום עולם', 'שע'],
   ]) assert.equal(initials(name), want, name);
 });
+
+test('a day of another year has its year', () => {
+  const now = new Date(2026, 5, 1).getTime();
+  assert.match(day(new Date(2019, 2, 4).getTime(), now), /2019/);
+  assert.doesNotMatch(day(new Date(2026, 2, 4).getTime(), now), /2026/);
+});

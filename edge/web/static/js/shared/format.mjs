@@ -5,6 +5,7 @@ const exact = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyl
 const dayMonth = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short' });
 const date = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
 const longDay = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
+const longDate = new Intl.DateTimeFormat(undefined, { dateStyle: 'full' });
 
 const REGION_SEED = 343; // it keeps the usual regions apart
 
@@ -58,10 +59,13 @@ export function dayAt(ts, later = 0) {
   return new Date(date.getFullYear(), date.getMonth(), date.getDate() + later).getTime();
 }
 
+/** @type {(a: number, b: number) => boolean} */
+const isSameYear = (a, b) => new Date(a).getFullYear() === new Date(b).getFullYear();
+
 export function day(ts, now = Date.now()) {
   if (dayAt(ts) === dayAt(now)) return 'Today';
   if (dayAt(ts) === dayAt(now, -1)) return 'Yesterday';
-  return longDay.format(ts);
+  return (isSameYear(ts, now) ? longDay : longDate).format(ts);
 }
 
 // clip cuts a text after as many characters as people see, and never within one.
@@ -78,7 +82,7 @@ export function clip(text, most) {
 // when is a time for a list: of today the time, else the day, with the year if it is another one.
 export function when(ts, now = Date.now()) {
   if (dayAt(ts) === dayAt(now)) return clock.format(ts);
-  return (new Date(ts).getFullYear() === new Date(now).getFullYear() ? dayMonth : date).format(ts);
+  return (isSameYear(ts, now) ? dayMonth : date).format(ts);
 }
 
 /**
