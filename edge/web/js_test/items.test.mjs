@@ -149,3 +149,12 @@ test('a ban has one notice', () => {
     .map(([kind, text], i) => event('u', i + 2, i, { kind, text, from: 'ann' }));
   assert.deepEqual(itemsOf(events).map(({ text }) => text), ['ann banned ben', 'ann removed cem']);
 });
+
+test('only the first of a day’s consecutive imported messages is labeled', () => {
+  const [imported, later] = [{ imported: true }, 3 * 86_400_000];
+  const rows = arrange(itemsOf([
+    event('u', 1, 10, imported), event('u', 2, 20, { ...imported, from: 'carol' }),
+    event('u', 3, later, imported), event('u', 4, later + 1),
+  ]), 'alice', null).filter(({ type }) => type === 'message');
+  assert.deepEqual(rows.map((row) => row.isFirstImported), [true, false, true, false]);
+});

@@ -84,6 +84,7 @@ func (m *model) lines(t *thread) []line {
 	old := l.drawn
 	l.key, l.lines, l.drawn = now, make([]line, 0, len(l.lines)+8), make(map[event.ID]drawnRow, len(old))
 	day, unread := "", t.unreadFrom != nil
+	importedOn := "" // the day of the previous message, if that was imported
 	for _, r := range t.rows() {
 		id := r.ID()
 		above := func(text string) { l.lines = append(l.lines, line{text: text, id: id, rule: true}) }
@@ -96,6 +97,12 @@ func (m *model) lines(t *thread) []line {
 			above(m.styles.mark.Render(m.cells.rule("New messages", width)))
 		}
 		from := m.look(r)
+		switch {
+		case !r.Imported:
+			importedOn = ""
+		case from.author != "" && importedOn != day:
+			from.end, importedOn = "imported", day
+		}
 		if t.delayed[id] && from.author != "" {
 			from.end, from.hasEndLine = strings.TrimSuffix("delayed · "+from.end, " · "), true
 		}
@@ -145,11 +152,8 @@ func (m *model) look(r *row) rowLook {
 		return v
 	}
 	v.author = m.name(r.From)
-	if region := event.RegionOf(r.Origin); region != m.region {
+	if region := event.RegionOf(r.Origin); region != m.region && !r.Imported {
 		v.end = oneLine(region)
-	}
-	if r.Imported {
-		v.end = "imported"
 	}
 	switch {
 	case r.deleted:

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -48,4 +49,15 @@ func TestTopicOfAnErasedUserIsNoLongerShown(t *testing.T) {
 	})
 	require.Len(t, rows, 1)
 	require.Equal(t, "plans", rows[0].text)
+}
+
+func TestARunOfImportedMessagesIsLabeledOnce(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.join(room)
+		first, second := bob(room.ID, 1, "one"), bob(room.ID, 2, "two")
+		first.Imported, second.Imported = true, true
+		p.deliver(first, second)
+		require.Contains(t, p.screen(), "two")
+		require.Equal(t, 1, strings.Count(p.screen(), "imported"))
+	})
 }

@@ -63,6 +63,8 @@ type line struct {
 	Reactions []*reaction
 	IsNested  bool    // it stays in its thread, and follows the root
 	replies   []*line // the nested ones
+
+	IsFirstImported bool // it begins a run of imported messages
 }
 
 type reaction struct {
@@ -117,7 +119,18 @@ func linesOf(events []Event) (lines []*line) {
 	for _, l := range roots {
 		lines = append(append(lines, l), l.replies...)
 	}
+	markImported(lines)
 	return lines
+}
+
+// markImported marks the first message of each run of imported ones.
+func markImported(lines []*line) {
+	isInRun := false
+	for _, l := range lines {
+		if l.Action == "" {
+			l.IsFirstImported, isInRun = l.Imported && !isInRun, l.Imported
+		}
+	}
 }
 
 // readable returns the text of a bot without its escapes. That of a person stays as it was typed.

@@ -50,3 +50,14 @@ func TestAPageReadsLikeItsConversation(t *testing.T) {
 	}
 	require.NotContains(t, html.String(), "Reply to")
 }
+
+func TestARunOfImportedMessagesIsLabeledOnce(t *testing.T) {
+	t.Parallel()
+	lines := linesOf([]Event{
+		{ID: "a/1", From: "ann", Kind: event.KindMessage, Text: "one", Imported: true},
+		{ID: "a/2", From: "bob", Kind: event.KindMessage, Text: "two", Imported: true},
+	})
+	var html strings.Builder
+	require.NoError(t, templates.ExecuteTemplate(&html, "page", page{Lines: lines}))
+	require.Equal(t, 1, strings.Count(html.String(), "· imported"))
+}

@@ -181,12 +181,14 @@ export function arrange(items, me, newAfter, newFrom = null) {
   let above = null;
   let day = [0, 0]; // from when to when it lasts
   let told = false;
+  let isAfterImported = false; // the day's previous message was imported
   for (const item of items) {
     const { event, ts } = item;
     if (ts < day[0] || ts >= day[1]) {
       day = [dayAt(ts), dayAt(ts, 1)];
       out.push({ type: 'day', key: `day ${day[0]}`, ts });
       above = null;
+      isAfterImported = false;
     }
     const isNew = newAfter !== null && event.from !== me && !event.unsent && !Cursor.has(newAfter, event);
     if (!told && item.type === 'message' && (isNew || item.id === newFrom)) {
@@ -197,6 +199,8 @@ export function arrange(items, me, newAfter, newFrom = null) {
     item.group = item.type === 'message' && above?.type === 'message' && above.event.from === event.from
       && ts - above.ts < GROUP_WITHIN && item.replyTo === above.replyTo;
     item.followed = false;
+    item.isFirstImported = Boolean(event.imported) && !isAfterImported;
+    if (item.type === 'message') isAfterImported = Boolean(event.imported);
     if (item.group) above.followed = true;
     out.push(item);
     above = item;

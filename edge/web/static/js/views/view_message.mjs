@@ -43,7 +43,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
-    at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed, imported: event.imported,
+    at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed, imported: item.isFirstImported,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
     unsent: event.unsent ? { state: event.unsent.state, online, ...failed(event) } : null,
   };
@@ -108,7 +108,7 @@ export function draw(f, on) {
         type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
-      h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed || f.isSaved ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
+      h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed || f.imported || f.isSaved ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }
 
