@@ -49,6 +49,7 @@ func documentOf(e *event.Event, text string) *document {
 	if text == "" && len(e.Files) == 0 {
 		return nil
 	}
+	text = withoutRoomAddresses(text)
 	d := &document{id: e.ID(), from: e.From, hasFile: len(e.Files) > 0, hasLink: hasLink(text)}
 	d.addWords(text)
 	for i := range e.Files {

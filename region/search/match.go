@@ -89,7 +89,7 @@ func Spans(text, search string) []Span {
 	if err != nil {
 		return nil
 	}
-	found := readingsOf(text)
+	found := readingsOf(withoutRoomAddresses(text))
 	words := make([]string, len(found))
 	for i, w := range found {
 		words[i] = w.text

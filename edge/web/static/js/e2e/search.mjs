@@ -21,6 +21,7 @@ const PAGE = 200; // events
 const MAX_PAGES = 10; // for one request, after which the user has to ask for more
 const TERM = /(?:(from|in|before|after|on|has):)?(?:["“”„«»]([^"“”„«»]*)["“”„«»]?|([^\s"“”„«»]+))/gi;
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}]/u;
+const ROOM_LINK = /(\[#(?:[^\]\\\n]|\\.)+\])\(https?:\/\/[^\s()]+#conv=[\da-f-]{36}\)/g;
 const IN_WORD = /[\p{L}\p{N}]/u;
 
 /** @param {string} text decomposed, so that folding each character gives the same result */
@@ -87,7 +88,11 @@ function matcher(query, nameOf, me) {
     else if (name === 'has' && /^link$/i.test(value)) filters.push(({ text }) => /https?:\/\/|\bwww\./i.test(text));
     else if (name !== 'in') filters.push(timeFilter(name, value)); // which refuses other values of has
   }
-  return (message) => {
+  return (written) => {
+    // Readers don't see the address of a room link. Spaces keep the positions of the rest.
+    const text = written.text.replace(ROOM_LINK, (/** @type {string} */ link, /** @type {string} */ label) => (
+      label.padEnd(link.length)));
+    const message = { ...written, text };
     if (!filters.every((filter) => filter(message))) return null;
     const names = (message.files ?? []).map((/** @type {{name: string}} */ { name }) => name).join(' ');
     const found = terms.filter(Boolean).map((term) => ({ term, spans: spansOf(message.text, term) }));
