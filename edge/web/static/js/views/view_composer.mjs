@@ -15,7 +15,7 @@ import { AddedFiles, measure } from './view_files.mjs';
 import { Formatting } from './view_formatting.mjs';
 import { OutsidersView } from './view_outsiders.mjs';
 import { ReadOnlyView } from './view_read_only.mjs';
-import { RoomNames } from './view_room_names.mjs';
+import { BEGUN_ROOM, RoomNames } from './view_room_names.mjs';
 
 const TALLEST = 180; // px
 const WIDE = 600; // px from which the toolbar fits beside the text
@@ -51,7 +51,7 @@ export class ComposerView {
     this.rooms = new RoomNames(client);
     this.completion = new Completion(this.field, [
       { pattern: /(?<![A-Za-z0-9._:@-])@([\p{L}\p{M}\p{N}._:-]*)$/u, find: (word) => this.#people(word) },
-      { pattern: /(?<![^\s(])#([^\s#]*)$/, find: (word) => this.rooms.find(word, client.get(this.conv)) },
+      { pattern: BEGUN_ROOM, find: (word) => this.rooms.find(word, client.get(this.conv)) },
       emojiCodes,
     ]);
     this.problem = h('p', { class: 'problem', role: 'alert' });

@@ -2,6 +2,7 @@
 
 import { format as addressOf } from '../shared/address.mjs';
 import { fold } from '../shared/fold.mjs';
+import { UNSPACED } from '../shared/links.mjs';
 import { replaceInProse } from '../shared/markdown.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -12,6 +13,13 @@ import { replaceInProse } from '../shared/markdown.mjs';
 const LISTED = 200; // public rooms in a request
 const FRESH_FOR = 60_000; // ms
 const PATIENCE = 500; // ms for which the user's own rooms wait for the public ones
+
+// As with a mention, a name neither begins nor ends within a word, except in scripts without spaces.
+const START = String.raw`(?<![A-Za-z0-9#&/\\]|[A-Za-z0-9][._:@-])#`;
+const END = String.raw`(?!(?!${UNSPACED.source})[._:@-]*[\p{L}\p{M}\p{N}])`;
+
+/** Matches a name that is being typed, at the end of a text. */
+export const BEGUN_ROOM = new RegExp(`${START}([^\\s#]*)$`, 'u');
 
 export class RoomNames {
   #client;
@@ -75,13 +83,14 @@ export class RoomNames {
     for (const { id, name, isPublic } of this.#own) ids.set(name, isPublic && !ids.has(name) ? id : '');
     for (const { id, name } of this.#listed) if (!ids.has(name)) ids.set(name, id);
     for (const [name, id] of this.picked) ids.set(name, id);
-    const names = [...ids.keys()].filter((name) => isLinkable(name) && text.includes(`#${name}`))
-      .sort((a, b) => b.length - a.length).map((name) => name.replace(/[$()*+.?^{|}]/g, '\\$&'));
-    if (names.length === 0) return text;
-    const pattern = new RegExp(`(?<![^\\s(])#(?:${names.join('|')})(?![-_]?[\\p{L}\\p{N}])`, 'gu');
-    return replaceInProse(text, pattern, (tag) => {
-      const id = ids.get(tag.slice(1));
-      return id ? `[${tag}](${location.origin}/${addressOf(id)})` : tag;
+    const meant = spellingsIn(text, [...ids.keys()].filter(isLinkable));
+    if (meant.size === 0) return text;
+    const typed = [...meant.keys()].sort((a, b) => b.length - a.length)
+      .map((spelling) => spelling.replace(/[$()*+.?^{|}[\]\\]/g, '\\$&'));
+    return replaceInProse(text, new RegExp(`${START}(?:${typed.join('|')})${END}`, 'gu'), (tag) => {
+      const name = meant.get(tag.slice(1)) ?? '';
+      const id = ids.get(name);
+      return id ? `[#${name}](${location.origin}/${addressOf(id)})` : tag;
     });
   }
 
@@ -103,3 +112,23 @@ export class RoomNames {
 
 /** @param {string} name */
 const isLinkable = (name) => !/[[\]\\`]/.test(name);
+
+/**
+ * Returns the name that each spelling after a # in a text means: exactly that one, or else the only one that differs
+ * in nothing but case and accents. It is '' if several do.
+ * @param {string} text
+ * @param {string[]} names
+ * @returns {Map<string, string>}
+ */
+function spellingsIn(text, names) {
+  const meant = new Map();
+  const starts = [...text.matchAll(new RegExp(`${START}(?=\\S)`, 'gu'))].map(({ index }) => index + 1);
+  for (const name of names) {
+    const folded = fold(name);
+    for (const typed of new Set(starts.map((start) => text.slice(start, start + name.length)))) {
+      if (typed === name) meant.set(typed, name);
+      else if (fold(typed) === folded && meant.get(typed) !== typed) meant.set(typed, meant.has(typed) ? '' : name);
+    }
+  }
+  return meant;
+}

@@ -1,0 +1,25 @@
+// Links to rooms and messages.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { plain } from '../static/js/shared/markdown.mjs';
+import { BEGUN_ROOM, RoomNames } from '../static/js/views/view_room_names.mjs';
+
+globalThis.location = { origin: 'https://parley.test' };
+
+const rooms = ['General', 'ops', 'Ops', 'Café', '雑談', 'C++', 'secret']
+  .map((name, id) => ({ id: `r${id}`, name, member: true, isPublic: name !== 'secret' }));
+const linked = (text) => new RoomNames({ list: () => rooms }).linked(text);
+
+test('a room’s name is linked wherever a mention would be, in any case', () => {
+  for (const [text, want] of [
+    ['#general.', '<General>.'], ['"#General" “#cafe”', '"<General>" “<Café>”'], ['**#general**', '**<General>**'],
+    ['_#general_', '_<General>_'], ['詳細は#generalで、#雑談へ', '詳細は<General>で、<雑談>へ'], ['#c++!', '<C++>!'],
+    ['#ops #Ops #OPS', '<ops> <Ops> #OPS'],
+  ]) assert.equal(linked(text).replace(/\[#(.+?)\]\(.+?\)/g, '<$1>'), want);
+  for (const text of ['#generally', '#general-2', 'a#general', '`#general`', 'https://a.test/#general', '#Secret']) {
+    assert.equal(linked(text), text);
+  }
+  assert.equal(plain(linked('Go!#general [#general]'), 'alice'), 'Go!#General [#General]');
+  assert.deepEqual(['詳細は#ge', '"#ge', 'a#ge'].map((text) => BEGUN_ROOM.exec(text)?.[1]), ['ge', 'ge', undefined]);
+});
