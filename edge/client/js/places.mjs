@@ -4,6 +4,8 @@
 const TRIES = 2; // of the own host, which may merely be restarting, before another is tried
 
 export class Places {
+  #origins = new Set(); // of the regions that were ever listed, and the name that they share
+
   // own is a base URL, such as https://chat.example.net.
   constructor(own) {
     this.own = { name: '', url: own };
@@ -25,6 +27,12 @@ export class Places {
     this.count = new Set([here, ...regions.map(({ name }) => name)]).size;
     this.others = regions.map((region) => this.#onOwnSite(region))
       .filter(({ name, url }) => name !== this.own.name && url !== this.own.url && /^https?:/.test(url));
+    for (const region of regions) for (const origin of originsOf(region)) this.#origins.add(origin);
+  }
+
+  // isOwn reports whether an origin is one of this service's, under which users may have copied a link.
+  isOwn(origin) {
+    return this.#origins.has(origin) || [this.own, ...this.others].some((place) => originsOf(place)[0] === origin);
   }
 
   // onOwnSite renames a region on 127.0.0.1 for a page on localhost. Browsers would send no cookie to the other site.
@@ -59,6 +67,17 @@ export class Places {
     this.at = place;
     this.failures = 0;
     this.chosen = true;
+  }
+}
+
+// originsOf returns the origin of a region. If its host is named as by GeoDNS, such as us-east.chat.example.net, that of
+// all regions follows: chat.example.net.
+function originsOf({ name, url }) {
+  try {
+    const { origin } = new URL(url);
+    return [origin, origin.replace(`//${name}.`, '//')];
+  } catch {
+    return []; // it advertises no URL
   }
 }
 

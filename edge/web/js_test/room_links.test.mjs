@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Places } from '../../client/js/places.mjs';
 import { plain } from '../static/js/shared/markdown.mjs';
 import { BEGUN_ROOM, RoomNames } from '../static/js/views/view_room_names.mjs';
 
@@ -22,4 +23,15 @@ test('a room’s name is linked wherever a mention would be, in any case', () =>
   }
   assert.equal(plain(linked('Go!#general [#general]'), 'alice'), 'Go!#General [#General]');
   assert.deepEqual(['詳細は#ge', '"#ge', 'a#ge'].map((text) => BEGUN_ROOM.exec(text)?.[1]), ['ge', 'ge', undefined]);
+});
+
+test('a link is the service’s own under each of its GeoDNS names', () => {
+  const regions = ['us-east', 'eu-west'].map((name) => ({ name, url: `https://${name}.chat.example.net` }));
+  const origins = ['https://chat.example.net', ...regions.map(({ url }) => url)];
+  for (const page of origins) {
+    const places = new Places(page);
+    places.learn([...regions, { name: 'ap-south' }], 'us-east');
+    assert.deepEqual(origins.filter((origin) => !places.isOwn(origin)), [], page);
+    assert.deepEqual(['https://example.net', 'https://x.chat.example.net'].filter((o) => places.isOwn(o)), []);
+  }
 });

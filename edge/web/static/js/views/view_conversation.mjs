@@ -106,10 +106,7 @@ export class ConversationView {
     new ResizeObserver(() => this.#stay()).observe(this.scroller);
   }
 
-  #isOwn = (origin) => {
-    const { own, others } = this.client.connection.places;
-    return [own, ...others].some(({ url }) => new URL(url).origin === origin);
-  };
+  #isOwn = (origin) => this.client.connection.places.isOwn(origin);
 
   /** Returns the preview of the message that an item links to. The server must not learn an encrypted link. */
   #previewOf = ({ text }) => {
