@@ -100,6 +100,8 @@ test('a conversation that was marked unread from a message opens there, on any d
   await alice.act('note 118', 'Mark unread');
   await page.locator('.new + .msg', { hasText: 'note 118' }).waitFor();
   await page.locator('.conv.unread', { hasText: 'Later' }).waitFor();
+  await page.reload();
+  await page.locator('.shell[data-state="online"] .new + .msg', { hasText: 'note 118' }).waitFor();
   await alice.choose('Lobby');
   const phone = await open('alice', PHONE);
   await phone.page.locator('.conv.unread', { hasText: 'Later' }).tap();

@@ -21,10 +21,16 @@ export const push = (state, fragment) => history.pushState(state, '', location.p
 /** @type {typeof push} */
 export const replace = (state, fragment) => history.replaceState(state, '', location.pathname + fragment);
 
+/** Reports whether the page was reloaded, or restored with its tab. */
+const isReloaded = () => performance.getEntriesByType('navigation')
+  .some((entry) => /** @type {PerformanceNavigationTiming} */ (entry).type !== 'navigate');
+
 export class Navigation {
   #shell;
   /** The conversation in the address, while it is looked up. */
   #following = '';
+  /** The conversation that was open before a reload, until one is shown. The user hasn't opened it again. */
+  #reloaded = isReloaded() ? parseAddress(location.hash).conv : null;
 
   /** @param {Shell} shell */
   constructor(shell) {
@@ -51,7 +57,8 @@ export class Navigation {
     const scrolled = conversation.leave();
     list.showResults(isBehindResults); // at once: what they cover is neither read nor focused
     el.dataset.pane = id ? 'conversation' : 'list';
-    client.select(id, scrolled, isBehindResults);
+    client.select(id, scrolled, isBehindResults || id === this.#reloaded);
+    this.#reloaded = null;
     details.view?.update();
     conversation.show(message, thread);
     if (!id) sidebar.focus();

@@ -226,8 +226,8 @@ export class Client {
   // ---- what the user does
 
   // select opens a conversation. scrolled says that the place where the user has left the one before is to be kept.
-  // While something covers the conversation, it stays marked as unread.
-  select(id, scrolled = false, isCovered = false) {
+  // With staysMarked, it stays marked as unread: something covers it, or the page was only reloaded.
+  select(id, scrolled = false, staysMarked = false) {
     const before = this.get(this.open);
     if (before && !(scrolled && before.log.events.length <= SCROLLED)) this.trim(before);
     this.open = id;
@@ -236,7 +236,7 @@ export class Client {
       c.newAfter = c.isUnread ? c.read : null;
       c.newFrom = this.notify.unreadFrom(c);
       if (!c.log.loaded) this.pages.load(c);
-      if (!isCovered) this.notify.markUnread(c, false);
+      if (!staysMarked) this.notify.markUnread(c, false);
       this.directory.refresh(c);
       this.pins.load(c);
     }
