@@ -117,3 +117,29 @@ test('an incomplete list is requested again, and a server without activity is le
   await passAnsweringPings(t, 30);
   assert.deepEqual(t.socket.take('activity'), []);
 });
+
+test('an @here that reached the user is listed, and keeps its badges after a reload until it is deleted', async () => {
+  const t = await start([]);
+  const here = event(US, 4, 4, { text: '@here lunch', mentions: ['@active'] });
+  Object.assign(t.client.connection, { since: 0 }).clock.add(0, 0, 0); // so that it arrives live
+  await t.socket.frame(here);
+  const badges = ({ client, conv }) => [client.activity.unread.count, conv.counter.total.mentions];
+  assert.deepEqual(badges(t), [1, 1]);
+  assert.deepEqual(t.socket.take('history'), []);
+
+  const reload = async (events) => {
+    const tab = await Tab.start({ conversations: [conversation({ head: `${US}:4` })] }, { store: t.store });
+    await tab.time.pass(250);
+    await tab.socket.answer('activity', page([]));
+    assert.deepEqual(badges(tab), [0, 1]);
+    await settle();
+    await tab.socket.answer('history', { t: 'page', conv: CONV, events });
+    return tab;
+  };
+  const tab = await reload([here]);
+  assert.deepEqual(badges(tab), [1, 1]);
+  const listed = (filter, items, next) => tab.client.activity.rowsOf({ filter, items, next, isLoaded: true }).length;
+  const newer = [item('mention', event(EU, 1, 5, { mentions: ['alice'] }))];
+  assert.deepEqual([listed({}, newer), listed({}, newer, 'more'), listed({ kind: 'reply' }, [])], [2, 1, 0]);
+  assert.deepEqual(badges(await reload([])), [0, 0]);
+});

@@ -3,7 +3,7 @@
 import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
 import { clip, count, exactTime, time } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
-import { mentioned, mentions, ROOM } from '../shared/mentions.mjs';
+import { isGroup, mentioned, mentions, ROOM } from '../shared/mentions.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { contentOf, reactionOf } from '../state/items.mjs';
 
@@ -25,7 +25,7 @@ function excerptOf({ me, profiles }, event) {
   const text = clip(source ? plain(source, forwarded || from) : contentOf(/** @type {any} */ (event)), LONGEST);
   const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user, event.conv)));
   return mentions(caveat(/** @type {any} */ (event)) + text, people).map(({ text: typed, user, name }) => (
-    { text: user ? `@${name}` : typed, isMe: user === me || user === ROOM }));
+    { text: user ? `@${name}` : typed, isMe: user === me || isGroup(user ?? '') }));
 }
 
 /**
@@ -46,7 +46,8 @@ export function faceOf(client, { key, items, unread }) {
   const [{ kind, ts, event, parent }] = items;
   const c = client.get(event.conv);
   const byName = event.mentions?.includes(client.me);
-  const what = { mention: byName ? 'Mention' : '@room mention', reply: 'Thread', reaction: 'Reaction' }[kind];
+  const group = event.mentions?.includes(ROOM) ? '@room' : '@here';
+  const what = { mention: byName ? 'Mention' : `${group} mention`, reply: 'Thread', reaction: 'Reaction' }[kind];
   const users = [...new Set(items.map((item) => item.event.from))];
   const emoji = new Map();
   if (kind === 'reaction') {

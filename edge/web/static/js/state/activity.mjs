@@ -97,8 +97,12 @@ export class Activity {
    * @param {Feed} feed
    * @returns {Row[]}
    */
-  rowsOf({ items }) {
+  rowsOf(feed) {
     const rows = new Map();
+    const items = [...feed.items];
+    for (const hail of this.#client.hails.itemsFor(feed, feed === this.shown)) {
+      items.splice(items.findLastIndex(({ ts }) => ts > hail.ts) + 1, 0, hail);
+    }
     for (const item of items) {
       const c = this.#client.get(item.event.conv);
       const key = keyOf(item); // kinds of a later version have none

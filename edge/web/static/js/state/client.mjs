@@ -12,6 +12,7 @@ import { explain } from '../shared/errors.mjs';
 import { Files } from './files.mjs';
 import { Log } from './log.mjs';
 import { ACTIVE, addressed, calls } from '../shared/mentions.mjs';
+import { Hails } from './hails.mjs';
 import { Marks } from './marks.mjs';
 import { Notify } from './notify.mjs';
 import { Outbox } from './outbox.mjs';
@@ -82,6 +83,7 @@ export class Client {
     this.files = new Files(this, env);
     this.search = new Search(this);
     this.activity = new Activity(this, env.random);
+    this.hails = new Hails(this);
     this.notify = new Notify(this);
     this.pins = new Pins(this);
     this.quotes = new Quotes(this);
@@ -114,6 +116,7 @@ export class Client {
     if (this.connection.greeted) return false;
     for (const record of records) {
       const c = new Conversation(this.encrypted.screen(record));
+      this.hails.restore(c);
       c.restore(record);
       this.conversations.set(c.id, c);
     }
@@ -285,7 +288,7 @@ export class Client {
   // forget removes what this browser keeps for the user, who signs out.
   forget() {
     for (const kind of ['unsent', 'draft']) this.encrypted.secrets.clear(`${kind}.${this.me}/`);
-    for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen']) this.store.clear(`${kind}.${this.me}/`);
+    for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen', 'hails']) this.store.clear(`${kind}.${this.me}/`);
   }
 
   typing(conv) {

@@ -67,7 +67,7 @@ export class Conversation {
       .map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
-    unread.mentions -= this.counter.hails.size; // restore finds those in the events
+    unread.mentions -= this.counter.hails.size; // Hails keeps those
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, loaded, threads, ...settings,
@@ -86,7 +86,6 @@ export class Conversation {
     this.log = new Log(cursor);
     this.log.ask();
     this.log.page(events, more);
-    for (const event of events) if (event.text || event.data) this.counter.hail(event, this.read);
   }
 
   update(frame) {

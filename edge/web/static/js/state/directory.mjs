@@ -134,6 +134,7 @@ export class Directory {
     const read = Cursor.parse(frame.read);
     if (!c) {
       c = new Conversation(frame);
+      client.hails.restore(c);
       client.conversations.set(c.id, c);
       return c;
     }

@@ -40,7 +40,8 @@ export class Unread {
   replace(events, upto, read, me) {
     Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true, upto: new Map(read), counted: read });
     this.news.clear();
-    this.hails.clear();
+    const ids = new Set(events.map(idOf));
+    for (const id of this.hails.keys()) if (!ids.has(id)) this.hails.delete(id);
     this.hidden = { replies: 0, mentions: 0 };
     for (const event of events) this.add(event, me, read);
     this.upto = new Map(upto);
