@@ -256,3 +256,19 @@ test('the team’s name and logo are requested again after a reconnect', async (
   await brand.locator('img + bdi').waitFor();
   await bob.leave();
 });
+
+test('a long team name and a wide logo are shown whole', async () => {
+  const routes = async (on) => {
+    const json = { name: 'Riverside Community Gardening Society', logo: '/v1/logo' };
+    const body = '<svg xmlns="http://www.w3.org/2000/svg" width="384" height="64"><path d="M0 0h384v64H0"/></svg>';
+    await on.route('**/v1/team', (route) => route.fulfill({ json }));
+    await on.route('**/v1/logo', (route) => route.fulfill({ contentType: 'image/svg+xml', body }));
+  };
+  const bob = await open('bob', { context: null, routes });
+  const logo = bob.page.locator('.side .brand img');
+  await logo.evaluate((img) => img.decode());
+  const { width, height } = await logo.boundingBox();
+  assert.equal(Math.round(width / height), 6);
+  assert.ok(await bob.page.locator('.side .brand bdi').evaluate((el) => el.scrollWidth <= el.clientWidth));
+  await bob.leave();
+});

@@ -3,6 +3,7 @@
 import { avatar, h, loadStyles } from '../shared/dom.mjs';
 
 const SIZE = 128; // px
+const LOGO_WIDTH = 384; // px at most
 const QUALITIES = [0.9, 0.7, 0.5];
 const MOST = 32_768; // bytes as a data URL
 
@@ -34,15 +35,17 @@ export function pictureField(kind, { id, name, picture }) {
   };
   const show = (/** @type {string | undefined} */ chosen) => {
     result.chosen = chosen;
-    face.replaceChildren(avatar(id, kind === 'logo' ? 'room' : 'person', '', { name, picture: chosen ?? picture }));
-    none.hidden = !(chosen ?? picture);
+    const src = chosen ?? picture;
+    face.replaceChildren(kind === 'logo' && src ? h('img', { class: 'logo', src, alt: '' })
+      : avatar(id, kind === 'logo' ? 'room' : 'person', '', { name, picture: src }));
+    none.hidden = !src;
   };
   show(undefined);
   return result;
 }
 
 /**
- * Returns a picture as a square data URL that the server takes. A photo is cropped. A logo stays whole, and keeps its
+ * Returns a picture as a data URL that the server takes. A photo is cropped to a square. A logo keeps its shape, and its
  * transparency if that fits.
  * @param {File} file
  * @param {boolean} isLogo
@@ -50,16 +53,18 @@ export function pictureField(kind, { id, name, picture }) {
 async function small(file, isLogo) {
   const image = Object.assign(new Image(), { src: URL.createObjectURL(file) });
   await image.decode().finally(() => URL.revokeObjectURL(image.src));
-  const scale = SIZE / (isLogo ? Math.max : Math.min)(image.width, image.height);
+  const scale = isLogo ? Math.min(LOGO_WIDTH / image.width, SIZE / image.height)
+    : SIZE / Math.min(image.width, image.height);
   const [width, height] = [image.width * scale, image.height * scale];
-  const canvas = h('canvas', { width: SIZE, height: SIZE });
+  const canvas = h('canvas', isLogo ? { width: Math.ceil(width), height: Math.ceil(height) }
+    : { width: SIZE, height: SIZE });
   const to = canvas.getContext('2d');
   to.imageSmoothingQuality = 'high';
-  to.drawImage(image, (SIZE - width) / 2, (SIZE - height) / 2, width, height);
+  to.drawImage(image, (canvas.width - width) / 2, (canvas.height - height) / 2, width, height);
   const lossless = isLogo ? [canvas.toDataURL('image/png')] : [];
   to.globalCompositeOperation = 'destination-over';
   to.fillStyle = '#fff'; // JPEG has no transparency
-  to.fillRect(0, 0, SIZE, SIZE);
+  to.fillRect(0, 0, canvas.width, canvas.height);
   return [...lossless, ...QUALITIES.map((quality) => canvas.toDataURL('image/jpeg', quality))]
     .find((url) => url.length <= MOST);
 }

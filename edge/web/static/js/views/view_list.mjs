@@ -70,10 +70,10 @@ export class ListView {
     this.me = h('button', { class: 'me', type: 'button', 'aria-haspopup': 'dialog', title: 'Profile and settings', onclick: onMe },
       this.face, h('span', { class: 'me-main' }, this.name, h('span', { class: 'me-state' }, this.state, this.where)));
     this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
-      h('header', {}, brand('p'),
+      h('header', {}, brand('p'), h('div', { class: 'side-buttons' },
         this.admin,
         onInvite && iconButton('invite', 'Invite people', onInvite),
-        iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew)),
+        iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew))),
       h('div', { class: 'search' }, this.search, this.found.within),
       links,
       h('div', { class: 'side-links' }, this.saved, this.found.again),
