@@ -205,7 +205,7 @@ export class Scripted {
         break;
       case 'find': {
         const users = Object.keys(this.homes).filter((user) => user.startsWith(frame.text.toLowerCase()));
-        answer({ t: 'profiles', users: users.map((user) => this.#profileOf(user)) });
+        answer({ t: 'profiles', users: users.map((user) => this.#profileOf(user)), incomplete: this.isFindIncomplete });
         break;
       }
       case 'pin': case 'unpin':

@@ -272,3 +272,18 @@ test('a long team name and a wide logo are shown whole', async () => {
   assert.ok(await bob.page.locator('.side .brand bdi').evaluate((el) => el.scrollWidth <= el.clientWidth));
   await bob.leave();
 });
+
+test('people pickers say when there are too many matches to find everyone', async () => {
+  world.isFindIncomplete = true;
+  const hint = page.getByRole('dialog').getByText('Keep typing to find more people.');
+  await button('New conversation').click();
+  await page.getByRole('dialog').getByLabel('To', { exact: true }).fill('bo');
+  await hint.waitFor();
+  await audit('an incomplete list of people');
+  await page.reload();
+  await alice.choose('Files');
+  await alice.act('the plan', 'Forward…');
+  await page.getByRole('dialog').getByLabel('To', { exact: true }).fill('bo');
+  await hint.waitFor();
+  world.isFindIncomplete = false;
+});

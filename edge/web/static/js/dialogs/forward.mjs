@@ -5,6 +5,7 @@ import { fold } from '../shared/fold.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
+import { KEEP_TYPING } from '../state/profiles.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { field } from './controls.mjs';
 import { remarks } from '../views/view_text.mjs';
@@ -21,7 +22,7 @@ export function forward(client, c, item) {
   const { me, profiles } = client;
   const states = new Map(); // key of a target -> "Sending…" or "Sent"
   const order = new Map(); // key of a target -> its place, which stays while the dialog is open
-  const directory = new Lookup(client, async (text) => ({ results: await profiles.find(text) }));
+  const directory = new Lookup(client, (text) => profiles.search(text));
   const problem = h('p', { class: 'problem', role: 'alert' });
   const none = h('p', { class: 'hint', role: 'status' });
   const typed = () => search.input.value.trim().replace(/^[@#]/, '');
@@ -93,7 +94,8 @@ export function forward(client, c, item) {
     found.sort((a, b) => order.get(a.key) - order.get(b.key));
     rows.update(found.slice(0, MOST));
     const empty = directory.isLoading ? 'Searching…' : 'No results';
-    setText(none, found.length === 0 ? empty : found.length > MOST ? 'Search to see more.' : '');
+    const hint = found.length === 0 ? empty : found.length > MOST ? 'Search to see more.' : '';
+    setText(none, directory.isIncomplete && !directory.isLoading ? KEEP_TYPING : hint);
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
   const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview), remarks(item),

@@ -1,5 +1,6 @@
 // A field in which users are found by their names.
 
+import { KEEP_TYPING } from '../state/profiles.mjs';
 import { Completion } from '../views/view_complete.mjs';
 import { field } from './controls.mjs';
 
@@ -15,10 +16,11 @@ export function people(client, label, hint, props = {}) {
   const onkeydown = (/** @type {KeyboardEvent} */ event) => { if (completion.key(event)) event.preventDefault(); };
   const part = field(label, hint, { ...props, onkeydown, oninput: () => completion.update() });
   const find = async (/** @type {string} */ text) => {
-    /** @type {{user: string, name?: string}[]} */
-    const users = await client.profiles.find(text).catch(() => []);
-    return users.filter(({ user }) => user !== client.me)
+    /** @type {{results: {user: string, name?: string}[], isIncomplete?: boolean}} */
+    const { results, isIncomplete } = await client.profiles.search(text).catch(() => ({ results: [] }));
+    const found = results.filter(({ user }) => user !== client.me)
       .map(({ user, name }) => ({ text: `${user}, `, label: name || user, detail: name && user }));
+    return Object.assign(found, { note: isIncomplete && KEEP_TYPING });
   };
   const completion = new Completion(part.input, [{ pattern: /([^,;\s][^,;]*)$/, find }]);
   part.input.after(completion.el);

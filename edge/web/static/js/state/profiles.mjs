@@ -11,6 +11,9 @@ const TOGETHER = 30; // ms in which requests are collected
 const FRESH = 300_000; // ms after which the profile of a user who writes is requested again: changes can be lost
 const MINUTE = 60_000;
 
+/** What a list of people says if `search` was incomplete. */
+export const KEEP_TYPING = 'Keep typing to find more people.';
+
 /** @typedef {{status?: string, status_until?: number, time_zone?: string, hide_time?: boolean}} Details */
 
 export class Profiles {

@@ -7,7 +7,7 @@ const MOST = 8;
 export class Completion {
   // sources are { pattern, find }: pattern matches what stands before the caret and has the begun word as its group;
   // find(word, before) resolves with [{ text, label, detail, onPick? }], of which text takes the place of all that the pattern
-  // has matched.
+  // has matched. The array may have a note, which is shown below the suggestions.
   constructor(field, sources) {
     Object.assign(this, { field, sources });
     this.el = h('ul', { class: 'completion', id: `${field.id}-completion`, role: 'listbox', 'aria-label': 'Suggestions', hidden: true });
@@ -26,23 +26,25 @@ export class Completion {
     for (const { pattern, find } of this.sources) {
       const match = field.selectionStart === field.selectionEnd && pattern.exec(before);
       if (!match) continue;
-      const found = (await find(match[1], before)).slice(0, MOST);
+      const all = await find(match[1], before);
+      const found = all.slice(0, MOST);
       if (asked !== this.asked) return; // the user has typed on
       if (found.some(({ text }) => text.replace(/[\s,]+$/, '') === match[0])) this.close(); // nothing is left to complete
-      else this.#show(found, match[0].length);
+      else this.#show(found, match[0].length, all.note);
       return;
     }
     this.close();
   }
 
-  #show(found, length) {
+  #show(found, length, note) {
     Object.assign(this, { found, length });
-    this.el.hidden = found.length === 0;
     this.el.replaceChildren(...found.map(({ label, detail }, i) => h('li', {
       id: `${this.el.id}-${i}`, role: 'option', onmousedown: (event) => event.preventDefault(), onclick: () => this.#take(i), // the field keeps the focus
     }, label, detail && h('span', { class: 'hint' }, detail))));
     if (found.length > 0) this.#select(0);
     else this.close();
+    if (note) this.el.append(h('li', { class: 'hint', role: 'option', 'aria-disabled': 'true' }, note));
+    this.el.hidden = found.length === 0 && !note;
   }
 
   #select(at) {

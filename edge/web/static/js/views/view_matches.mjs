@@ -2,6 +2,7 @@
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { Lookup } from '../state/lookup.mjs';
+import { KEEP_TYPING } from '../state/profiles.mjs';
 import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -103,7 +104,7 @@ export class MatchesView {
       el.hidden = shown.length === 0;
     }
     const hasFailed = connection.state === 'online' && (this.#people.error || this.#rooms.error);
-    const missing = this.#people.isIncomplete ? 'Keep typing to find more people.' : describeMissingRooms(this.#rooms);
+    const missing = this.#people.isIncomplete ? KEEP_TYPING : describeMissingRooms(this.#rooms);
     setText(this.#status, hasFailed ? 'Some people or rooms may be missing. Try again in a moment.' : missing);
   }
 
