@@ -1,5 +1,5 @@
 // Writes ../static/lib from the packages that package.json names, here and in the JavaScript client: `node vendor.mjs`
-// after a change of their versions.
+// after a change of their versions. It also writes the emoji codes that the Go code embeds.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -45,6 +45,14 @@ function emoji() {
   }).join('');
 }
 
+// emojiCodes lists each emoji with its codes, below the credits.
+function emojiCodes() {
+  const credits = 'Written by edge/web/browser/vendor.mjs from emojibase-data. Slack\'s codes come from iamcal/emoji-data,\n'
+    + 'Copyright (c) 2013 Cal Henderson, which has the same license.';
+  const rows = emoji().split('\n').map((line) => line.split('\t')).filter((row) => row[3]);
+  return `${credits}\n\n${read('emojibase-data/LICENSE').trim()}\n\n${rows.map((row) => `${row[0]}\t${row[3]}\n`).join('')}`;
+}
+
 // cryptography bundles what end-to-end encryption uses of age and jose, with the license of each package in the result.
 function cryptography() {
   const client = fileURLToPath(new URL('../../client/js/', import.meta.url));
@@ -76,4 +84,5 @@ export const vendored = () => ({
 
 if (process.argv[1] === new URL(import.meta.url).pathname) {
   for (const [name, content] of Object.entries(vendored())) writeFileSync(new URL(`../static/lib/${name}`, import.meta.url), content);
+  writeFileSync(new URL('../../../internal/text/markdown/emoji/codes.txt', import.meta.url), emojiCodes());
 }

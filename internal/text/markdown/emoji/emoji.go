@@ -2,14 +2,32 @@ package emoji
 
 import (
 	"cmp"
+	_ "embed"
 	"regexp"
 	"strconv"
 	"strings"
-
-	"github.com/yuin/goldmark-emoji/definition"
+	"sync"
+	"unicode/utf8"
 
 	"github.com/parley-chat/parley/internal/text/markdown"
 )
+
+// list has a line for each emoji, with its codes after a tab. The lines without a tab are its credits and license.
+//
+//go:embed codes.txt
+var list string
+
+// byName returns the emoji of the list by their names.
+var byName = sync.OnceValue(func() map[string]string {
+	all := make(map[string]string)
+	for line := range strings.Lines(list) {
+		emoji, names, _ := strings.Cut(line, "\t")
+		for name := range strings.FieldsSeq(names) {
+			all[name] = emoji
+		}
+	}
+	return all
+})
 
 // codes matches adjacent codes, and whatever makes them part of something else, as in 10:100:5 or std::thread::spawn.
 // It has found emoji only if the first and last groups are empty.
@@ -48,15 +66,23 @@ func replaceCodes(text string, with func(i int, found string) string) string {
 
 // Expand returns the emoji for adjacent codes, such as ":+1::skin-tone-2:". unknown returns the text for other codes.
 func Expand(run string, unknown func(code string) string) string {
-	var out strings.Builder
+	var texts []string
+	followsEmoji := false
 	for name := range strings.SplitSeq(strings.Trim(run, ":"), "::") {
-		out.WriteString(cmp.Or(Named(name), unknown(":"+name+":")))
+		emoji := Named(name)
+		if last := len(texts) - 1; followsEmoji && emoji != "" && strings.HasPrefix(name, "skin-tone-") {
+			_, size := utf8.DecodeRuneInString(texts[last]) // the tone belongs to the person in a sequence
+			texts[last] = texts[last][:size] + emoji + strings.TrimPrefix(texts[last][size:], "\ufe0f")
+		} else {
+			texts = append(texts, cmp.Or(emoji, unknown(":"+name+":")))
+		}
+		followsEmoji = emoji != ""
 	}
-	return out.String()
+	return strings.Join(texts, "")
 }
 
-// Named returns the emoji with a name such as "fire", or "" if there is none. The list has GitHub's names. Most of
-// Slack's are the same, or differ by a prefix or suffix.
+// Named returns the emoji with a name such as "fire", or "" if there is none. It knows Slack's names and GitHub's, like
+// the web client, and tolerates the usual differences between them.
 func Named(name string) string {
 	if tone, is := strings.CutPrefix(name, "skin-tone-"); is && len(tone) == 1 && tone >= "2" && tone <= "6" {
 		return string('🏻' + rune(tone[0]-'2'))
@@ -70,8 +96,8 @@ func Named(name string) string {
 		strings.TrimPrefix(name, "large_"),
 		strings.TrimSuffix(name, "_face"),
 	} {
-		if emoji, ok := definition.Github().Get(candidate); ok && emoji.IsUnicode() {
-			return string(emoji.Unicode)
+		if emoji := byName()[candidate]; emoji != "" {
+			return emoji
 		}
 	}
 	return ""

@@ -9,12 +9,14 @@ import (
 func TestCodesBecomeEmoji(t *testing.T) {
 	for typed, want := range map[string]string{
 		":+1:": "👍",
-		"ok :-1:, (:100:) **:tada:** _:thinking_face:_": "ok 👎, (💯) **🎉** _🤔_",
-		":fire::+1::skin-tone-4::nope: :flag-de:":       "🔥👍🏽:nope: 🇩🇪",
-		"> :x:\n- :fire:: 好:ok:":                        "> ❌\n- 🔥: 好🆗",
-		"`:+1:` :+1: ``a :+1: b``":                      "`:+1:` 👍 ``a :+1: b``",
-		"```yaml\n:+1:\n```\n:+1:":                      "```yaml\n:+1:\n```\n👍",
-		":0: `:+1:` :1:":                                ":0: `:+1:` :1:",
+		":rolling_on_the_floor_laughing: :hugging_face: :rofl: :hash:": "🤣 🤗 🤣 #\ufe0f\u20e3",
+		":v::skin-tone-2: :man-raising-hand::skin-tone-4:":             "✌🏻 🙋🏽\u200d♂\ufe0f",
+		"ok :-1:, (:100:) **:tada:** _:thinking_face:_":                "ok 👎, (💯) **🎉** _🤔_",
+		":fire::+1::skin-tone-4::nope: :flag-de:":                      "🔥👍🏽:nope: 🇩🇪",
+		"> :x:\n- :fire:: 好:ok:":                                       "> ❌\n- 🔥: 好🆗",
+		"`:+1:` :+1: ``a :+1: b``":                                     "`:+1:` 👍 ``a :+1: b``",
+		"```yaml\n:+1:\n```\n:+1:":                                     "```yaml\n:+1:\n```\n👍",
+		":0: `:+1:` :1:":                                               ":0: `:+1:` :1:",
 	} {
 		assert.Equal(t, want, Replace(typed))
 	}
