@@ -4153,6 +4153,7 @@ type ImportedMessage struct {
 	RootKey       string                 `protobuf:"bytes,3,opt,name=root_key,json=rootKey,proto3" json:"root_key,omitempty"`
 	Reactions     []*Event               `protobuf:"bytes,4,rep,name=reactions,proto3" json:"reactions,omitempty"` // from and text
 	PinnedBy      string                 `protobuf:"bytes,5,opt,name=pinned_by,json=pinnedBy,proto3" json:"pinned_by,omitempty"`
+	Edited        bool                   `protobuf:"varint,3560,opt,name=edited,proto3" json:"edited,omitempty"` // from version 6 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4220,6 +4221,13 @@ func (x *ImportedMessage) GetPinnedBy() string {
 		return x.PinnedBy
 	}
 	return ""
+}
+
+func (x *ImportedMessage) GetEdited() bool {
+	if x != nil {
+		return x.Edited
+	}
+	return false
 }
 
 // ImportEnd completes the import of a conversation.
@@ -7911,13 +7919,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12<\n" +
 	"\x0eformer_members\x18\a \x03(\v2\x15.parley.log.v1.MemberR\rformerMembers\x12:\n" +
 	"\bmessages\x18\b \x03(\v2\x1e.parley.log.v1.ImportedMessageR\bmessages\x12*\n" +
-	"\x03end\x18\t \x01(\v2\x18.parley.log.v1.ImportEndR\x03end\"\xca\x01\n" +
+	"\x03end\x18\t \x01(\v2\x18.parley.log.v1.ImportEndR\x03end\"\xe3\x01\n" +
 	"\x0fImportedMessage\x12.\n" +
 	"\amessage\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\amessage\x12\x1b\n" +
 	"\troot_from\x18\x02 \x01(\tR\brootFrom\x12\x19\n" +
 	"\broot_key\x18\x03 \x01(\tR\arootKey\x122\n" +
 	"\treactions\x18\x04 \x03(\v2\x14.parley.log.v1.EventR\treactions\x12\x1b\n" +
-	"\tpinned_by\x18\x05 \x01(\tR\bpinnedBy\"W\n" +
+	"\tpinned_by\x18\x05 \x01(\tR\bpinnedBy\x12\x17\n" +
+	"\x06edited\x18\xe8\x1b \x01(\bR\x06edited\"W\n" +
 	"\tImportEnd\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +

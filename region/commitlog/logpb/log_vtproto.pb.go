@@ -4303,6 +4303,20 @@ func (m *ImportedMessage) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Edited {
+		i--
+		if m.Edited {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xde
+		i--
+		dAtA[i] = 0xc0
+	}
 	if len(m.PinnedBy) > 0 {
 		i -= len(m.PinnedBy)
 		copy(dAtA[i:], m.PinnedBy)
@@ -9435,6 +9449,9 @@ func (m *ImportedMessage) SizeVT() (n int) {
 	l = len(m.PinnedBy)
 	if l > 0 {
 		n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.Edited {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -22415,6 +22432,26 @@ func (m *ImportedMessage) UnmarshalVT(dAtA []byte) error {
 			}
 			m.PinnedBy = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 3560:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Edited", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Edited = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -277,8 +277,24 @@ func importedReaction(message *event.Event, x *logpb.Event) *event.Event {
 	}
 }
 
-// importMessage writes a message with its reactions and its pin, unless the conversation has it already. A reply to a
-// message that is missing stands on its own.
+// importedEdit returns an edit that changes nothing, so that all clients show a message as edited. It directly follows
+// the message, because an edit with its own time would push the stamps of later messages ahead.
+func importedEdit(message *event.Event) *event.Event {
+	return &event.Event{
+		From:     message.From,
+		Conv:     message.Conv,
+		Key:      fmt.Sprintf("imported-edit-%x", event.HashKey(message.Conv, message.From, message.Key)),
+		Kind:     event.KindEdit,
+		Text:     message.Text,
+		Data:     message.Data,
+		Mentions: message.Mentions,
+		Ref:      message.ID(),
+		Thread:   message.Root(),
+	}
+}
+
+// importMessage writes a message with its edit, its reactions and its pin, unless the conversation has it already. A
+// reply to a message that is missing stands on its own.
 func (t *txn) importMessage(c *conversation, x *logpb.ImportedMessage) error {
 	e := importedMessage(c.id, x.GetMessage())
 	if x.GetRootKey() != "" {
@@ -294,6 +310,11 @@ func (t *txn) importMessage(c *conversation, x *logpb.ImportedMessage) error {
 	t.importedAt = x.GetMessage().GetTs()
 	if isNew, err := t.importEvent(c, e); !isNew || err != nil {
 		return err
+	}
+	if x.GetEdited() && e.Text != "" && t.version >= versionImportedEdits {
+		if _, err := t.importEvent(c, importedEdit(e)); err != nil {
+			return err
+		}
 	}
 	for _, r := range x.GetReactions() {
 		if _, err := t.importEvent(c, importedReaction(e, r)); err != nil {

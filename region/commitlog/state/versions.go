@@ -156,6 +156,8 @@ const (
 	// versionAllDecisions is the first version whose snapshots have all decisions of a room, and in which a region that
 	// may lack some keeps the restrictions that those could explain: see horizon.go.
 	versionAllDecisions = 6
+	// versionImportedEdits is the first version that marks an imported message as edited.
+	versionImportedEdits = 6
 	// versionVerdicts is the first version that judges a decision as it arrives, and announces no void join.
 	versionVerdicts = 6
 	// versionConfirmations is the first version that records a grant which changes nothing, and repeated restrictions
