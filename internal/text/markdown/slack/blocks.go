@@ -3,6 +3,7 @@ package slack
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/parley-chat/parley/internal/text/markdown/emoji"
@@ -35,11 +36,15 @@ func (c *converter) block(b *value) {
 	case "rich_text_preformatted":
 		var code strings.Builder
 		for _, e := range b.get("elements").objects() {
-			code.WriteString(cmp.Or(rawText(e), e.get("url").optional()))
+			text := cmp.Or(rawText(e), e.get("url").optional())
+			if text == "" {
+				text = strings.ReplaceAll(c.element(e), `\`, "")
+			}
+			code.WriteString(text)
 		}
 		c.add(part{}, codeBlock(code.String()))
 	case "rich_text_list":
-		c.add(part{}, c.list(b))
+		c.addList(b)
 	case "table":
 		for _, row := range b.get("rows").items() {
 			c.add(part{}, joinLine(row.objects(), " | ", c.cell))
@@ -70,25 +75,32 @@ func (c *converter) element(e *value) string {
 		return c.mrkdwn(rawText(e), syntax{isPlain: true})
 	case "button":
 		return c.label(rawText(e), optional("url"))
-	case "link":
+	case "link", "message_mention", "attachment_mention", "canvas":
 		return link(escape(oneLine(rawText(e))), optional("url"))
 	case "image":
 		return image(cmp.Or(rawText(e.get("title")), optional("alt_text")), optional("image_url"))
 	case "video":
 		return c.label(rawText(e.get("title")), cmp.Or(optional("title_url"), optional("video_url")))
 	case "emoji":
-		return cmp.Or(emoji.Named(optional("name")), escape(":"+optional("name")+":"))
+		code := ":" + optional("name") + ":"
+		if tone := optional("skin_tone"); tone > "1" {
+			code += ":skin-tone-" + tone + ":"
+		}
+		return emoji.Expand(code, escape)
+	case "color":
+		return escape(optional("value"))
 	case "user":
 		if c.workspace != nil {
-			return escape(c.member(optional("user_id"), ""))
+			return escape(c.member(optional("user_id"), c.labels[optional("user_id")]))
 		}
 		return escape(c.mention(optional("user_id")))
 	case "broadcast":
 		return c.mention("room")
 	case "usergroup":
-		return escape("@" + optional("usergroup_id"))
+		return escape("@" + cmp.Or(c.labels[optional("usergroup_id")], optional("usergroup_id")))
 	case "channel":
-		return escape("#" + cmp.Or(c.workspace.channel(optional("channel_id")), optional("channel_id")))
+		words, url := c.workspace.channel(optional("channel_id"), c.labels[optional("channel_id")])
+		return link(escape(words), url)
 	case "date":
 		return escape(cmp.Or(optional("fallback"), formatDate(optional("timestamp"))))
 	case "text":
@@ -119,8 +131,13 @@ func (c *converter) richText(section *value) string {
 	var out strings.Builder
 	for i, e := range elements {
 		text, style := texts[i], e.get("style")
-		if style.get("code").isOn() && e.get("type").optional() == "text" {
-			text = codeSpan(rawText(e))
+		switch e.get("type").optional() {
+		case "text":
+			if style.get("code").isOn() {
+				text = codeSpan(rawText(e))
+			}
+		case "user", "usergroup", "broadcast", "link", "message_mention":
+			text = setApart(text, lastRune(out.String()), firstRune(texts[i+1]))
 		}
 		words := strings.TrimSpace(text)
 		before, after, _ := strings.Cut(text, words)
@@ -138,14 +155,28 @@ func (c *converter) richText(section *value) string {
 	return escapeLines(out.String())
 }
 
+// addList adds a rich text list. Slack sends a nested one as a block of its own, after the item that it belongs to.
+func (c *converter) addList(list *value) {
+	text := strings.TrimSpace(c.list(list))
+	if depth, _ := strconv.ParseUint(list.get("indent").optional(), 10, 3); depth > 0 && c.text.Len() > 0 {
+		indent := strings.Repeat("   ", int(depth))
+		text = indent + strings.ReplaceAll(text, "\n", "\n"+indent)
+	}
+	if list.get("border").isOn() {
+		text = quote(text)
+	}
+	c.addIndented(part{}, text)
+}
+
 // list returns a rich text list as Markdown.
 func (c *converter) list(list *value) string {
 	var out strings.Builder
 	isOrdered := list.get("style").optional() == "ordered"
+	offset, _ := strconv.ParseUint(list.get("offset").optional(), 10, 16) // a list continues after a nested one
 	for i, item := range list.get("elements").objects() {
 		marker := "- "
 		if isOrdered {
-			marker = fmt.Sprintf("%d. ", i+1)
+			marker = fmt.Sprintf("%d. ", int(offset)+i+1)
 		}
 		indent := "\n" + strings.Repeat(" ", len(marker))
 		out.WriteString(marker + strings.ReplaceAll(c.richText(item), "\n", indent) + "\n")

@@ -21,6 +21,7 @@ type Workspace struct {
 	Users    map[string]string // usernames in Parley
 	Bots     map[string]string // the names to show
 	Channels map[string]string
+	RoomURLs map[string]string // where the channels are in Parley
 }
 
 // Exported is the content of a message in an export.
@@ -30,12 +31,17 @@ type Exported struct {
 	Notes               []string        // lines in Slack's markup to add at the end
 	// IsByBot selects the Markdown of bots. That of people has no escapes, so their text reads as if they had typed it.
 	IsByBot bool
+	// Relink rewrites the links in the Markdown, before that is split. It may be nil.
+	Relink func(markdown string) string
 }
 
 // Convert returns the messages for some content: none if it is empty, and several if it is too long for one. It leaves
 // out the previews of links, and whatever has the wrong type.
 func (w *Workspace) Convert(x Exported) []Message {
 	c := converter{workspace: w, layout: layout{extraBytes: maxHistoryBytes}}
+	if len(x.Blocks) > 0 {
+		c.labels = labelsIn(x.protect(x.Text))
+	}
 	c.begin("")
 	c.blocks(x.list(x.Blocks))
 	if c.added == 0 {
@@ -53,6 +59,9 @@ func (w *Workspace) Convert(x Exported) []Message {
 	text := c.text.String()
 	if !x.IsByBot && strings.ContainsAny(text, `\`+typedBackslash) {
 		text = unescape(text)
+	}
+	if x.Relink != nil {
+		text = x.Relink(text)
 	}
 	if len(text) <= event.MaxText && text != "" {
 		return []Message{{Text: text, Data: c.encode(), Mentions: c.mentions}}
@@ -89,6 +98,16 @@ func (x *Exported) list(encoded json.RawMessage) *value {
 	return v
 }
 
+// labelsIn returns the names that a message's text has for users, groups and channels, by ID. Its blocks lack them.
+func labelsIn(text string) map[string]string {
+	labels := make(map[string]string)
+	for _, found := range reference.FindAllStringSubmatch(text, -1) {
+		id := strings.TrimPrefix(strings.TrimLeft(found[1], "@#"), "!subteam^")
+		labels[id] = decodeEntities(strings.TrimLeft(found[2], "@#"))
+	}
+	return labels
+}
+
 // member returns the text for a reference to a user of the workspace, and records a mention. label may be "".
 func (c *converter) member(id, label string) string {
 	if user := c.workspace.Users[id]; user != "" {
@@ -97,12 +116,12 @@ func (c *converter) member(id, label string) string {
 	return "@" + cmp.Or(c.workspace.Bots[id], label, id)
 }
 
-// channel returns the name of a channel, or "". w may be nil.
-func (w *Workspace) channel(id string) string {
+// channel returns the text for a reference to a channel, and the URL of its room or "". w may be nil, and label "".
+func (w *Workspace) channel(id, label string) (words, url string) {
 	if w == nil {
-		return ""
+		return "#" + cmp.Or(label, id), ""
 	}
-	return w.Channels[id]
+	return "#" + cmp.Or(w.Channels[id], label, id), w.RoomURLs[id]
 }
 
 // split cuts Markdown into pieces that fit into a message. A code block that is cut continues in the next piece.

@@ -1,6 +1,7 @@
 package slack
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -12,7 +13,14 @@ import (
 var workspace = &Workspace{
 	Users:    map[string]string{"U1": "ada_l"},
 	Bots:     map[string]string{"U2": "Builds"},
-	Channels: map[string]string{"C1": "general"},
+	Channels: map[string]string{"C1": "general", "C2": "plans"},
+	RoomURLs: map[string]string{"C2": "https://chat.example.net/#conv=2"},
+}
+
+// typed returns a message with one section of rich text.
+func typed(text, elements string) Exported {
+	const blocks = `[{"type": "rich_text", "elements": [{"type": "rich_text_section", "elements": [%s]}]}]`
+	return Exported{Text: text, Blocks: fmt.Appendf(nil, blocks, elements)}
 }
 
 func TestExportedMessageReadsAsItDidInSlack(t *testing.T) {
@@ -23,6 +31,12 @@ func TestExportedMessageReadsAsItDidInSlack(t *testing.T) {
 		mentions []string
 	}{
 		{Exported{Text: "<@U1>, <@U2>, <@U3|zoe> in <#C1>"}, "@ada_l, @Builds, @zoe in #general", []string{"ada_l"}},
+		{Exported{Text: "<@U1>thanks, released:tada:"}, "@ada_l thanks, released🎉", []string{"ada_l"}},
+		{Exported{Text: "<#C2|old> `<#C2>`"}, "[#plans](https://chat.example.net/#conv=2) `#plans`", nil},
+		{typed("", `{"type": "user", "user_id": "U1"}, {"type": "text", "text": "thanks"}`), "@ada_l thanks", []string{"ada_l"}},
+		{typed("", `{"type": "text", "text": "v2"}, {"type": "emoji", "name": "v", "skin_tone": 2}`), "v2✌🏻", nil},
+		{typed("<!subteam^S1|@ops>", `{"type": "usergroup", "usergroup_id": "S1"}`), "@ops", nil},
+		{typed("", `{"type": "channel", "channel_id": "C2"}`), "[#plans](https://chat.example.net/#conv=2)", nil},
 		{Exported{Text: "<!here> <!subteam^S1|@ops>"}, "@room @ops", []string{event.MentionRoom}},
 		{Exported{Text: `C:\temp\*.txt, 2*3 and *bold*`}, `C:\temp\*.txt, 2*3 and **bold**`, nil},
 		{Exported{Text: "```a\\n*b*```"}, "```\na\\n*b*\n```", nil},

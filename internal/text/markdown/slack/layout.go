@@ -48,9 +48,12 @@ type part struct {
 func (l *layout) begin(color string) { l.sections = append(l.sections, section{Color: color}) }
 
 // add appends a part with its text, unless that is blank.
-func (l *layout) add(p part, text string) {
+func (l *layout) add(p part, text string) { l.addIndented(p, strings.TrimSpace(text)) }
+
+// addIndented is add for a text whose leading spaces matter.
+func (l *layout) addIndented(p part, text string) {
 	const ellipsis = "…"
-	if text = strings.TrimSpace(text); text == "" {
+	if strings.TrimSpace(text) == "" {
 		return
 	}
 	if l.added++; l.isTruncated {

@@ -25,8 +25,9 @@ type Message struct {
 type converter struct {
 	layout
 	mentions   []string
-	linksNames bool       // a bare @name is a mention
-	workspace  *Workspace // nil for a webhook
+	linksNames bool              // a bare @name is a mention
+	workspace  *Workspace        // nil for a webhook
+	labels     map[string]string // see labelsIn
 }
 
 // Convert returns the message for a payload in JSON. An error begins with the name of the field that is wrong.

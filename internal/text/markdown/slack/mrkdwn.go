@@ -126,8 +126,9 @@ func (c *converter) inline(line string, s syntax) string {
 // token returns the Markdown for a token between two characters, or "" if it is text.
 func (c *converter) token(text string, before, after rune, s syntax) string {
 	switch {
-	case text[0] == ':' && (before != ':' || after != ':') && !isASCIIWord(before) && !isASCIIWord(after):
-		// Not in 10:100:5, job:x:rate5m or std::thread::spawn.
+	case text[0] == ':' && (before != ':' || after != ':') && !isASCIIWord(after) &&
+		(!isASCIIWord(before) || c.workspace != nil && unicode.IsLetter(before)):
+		// Not in 10:100:5, job:x:rate5m or std::thread::spawn. People do write "Released:tada:".
 		if markdown := emoji.Expand(text, escape); markdown != escape(text) {
 			return markdown
 		}
@@ -144,25 +145,44 @@ func (c *converter) token(text string, before, after rune, s syntax) string {
 	case text[0] == '<':
 		words, url := c.reference(text)
 		words = c.inline(words, syntax{isPlain: true})
+		if url == "" && text[1] != '#' && strings.HasPrefix(words, "@") {
+			return setApart(words, before, after)
+		}
 		if url == "" || s.isInLink {
 			return cmp.Or(words, escape(url))
 		}
-		markdown := link(words, url)
-		if markdown == url && !unicode.IsSpace(after) && !strings.ContainsRune(".,;:!?)*_~", after) {
-			markdown += " " // or a bare URL would include what follows
+		return setApart(link(words, url), before, after)
+	}
+	return ""
+}
+
+// setApart adds the spaces that a mention or a link needs between two characters, or clients would miss its ends.
+func setApart(markdown string, before, after rune) string {
+	if strings.HasPrefix(markdown, "@") {
+		if isASCIIWord(after) || after == '@' || after == '-' {
+			markdown += " "
 		}
-		if isWord(before) {
-			return " " + markdown // no link begins within a word
+		if isASCIIWord(before) || strings.ContainsRune(".:-", before) {
+			return " " + markdown
 		}
 		return markdown
 	}
-	return ""
+	if webURL.MatchString(markdown) && !unicode.IsSpace(after) && !strings.ContainsRune(".,;:!?)*_~", after) {
+		markdown += " " // or a bare URL would include what follows
+	}
+	if isWord(before) {
+		return " " + markdown // no link begins within a word
+	}
+	return markdown
 }
 
 // code returns the text of code, in which only references and entities are markup.
 func (c *converter) code(text string) string {
 	return decodeEntities(reference.ReplaceAllStringFunc(text, func(found string) string {
 		words, url := c.reference(found)
+		if strings.HasPrefix(found, "<#") {
+			return words
+		}
 		if words == "" || url == "" {
 			return words + url
 		}
@@ -184,7 +204,7 @@ func (c *converter) reference(text string) (words, url string) {
 		}
 		return c.mention(name), ""
 	case target[0] == '#':
-		return "#" + cmp.Or(c.workspace.channel(name), strings.TrimPrefix(label, "#"), name), ""
+		return c.workspace.channel(name, strings.TrimPrefix(label, "#"))
 	case target[0] != '!':
 		if strings.HasPrefix(target, "www.") {
 			target = "https://" + target
