@@ -31,29 +31,22 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 	if err != nil {
 		return nil, fmt.Errorf("--users: %w", err)
 	}
-	lines := newCSVReader(text)
-	var header []string
-	for isFirst := true; ; isFirst = false {
-		cells, err := lines.Read()
-		if errors.Is(err, io.EOF) && len(choices) == 0 {
-			return nil, fmt.Errorf("--users: %s names nobody: want lines such as U024BE7LH,ada", name)
-		} else if errors.Is(err, io.EOF) {
-			return choices, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+	header, rows, err := readTable(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	for _, row := range rows {
+		cells := row.cells
+		if row.line < header.line && len(cells) > 1 && r.find(inColumnOrder(cells, header.cells)[0]) != nil {
+			return nil, fmt.Errorf("%s:%d: want people below the header in line %d", name, row.line, header.line)
 		}
-		number, _ := lines.FieldPos(0)
-		for i := range cells {
-			cells[i] = strings.TrimSpace(cells[i])
-		}
-		if isFirst && indexOfColumn(cells, mappingColumns[0]) >= 0 {
-			header = cells
+		if row.line <= header.line || slices.Equal(cells, header.cells) {
 			continue
 		}
-		if cells = inColumnOrder(cells, header); strings.Join(cells, "") == "" {
+		if cells = inColumnOrder(cells, header.cells); strings.Join(cells, "") == "" {
 			continue
 		}
-		c := choice{user: cells[1], home: strings.ToLower(cells[2]), line: fmt.Sprintf("%s:%d", name, number)}
+		c := choice{user: cells[1], home: strings.ToLower(cells[2]), line: fmt.Sprintf("%s:%d", name, row.line)}
 		p := r.find(cells[0])
 		switch _, isRepeated := choices[p]; {
 		case c.user+c.home == "" || strings.Join(cells[3:], "") != "":
@@ -69,6 +62,10 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 		}
 		choices[p] = c
 	}
+	if len(choices) == 0 {
+		return nil, fmt.Errorf("--users: %s names nobody: want lines such as U024BE7LH,ada", name)
+	}
+	return choices, nil
 }
 
 func indexOfColumn(header []string, name string) int {
@@ -89,21 +86,68 @@ func inColumnOrder(cells, header []string) []string {
 	return ordered
 }
 
-// newCSVReader returns a reader for commas, or for the semicolons or tabs that spreadsheets write instead.
-func newCSVReader(text []byte) *csv.Reader {
+// row is a record of a CSV file.
+type row struct {
+	line  int
+	cells []string
+}
+
+// isHeader reports whether a row names the first of mappingColumns, and another one.
+func (r row) isHeader() bool {
+	has := func(name string) bool { return indexOfColumn(r.cells, name) >= 0 }
+	return has(mappingColumns[0]) && slices.ContainsFunc(mappingColumns[1:], has)
+}
+
+// readTable returns the header of a file, or the zero value, and all of its rows. Spreadsheets separate cells with
+// commas, semicolons or tabs, and save the titles and empty columns around a table too.
+func readTable(text []byte) (header row, rows []row, err error) {
+	const separators = ",;\t|"
 	text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 	if first, rest, _ := bytes.Cut(text, []byte("\n")); bytes.HasPrefix(first, []byte("sep=")) {
 		text = append([]byte("\n"), rest...) // Excel's hint
 	}
-	r := csv.NewReader(bytes.NewReader(text))
-	r.Comment, r.FieldsPerRecord = '#', -1
-	if lines := textfile.Lines(string(text)); len(lines) > 0 {
-		if i := strings.IndexAny(lines[0].Text, ",;\t"); i >= 0 {
-			r.Comma = rune(lines[0].Text[i])
+	for _, separator := range separators {
+		rows, err = readRows(text, separator)
+		if i := slices.IndexFunc(rows, row.isHeader); i >= 0 {
+			return rows[i], rows, err
 		}
 	}
-	r.TrimLeadingSpace = r.Comma != '\t'
-	return r
+	separator := ','
+	if lines := textfile.Lines(string(text)); len(lines) > 0 {
+		if i := strings.IndexAny(lines[0].Text, separators); i >= 0 {
+			separator = rune(lines[0].Text[i])
+		}
+	}
+	rows, err = readRows(text, separator)
+	for len(rows) > 0 && !slices.ContainsFunc(rows, func(r row) bool { return r.cells[0] != "" }) {
+		for i := range rows {
+			rows[i].cells = rows[i].cells[1:]
+		}
+	}
+	if len(rows) > 0 && indexOfColumn(rows[0].cells, mappingColumns[0]) >= 0 { // its other columns are misnamed
+		header = rows[0]
+	}
+	return header, rows, err
+}
+
+// readRows returns the rows that aren't empty, up to the first error.
+func readRows(text []byte, separator rune) (rows []row, _ error) {
+	r := csv.NewReader(bytes.NewReader(text))
+	r.Comma, r.Comment, r.FieldsPerRecord, r.TrimLeadingSpace = separator, '#', -1, separator != '\t'
+	for {
+		cells, err := r.Read()
+		if errors.Is(err, io.EOF) {
+			return rows, nil
+		} else if err != nil {
+			return rows, err
+		}
+		for i := range cells {
+			cells[i] = strings.TrimSpace(cells[i])
+		}
+		if line, _ := r.FieldPos(0); strings.Join(cells, "") != "" {
+			rows = append(rows, row{line, cells})
+		}
+	}
 }
 
 // find returns the person with an ID, or else the only one with a name or an email address. It returns nil otherwise.

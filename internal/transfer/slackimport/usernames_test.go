@@ -74,6 +74,8 @@ func TestMappingIsReadAsSpreadsheetsSaveIt(t *testing.T) {
 	}
 	for _, text := range []string{
 		"U1,al,bb",
+		",U1,al,bb\n,,,",
+		"Slack\nPeople, as of May;;;\n;;;\n;slack;user;home\n;U1;al;bb",
 		"home,note,slack,user\nbb,moves in May,U1,al",
 		"\ufeffSlack,User,Home\r\nADA@example.net, al ,BB\r\n,,\r\n",
 		"sep=;\r\nslack;user;home\r\n\"ada\";\"al\";\"bb\";\r\n",
@@ -86,11 +88,12 @@ func TestMappingIsReadAsSpreadsheetsSaveIt(t *testing.T) {
 		require.Equal(t, []string{"al", "bb"}, []string{choices[r.byID["U1"]].user, choices[r.byID["U1"]].home}, text)
 	}
 	for text, want := range map[string]string{
-		"U1":              "users.csv:1: want the columns slack,user,home",
-		"U2,ben\nzoe,zoe": `users.csv:2: slack: "zoe": want the ID, name or email address`,
-		"U1,al\nada,ada":  "want one line for each person",
-		"slack,user":      "names nobody",
-		"U1,al,mars":      `home: "mars": want one of aa, bb`,
+		"U1":                        "users.csv:1: want the columns slack,user,home",
+		"U2,ben\nzoe,zoe":           `users.csv:2: slack: "zoe": want the ID, name or email address`,
+		"U1,al\nada,ada":            "want one line for each person",
+		"U2,ben\nslack,user\nU1,al": "users.csv:1: want people below the header in line 2",
+		"slack,user":                "names nobody",
+		"U1,al,mars":                `home: "mars": want one of aa, bb`,
 	} {
 		_, err := read(text)
 		require.ErrorContains(t, err, want)
