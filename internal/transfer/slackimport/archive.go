@@ -11,6 +11,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -62,25 +63,32 @@ func openFolder(root string) (*archive, error) {
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
 		return nil, cmp.Or(err, fmt.Errorf("%s: want a folder", root))
 	}
-	a, folder := &archive{entries: make(map[string]entry), close: func() error { return nil }}, os.DirFS(root)
-	return a, fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
+	a := &archive{entries: make(map[string]entry), close: func() error { return nil }}
+	root += string(filepath.Separator) // it may be a symbolic link. os.DirFS would refuse names that aren't UTF-8
+	return a, filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}
 		info, err := d.Info()
-		if err == nil {
-			a.add(name, info.Size(), func() (io.ReadCloser, error) { return folder.Open(name) })
+		if err != nil {
+			return err
 		}
+		name, err := filepath.Rel(root, file)
+		a.add(name, info.Size(), func() (io.ReadCloser, error) { return os.Open(file) })
 		return err
 	})
 }
 
-// add adds a file, unless macOS has made it for its own use. Windows may separate its path with backslashes.
+// add adds a file, unless macOS has made it for its own use.
 func (a *archive) add(name string, size int64, open func() (io.ReadCloser, error)) {
-	name = path.Clean(norm.NFC.String(strings.ReplaceAll(name, `\`, "/")))
-	if !strings.HasPrefix(path.Base(name), "._") {
+	if name = normalPath(name); !strings.HasPrefix(path.Base(name), "._") {
 		a.entries[name] = entry{name, size, open}
 	}
+}
+
+// normalPath returns a path with composed letters, and with slashes where Windows may have written backslashes.
+func normalPath(name string) string {
+	return path.Clean(norm.NFC.String(strings.ReplaceAll(name, `\`, "/")))
 }
 
 // sorted returns all files by path.

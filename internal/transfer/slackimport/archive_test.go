@@ -56,7 +56,12 @@ func TestExportIsReadAsPeopleRepackIt(t *testing.T) {
 		},
 		"by Windows":      {`Export\channels.json`: "\ufeff" + channels, `Export\café\2023-11-14.json`: "\ufeff" + day},
 		"Enterprise Grid": {"channels.json": "[]", "teams/a/channels.json": channels, "teams/a/café/2023-11-14.json": day},
-		"empty lists":     {"channels.json": channels, "dms.json": "", "groups.json": "null", "C1/2023-11-14.json": day},
+		"in CP850":        {"channels.json": channels, "caf\x82/2023-11-14.json": day},
+		"in CP932, with the byte of a backslash": {
+			"channels.json": `[{"id": "C1", "name": "予定表"}]`, "\x97\x5c\x92\xe8\x95\x5c/2023-11-14.json": day,
+		},
+		"read as CP437": {"channels.json": channels, "caf├⌐/2023-11-14.json": day},
+		"empty lists":   {"channels.json": channels, "dms.json": "", "groups.json": "null", "C1/2023-11-14.json": day},
 		"with a shared list": {
 			"channels.json": channels, "café/2023-11-14.json": day, "__uploads/F0000001/groups.json": `[{"id": "G1"}]`,
 		},
@@ -83,6 +88,20 @@ func TestDamagedExportIsRefusedWithTheNameOfTheFile(t *testing.T) {
 	}
 	_, err = openArchive("doc.go")
 	require.ErrorContains(t, err, "want the complete ZIP file")
+}
+
+func TestExportIsRefusedRatherThanImportedInPart(t *testing.T) {
+	for channels, folder := range map[string]string{
+		`[{"id": "C1", "name": "日本"}]`:                           "__",
+		`[{"id": "C1", "name": "a"}]`:                            "\x82",
+		`[{"id": "C1", "name": "é"}, {"id": "C2", "name": "В"}]`: "\x82", // in CP850 and in CP866
+	} {
+		a := zipped(t, map[string]string{"channels.json": channels, folder + "/2023-11-14.json": "[]"})
+		_, err := readConversations(a, &Report{})
+		require.ErrorContains(t, err, "changed the encoding of its name", channels)
+	}
+	_, err := readRoster(zipped(t, map[string]string{"channels.json": "[]"}), &Report{})
+	require.ErrorContains(t, err, "want users.json")
 }
 
 func TestConversationInTwoListsStaysPrivate(t *testing.T) {

@@ -50,8 +50,9 @@ const runLength = 1000
 type conversation struct {
 	slackChannel
 
-	kind kind
-	days []entry
+	kind   kind
+	days   []entry
+	parent string // the folder of the list that has it
 
 	// The first pass finds the rest.
 	messages int
@@ -83,6 +84,7 @@ func readConversations(a *archive, report *Report) (all []*conversation, _ error
 					byID[x.ID] = newConversation(x, listing.kind)
 					listed = append(listed, byID[x.ID])
 				}
+				byID[x.ID].parent = path.Dir(e.path)
 				byID[x.ID].takeFolder(days, path.Dir(e.path))
 				return nil
 			})
@@ -94,6 +96,9 @@ func readConversations(a *archive, report *Report) (all []*conversation, _ error
 	}
 	if len(all) == 0 {
 		return nil, errors.New("the export lists no conversations: want channels.json in it, as in Slack's JSON format")
+	}
+	if err := takeMisspelledFolders(all, days); err != nil {
+		return nil, err
 	}
 	for _, folder := range slices.Sorted(maps.Keys(days)) {
 		report.skip(unlistedFolder, folder)

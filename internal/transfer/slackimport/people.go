@@ -2,6 +2,7 @@ package slackimport
 
 import (
 	"cmp"
+	"errors"
 	"net/mail"
 	"regexp"
 	"strings"
@@ -63,6 +64,10 @@ func readRoster(a *archive, report *Report) (*roster, error) {
 		if err != nil {
 			return nil, err
 		}
+	}
+	if len(r.all) == 0 {
+		return nil, errors.New("the export lists no users, so nobody could claim their messages: " +
+			"want users.json or org_users.json in it, as in Slack's original ZIP file")
 	}
 	for _, p := range r.all {
 		if p.email != "" && owners[p.email] > 1 {
