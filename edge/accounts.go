@@ -40,6 +40,16 @@ func (s *Server) MailResetLink(ctx context.Context, l *accounts.Login) error {
 	return s.login.MailResetLink(ctx, l)
 }
 
+// PageURL returns the URL at which people open this region's web client, or "" if it has none.
+func (s *Server) PageURL() string {
+	for _, p := range s.pageURLs() {
+		if p.Name == s.cfg.Region.Name() {
+			return p.URL
+		}
+	}
+	return ""
+}
+
 // pageURLs returns the regions with the URLs at which people open their web clients.
 func (s *Server) pageURLs() (pages []wire.Place) {
 	accounts := s.rules.Load().Accounts

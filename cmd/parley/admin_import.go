@@ -43,7 +43,8 @@ func newImportSlack(api *admin.Client) *cobra.Command {
 with their original times. EXPORT is the ZIP file, or the folder that it unpacks to.
 
 Start with --dry-run. You can interrupt the import and run it again: it adds nothing twice. A message
-can't get its files later, so decide on --download, --token-file or --files before the first run.
+can't get its files later, so the import stops if it would skip any: use --download, --token-file,
+--files or --skip-files.
 
 Run this against any node in any region. All regions must be reachable.`,
 		Example: `  parley admin import slack export.zip --dry-run
@@ -66,6 +67,7 @@ Run this against any node in any region. All regions must be reachable.`,
 	f.StringVar(&s.FilesFolder, "files", "", "`FOLDER` with the files that the export only links to")
 	f.BoolVar(&s.Downloads, "download", false, "download files from Slack with the export's own token")
 	f.StringVar(&s.tokenFile, "token-file", "", "download files with the Slack token in `FILE`")
+	f.BoolVar(&s.SkipsFiles, "skip-files", false, "leave out files that can't be fetched or stored, instead of stopping")
 	f.BoolVar(&s.printsJSON, "json", false, "print the report as JSON")
 	return c
 }

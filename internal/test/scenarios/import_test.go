@@ -29,7 +29,7 @@ const slackExport = "../../transfer/slackimport/testdata/export"
 // tryImport imports an export in this region. Unless the options name another file, ben lives in bb.
 func (s *site) tryImport(o slackimport.Options) (*slackimport.Report, error) {
 	if o.Archive == "" {
-		o.Archive = slackExport
+		o.Archive, o.SkipsFiles = slackExport, true
 	}
 	if o.UsersFile == "" {
 		o.UsersFile = writeSecret(s.t, "slack,user,home\nU0BEN,,bb\n")
@@ -89,7 +89,7 @@ func (w *world) transcript(u *worldtest.User, conv event.Conv) (lines []string) 
 }
 
 func TestImportedHistoryIsLikeAnyOtherButAlreadyRead(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withChatURL(), func(t *testing.T, w *world) {
 		dry := w.aa.mustImport(slackimport.Options{DryRun: true})
 		require.NoError(t, w.aa.Logins.CheckName(w.ctx, "ada"), "a dry run creates nobody")
 		report := w.aa.mustImport(slackimport.Options{})
@@ -101,7 +101,8 @@ func TestImportedHistoryIsLikeAnyOtherButAlreadyRead(t *testing.T) {
 		convs := w.conversationsOf(ben, 5)
 		general := convs["general"]
 		require.Equal(t, []string{
-			`100 ada: Who wants **pancakes**, @ben? See #old-times ¯\_(ツ)_/¯`,
+			"100 ada: Who wants **pancakes**, @ben? See [#old-times](" + chatURL + "/#conv=" +
+				convs["old-times"].ID.String() + `) ¯\_(ツ)_/¯`,
 			"100 ben: 👏🏻 (to 0)",
 			"100 dee: 👏🏻 (to 0)",
 			"100 cem: :our-logo: (to 0)",

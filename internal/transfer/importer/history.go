@@ -37,6 +37,8 @@ type Target struct {
 	MaxFileBytes    int64             `json:"max_file_bytes"` // 0 without file storage
 	RetentionDays   uint32            `json:"retention_days"` // 0 for forever
 	PublicRooms     map[string]string `json:"public_rooms"`   // their names, by ID
+	DefaultRooms    []string          `json:"default_rooms"`  // their IDs
+	PageURL         string            `json:"page_url"`       // of the web client, or ""
 }
 
 // Target describes the service.
@@ -58,9 +60,13 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 		MaxFileBytes:    im.Files.MaxBytes(),
 		RetentionDays:   days,
 		PublicRooms:     make(map[string]string),
+		PageURL:         im.SignIn.PageURL(),
 	}
 	for _, room := range public.Rooms {
 		t.PublicRooms[shard.ToConv(room.GetConv()).String()] = room.GetName()
+		if room.GetSettings().IsDefault() {
+			t.DefaultRooms = append(t.DefaultRooms, shard.ToConv(room.GetConv()).String())
+		}
 	}
 	return t, cmp.Or(err, listErr, bootstrapErr)
 }

@@ -32,6 +32,8 @@ type Importer struct {
 type SignIn interface {
 	// IssuerURL returns the OpenID provider, or "" without single sign-on.
 	IssuerURL() string
+	// PageURL returns where people open the web client, or "" if that is unknown.
+	PageURL() string
 	// HasAccounts reports whether built-in accounts are on.
 	HasAccounts() bool
 	// ClaimLink returns a one-time link with which a person claims an imported account.

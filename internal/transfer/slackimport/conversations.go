@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/parley-chat/parley/region/event"
 )
 
 // kind is what Slack calls a conversation.
@@ -61,6 +63,18 @@ type conversation struct {
 	threads  map[timestamp]bool // the messages with replies, which may be missing
 	// floors has, for each runLength messages in the files, the earliest time among these and all later ones.
 	floors []timestamp
+
+	// See losses.go.
+	hasFiles bool
+	wasBegun bool // by an earlier run
+	isDenied bool // Slack refuses to send its files
+
+	// See links.go.
+	rooms      map[event.Conv]string            // those with its history, each with a region that has it
+	waitsAt    timestamp                        // the message before which its import last paused
+	pause      func(awaited *conversation) bool // returns false if the import has ended
+	isImported bool
+	done       int // messages, for the progress
 }
 
 // readConversations returns the conversations of an export, channels first. Enterprise Grid has a folder for each
@@ -110,7 +124,7 @@ func newConversation(x *slackChannel, k kind) *conversation {
 	if k == publicChannel && x.IsPrivate {
 		k = privateChannel
 	}
-	return &conversation{slackChannel: *x, kind: k}
+	return &conversation{slackChannel: *x, kind: k, rooms: make(map[event.Conv]string)}
 }
 
 // takeFolder moves the days in the conversation's folder to it. That is beside its list, and has its ID or its name.

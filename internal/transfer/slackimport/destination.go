@@ -42,13 +42,18 @@ func (c *conversation) keyOf(ts timestamp) string {
 	return fmt.Sprintf("%s%010d.%06d", c.keyPrefix(), ts/1e6, ts%1e6)
 }
 
+// roomID returns the ID of a room in the series that takes the keys before one, or in the first series for "".
+func (c *conversation) roomID(before string, n int) event.Conv {
+	return event.KeyedRoom(event.Administrator, fmt.Sprint(cmp.Or(before, c.keyPrefix()), " ", n))
+}
+
 // findDestination returns nil if the conversation was imported, and then deleted here. series has before and isPublic.
 func (r *run) findDestination(
 	ctx context.Context, c *conversation, members []*person, series destination,
 ) (*destination, error) {
 	d := &series
 	for n := 0; ; n++ {
-		d.id = event.KeyedRoom(event.Administrator, fmt.Sprint(cmp.Or(d.before, c.keyPrefix()), " ", n))
+		d.id = c.roomID(d.before, n)
 		if d.isSeparate = n > 0 || d.before != ""; c.kind == directMessages && !d.isSeparate {
 			d.id = event.Direct(members[0].user, members[len(members)-1].user)
 		}
@@ -65,6 +70,7 @@ func (r *run) findDestination(
 		isOurs := strings.HasPrefix(found.LastKey, c.keyPrefix())
 		if isOurs {
 			d.first, d.after = cmp.Or(d.first, found.FirstKey), max(d.after, found.LastKey)
+			c.rooms[d.id] = found.Region
 		}
 		if d.id.IsGroup() && !r.canWriteGroup(c, members) {
 			continue
@@ -180,15 +186,35 @@ func addMembers(x *logpb.Import, c *conversation, members []*person, region stri
 	slices.SortFunc(x.FormerMembers, func(a, b *logpb.Member) int { return strings.Compare(a.GetUser(), b.GetUser()) })
 }
 
+// becomesDefault reports whether new users should join a destination. Slack's #general yields to a default room that
+// has its name, because they would otherwise get both.
+func (r *run) becomesDefault(c *conversation, d *destination) bool {
+	if !c.IsGeneral || d.isSeparate {
+		return false
+	}
+	for _, id := range r.target.DefaultRooms {
+		if name := r.target.PublicRooms[id]; id != d.id.String() && fold.Name(name) == fold.Name(r.labelOf(c)) {
+			if !d.exists {
+				r.report.warnf("%q stays the default room, and the history of Slack's #%s goes to %q. To have only "+
+					"one room, delete %[1]q before the import", name, r.labelOf(c), r.roomName(c, d))
+			}
+			return false
+		}
+	}
+	return true
+}
+
 // ending returns what completes a destination. A room's topic has both Slack's topic and its description.
 func (r *run) ending(c *conversation, d *destination) *logpb.ImportEnd {
-	end := &logpb.ImportEnd{Archived: c.IsArchived, Default: c.IsGeneral && !d.isSeparate}
+	end := &logpb.ImportEnd{Archived: c.IsArchived, Default: r.becomesDefault(c, d)}
 	if c.kind == groupMessages { // its description only lists its members
 		return end
 	}
 	var parts []string
+	names := *r.workspace
+	names.RoomURLs = nil // a topic has no links
 	for _, text := range slices.Compact([]string{c.Topic.Value, c.Purpose.Value}) {
-		for _, m := range r.workspace.Convert(slack.Exported{Text: text}) {
+		for _, m := range names.Convert(slack.Exported{Text: text}) {
 			parts = append(parts, markdown.Readable(m.Text, ""))
 		}
 	}

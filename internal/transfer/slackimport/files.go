@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"path"
 	"regexp"
 	"strings"
@@ -25,7 +26,6 @@ var fileID = regexp.MustCompile(`^F[A-Z0-9]{6,20}$`)
 type fileSources struct {
 	stored     map[string]entry // by ID
 	downloader *downloader      // nil if nothing is downloaded
-	samples    []slackFile      // the first files to download
 	granted    *slackFile       // the last one that Slack has sent
 	maxBytes   int64            // 0 if the service stores no files
 	isDryRun   bool
@@ -86,35 +86,6 @@ func (s *fileSources) whySkipped(f slackFile) reason {
 		return linkOnly
 	}
 	return ""
-}
-
-// notice notes a file during the first pass.
-func (s *fileSources) notice(f slackFile) {
-	const maxSamples = 10
-	if _, isStored := s.stored[f.ID]; !isStored && len(s.samples) < maxSamples && s.whySkipped(f) == "" {
-		s.samples = append(s.samples, f)
-	}
-}
-
-// checkDownloads returns an error if Slack grants none of the first downloads. A message can't get its files later, so
-// a wrong token must stop the import before it begins.
-func (s *fileSources) checkDownloads(ctx context.Context) error {
-	isDenied := false
-	for _, f := range s.samples {
-		content, _, err := s.open(ctx, f)
-		if err == nil {
-			return content.Close()
-		}
-		if !errors.As(err, new(reason)) {
-			return fmt.Errorf("download %s: %w", f.label(), err)
-		}
-		isDenied = isDenied || errors.Is(err, signInPage)
-	}
-	if isDenied {
-		return errors.New("--token-file: Slack asks to sign in instead of sending files: " +
-			"want a valid token with the files:read scope")
-	}
-	return nil
 }
 
 // upload copies a file to a region. The error is a reason if the import should continue without the file.
@@ -199,17 +170,34 @@ func (s *fileSources) check(f slackFile, content io.ReadCloser, size int64) (io.
 }
 
 func (f *slackFile) label() string {
-	return cmp.Or(cleanName(cmp.Or(f.Name, f.Title), event.MaxFileName), "file")
+	return cmp.Or(cleanName(unescapeMarkup(cmp.Or(f.Name, f.Title)), event.MaxFileName), "file")
 }
 
 func (f *slackFile) source() string { return cmp.Or(f.DownloadURL, f.URL) }
 
-var escapeMarkup = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace
+var (
+	escapeMarkup   = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace
+	unescapeMarkup = strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">").Replace
+	// unbracket keeps a title from ending its link early, since people's Markdown has no escapes.
+	unbracket = strings.NewReplacer("[", "(", "]", ")").Replace
+)
+
+// title returns what a note calls a file. Slack escapes titles, and uses the URL for a linked file that has none.
+func (f *slackFile) title() string {
+	title := cmp.Or(cleanName(unescapeMarkup(f.Title), event.MaxFileName), f.label())
+	if u, err := url.Parse(title); err == nil && u.Host != "" {
+		if name := path.Base(u.Path); path.Ext(name) != "" {
+			return cleanName(name, event.MaxFileName)
+		}
+		return "File at " + u.Hostname()
+	}
+	return title
+}
 
 // note returns a line in Slack's markup that stands for a file which isn't imported. It links to the file's page, since
 // the address of its content may have a token.
 func (f *slackFile) note() string {
-	name, page := escapeMarkup(cmp.Or(cleanName(f.Title, event.MaxFileName), f.label())), f.Permalink
+	name, page := escapeMarkup(unbracket(f.title())), f.Permalink
 	if (f.IsExternal || f.Mode == "external") && f.URL != "" && !isAtSlack(f.URL) {
 		return "<" + escapeMarkup(f.URL) + "|" + name + ">"
 	}

@@ -98,19 +98,20 @@ func TestFilesComeFromTheArchiveOrFromSlacksFileHostOnly(t *testing.T) {
 	}
 }
 
-func TestWrongTokenStopsTheImportBeforeItBegins(t *testing.T) {
-	for token, isRight := range map[string]bool{"right": true, "wrong": false} {
-		s := sourcesOf(t, &fakeSlack{}, token, nil)
-		s.notice(slackFile{URL: "https://" + fileHost + "/page"})
-		s.notice(slackFile{URL: "https://" + fileHost + "/a"})
-		require.Equal(t, isRight, s.checkDownloads(t.Context()) == nil, token)
-	}
-}
-
 func TestDownloadIsRetriedAndItsErrorHasNoToken(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		s := sourcesOf(t, &fakeSlack{busy: 2}, "right", nil)
 		require.Equal(t, "content", contentOf(t, s, slackFile{URL: "https://" + fileHost + "/a"}))
 		require.Equal(t, "connection reset", contentOf(t, s, slackFile{URL: "https://" + fileHost + "/broken?t=secret"}))
 	})
+}
+
+func TestNoteNamesItsFile(t *testing.T) {
+	for title, want := range map[string]string{
+		"Q&amp;A [1]":                     "Q&amp;A (1)", // in Slack's markup, so escaped once
+		"https://example.net/a/b.gif?x=1": "b.gif",
+		"https://example.net/d/1x/edit":   "File at example.net",
+	} {
+		require.Equal(t, want+" (file not imported)", (&slackFile{Title: title}).note())
+	}
 }

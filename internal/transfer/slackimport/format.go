@@ -79,6 +79,7 @@ type slackMessage struct {
 	Text        string          `json:"text"`
 	Blocks      json.RawMessage `json:"blocks"`
 	Attachments json.RawMessage `json:"attachments"`
+	Edited      *struct{}       `json:"edited"`
 	PinnedTo    []string        `json:"pinned_to"`
 	PinnedInfo  struct {
 		By string `json:"pinned_by"`

@@ -1,6 +1,7 @@
 package slackimport
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -28,8 +29,8 @@ const (
 // importConversation imports what is left of a conversation. If somebody begins to use the destination meanwhile, the
 // rest goes to the next one.
 func (r *run) importConversation(ctx context.Context, c *conversation) error {
-	done, members := r.done, r.membersOf(c)
-	defer func() { r.done = done + c.messages }()
+	members := r.membersOf(c)
+	defer r.setDone(c, c.messages)
 	if why := r.whySkipped(c, members); why != "" {
 		r.report.skip(why, r.labelOf(c))
 		return nil
@@ -47,7 +48,7 @@ func (r *run) importConversation(ctx context.Context, c *conversation) error {
 func (r *run) importSeries(
 	ctx context.Context, c *conversation, members []*person, series destination,
 ) (d *destination, err error) {
-	done := r.done
+	done := c.done
 	for range maxAttempts {
 		if d, err = r.findDestination(ctx, c, members, series); d == nil {
 			if err == nil {
@@ -55,7 +56,7 @@ func (r *run) importSeries(
 			}
 			return nil, err
 		}
-		r.done = done
+		r.setDone(c, done)
 		err = r.newWriter(c, d, members).writeAll(ctx)
 		switch problem.CodeOf(err) {
 		case wire.CodeConflict, wire.CodeNotFound:
@@ -68,6 +69,9 @@ func (r *run) importSeries(
 	}
 	return nil, err
 }
+
+// setDone records how many of a conversation's messages are done.
+func (r *run) setDone(c *conversation, n int) { r.done, c.done = r.done-c.done+n, n }
 
 // writer writes the messages of a conversation to a destination.
 type writer struct {
@@ -117,7 +121,7 @@ func (w *writer) writeAll(ctx context.Context) error {
 		if !w.covers(m) {
 			return ctx.Err()
 		}
-		if w.done++; w.done%runLength == 0 {
+		if w.setDone(w.c, w.c.done+1); w.done%runLength == 0 {
 			w.progress(w.line.Name)
 		}
 		if err := w.add(ctx, m); err != nil {
@@ -136,9 +140,7 @@ func (w *writer) writeAll(ctx context.Context) error {
 		w.line.Room = ""
 		return nil
 	}
-	if w.batch.End = w.ending(w.c, w.to); w.batch.GetPublic() {
-		w.target.PublicRooms[w.to.id.String()] = w.batch.GetName()
-	}
+	w.batch.End = w.ending(w.c, w.to)
 	return w.flush(ctx)
 }
 
@@ -154,6 +156,9 @@ func (w *writer) covers(m *slackMessage) bool {
 // flush writes the batch, and starts the next one.
 func (w *writer) flush(ctx context.Context) error {
 	if !w.hasFlushed {
+		if w.c.rooms[w.to.id] = w.to.region; w.batch.GetPublic() {
+			w.target.PublicRooms[w.to.id.String()] = w.batch.GetName()
+		}
 		addMembers(w.batch, w.c, w.members, w.to.region)
 		if first := w.batch.GetMessages(); w.to.after != "" && len(first) > 0 { // a separate room begins here
 			w.batch.Created = first[0].GetMessage().GetTs()
@@ -201,7 +206,10 @@ func (w *writer) add(ctx context.Context, m *slackMessage) error {
 	if err != nil {
 		return err
 	}
-	texts := w.workspace.Convert(content)
+	texts, err := w.convert(ctx, m, content)
+	if err != nil {
+		return err
+	}
 	if len(texts)+len(files) == 0 {
 		w.report.skip(noContent, w.placeOf(m))
 		return nil
@@ -210,11 +218,11 @@ func (w *writer) add(ctx context.Context, m *slackMessage) error {
 	return nil
 }
 
-// exported returns the content of a message. What a person has typed is in both its text and its blocks, and the text
-// is faster to convert.
+// exported returns the content of a message. What a person has typed is in both its text and its rich text blocks, and
+// only the blocks say for certain what is markup. Their other blocks, such as calls, have less than the text.
 func exported(m *slackMessage, author *person) slack.Exported {
 	x := slack.Exported{Text: m.Text, Attachments: m.Attachments, IsByBot: author.standing == bot}
-	if m.Text == "" || m.BotID != "" || x.IsByBot {
+	if m.Text == "" || m.BotID != "" || x.IsByBot || bytes.Contains(m.Blocks, []byte(`"rich_text"`)) {
 		x.Blocks = m.Blocks
 	}
 	if m.Subtype == "file_share" && m.File != nil { // its text only says that the file was shared
@@ -229,9 +237,14 @@ func (w *writer) uploadFiles(
 ) (files []event.File, _ error) {
 	for _, f := range m.files() {
 		file, err := w.files.upload(ctx, w.api, w.to.region, author.user, f)
+		if _, isStored := w.files.stored[f.ID]; err == nil && w.DryRun && w.c.isDenied && !isStored {
+			err = signInPage
+		}
 		var why reason
 		switch {
-		case errors.As(err, &why):
+		case errors.As(err, &why) && why.isAvoidable() && !w.SkipsFiles && !w.DryRun:
+			return nil, fmt.Errorf("stopped rather than skip %q, one of the %w. %s", f.label(), why, skipHint)
+		case why != "":
 			w.report.skip(why, f.label()+" in "+w.line.Name)
 			content.Notes = append(content.Notes, f.note())
 		case err != nil:
@@ -272,7 +285,7 @@ func (w *writer) addParts(m *slackMessage, author *person, texts []slack.Message
 		if i < len(files) {
 			x.Files = logpb.FromFiles(files[i])
 		}
-		part := &logpb.ImportedMessage{Message: x}
+		part := &logpb.ImportedMessage{Message: x, Edited: m.Edited != nil}
 		if isReply {
 			part.RootFrom, part.RootKey = first.author.user, w.c.keyOf(first.ts)
 		}

@@ -122,7 +122,9 @@ func (r *Report) skip(why reason, example string) {
 }
 
 func (r *Report) warnf(format string, args ...any) {
-	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+	if text := fmt.Sprintf(format, args...); !slices.Contains(r.Warnings, text) {
+		r.Warnings = append(r.Warnings, text)
+	}
 }
 
 func (r *Report) addPeople(people []*person, signIn string) {

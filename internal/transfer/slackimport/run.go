@@ -37,6 +37,7 @@ type Options struct {
 
 	FilesFolder string       // has files that the archive lacks
 	Downloads   bool         // fetches the remaining files from Slack
+	SkipsFiles  bool         // leaves out the files that it can't get or store, instead of stopping
 	Token       string       // for downloads; without one, they use the token in each file's URL
 	HTTP        *http.Client // for downloads; nil for the default
 
@@ -54,6 +55,7 @@ type run struct {
 	roster        *roster
 	conversations []*conversation
 	workspace     *slack.Workspace
+	linkable      map[string]*conversation // by what stands for them in Slack's links, in lower case
 	files         *fileSources
 	report        *Report
 	done, all     int // messages
@@ -103,10 +105,11 @@ func (r *run) plan(ctx context.Context, a *archive) (err error) {
 	if err := r.resolvePeople(ctx); err != nil {
 		return err
 	}
-	if err := r.files.checkDownloads(ctx); err != nil {
+	if err := r.checkFiles(ctx); err != nil {
 		return err
 	}
 	r.workspace = r.names()
+	r.prepareLinks()
 	r.report.addPeople(r.people(), r.SignIn)
 	return nil
 }
@@ -147,9 +150,7 @@ func (r *run) scan(ctx context.Context) error {
 					c.authors[r.roster.user(id, profile{})] = true
 				}
 			}
-			for _, f := range m.files() {
-				r.files.notice(f)
-			}
+			c.hasFiles = c.hasFiles || len(m.files()) > 0
 			if r.target.RetentionDays > 0 && m.TS < horizon {
 				expired++
 			}
@@ -200,10 +201,8 @@ func (r *run) write(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, c := range r.conversations {
-		if err := r.importConversation(ctx, c); err != nil {
-			return fmt.Errorf("%s: %w", r.labelOf(c), err)
-		}
+	if err := r.importConversations(ctx); err != nil {
+		return err
 	}
 	if r.DryRun || r.SignIn != ByLink {
 		return nil
