@@ -1,10 +1,13 @@
 package slack
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/parley-chat/parley/internal/text/markdown/emoji"
 )
@@ -76,6 +79,9 @@ func (c *converter) element(e *value) string {
 	case "button":
 		return c.label(rawText(e), optional("url"))
 	case "link", "message_mention", "attachment_mention", "canvas":
+		if c.workspace != nil { // exports have entities in some URLs
+			return link(escape(oneLine(decodeEntities(rawText(e)))), decodeEntities(optional("url")))
+		}
 		return link(escape(oneLine(rawText(e))), optional("url"))
 	case "image":
 		return image(cmp.Or(rawText(e.get("title")), optional("alt_text")), optional("image_url"))
@@ -128,7 +134,8 @@ func (c *converter) richText(section *value) string {
 	for i, e := range elements {
 		texts[i] = c.element(e)
 	}
-	var out strings.Builder
+	var out bytes.Buffer
+	var closing []string // the marks with which out ends, the outermost first
 	for i, e := range elements {
 		text, style := texts[i], e.get("style")
 		switch e.get("type").optional() {
@@ -137,23 +144,48 @@ func (c *converter) richText(section *value) string {
 				text = codeSpan(rawText(e))
 			}
 		case "user", "usergroup", "broadcast", "link", "message_mention":
-			text = setApart(text, lastRune(out.String()), firstRune(texts[i+1]))
+			text = setApart(text, lastOf(&out), firstRune(texts[i+1]))
 		}
-		words := strings.TrimSpace(text)
-		before, after, _ := strings.Cut(text, words)
-		out.WriteString(before)
-		if words != "" && !strings.Contains(words, "\n") &&
-			mayOpen(lastRune(out.String())) && !isWord(firstRune(after+texts[i+1])) {
-			for _, s := range [][2]string{{"italic", "_"}, {"bold", "**"}, {"strike", "~~"}} {
-				if style.get(s[0]).isOn() {
-					words = s[1] + words + s[1]
-				}
+		for line := range strings.Lines(text) {
+			words := strings.TrimSpace(line)
+			before, after, _ := strings.Cut(line, words)
+			if out.WriteString(before); before != "" || words == "" {
+				closing = nil
+			}
+			var marks []string
+			if words != "" && mayOpen(lastOf(&out)) && !isWord(firstRune(cmp.Or(after, texts[i+1]))) {
+				marks = marksOf(style)
+			}
+			shared := 0 // "**a****b**" would be no emphasis, so it becomes "**ab**"
+			for ; shared < min(len(marks), len(closing)) && marks[shared] == closing[shared]; shared++ {
+				out.Truncate(out.Len() - len(marks[shared]))
+			}
+			out.WriteString(strings.Join(marks[shared:], "") + words)
+			for _, mark := range slices.Backward(marks) {
+				out.WriteString(mark)
+			}
+			if out.WriteString(after); after == "" {
+				closing = marks
+			} else {
+				closing = nil
 			}
 		}
-		out.WriteString(words + after)
 	}
 	return escapeLines(out.String())
 }
+
+// marksOf returns the marks for the style of an element, the outermost first.
+func marksOf(style *value) (marks []string) {
+	for _, s := range [][2]string{{"strike", "~~"}, {"bold", "**"}, {"italic", "_"}} {
+		if style.get(s[0]).isOn() {
+			marks = append(marks, s[1])
+		}
+	}
+	return marks
+}
+
+// lastOf is lastRune for a buffer.
+func lastOf(b *bytes.Buffer) rune { return lastRune(string(b.Bytes()[max(0, b.Len()-utf8.UTFMax):])) }
 
 // addList adds a rich text list. Slack sends a nested one as a block of its own, after the item that it belongs to.
 func (c *converter) addList(list *value) {
