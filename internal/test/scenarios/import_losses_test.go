@@ -148,11 +148,12 @@ func TestImportSkipsFilesOnlyIfTheOperatorSaysSo(t *testing.T) {
 
 func TestImportAddsNoSecondGeneralToTheDefaultRooms(t *testing.T) {
 	run(t, twoRegions, func(t *testing.T, w *world) {
-		operator := w.aa.nodes.Admin()
-		general, err := w.aa.user("zoe").Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: "General", Public: true})
+		operator := w.bb.nodes.Admin()
+		general, err := w.bb.user("ben").Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: "General", Public: true})
 		require.NoError(t, err)
 		require.NoError(t, operator.SetDefaultRoom(w.ctx, general.ID.String(), true))
-		w.aa.mustImport(slackimport.Options{Archive: exportOfTwo(t, map[int]string{1: `"text": "Hi"`}, nil)})
+		export := exportOfTwo(t, map[int]string{1: `"text": "Hi"`}, nil)
+		w.bb.mustImport(slackimport.Options{Archive: export, MatchesNames: true})
 		defaults, err := operator.DefaultRooms(w.ctx)
 		require.NoError(t, err)
 		require.False(t, slices.ContainsFunc(defaults.Rooms, func(r admin.DefaultRoom) bool { return r.Name != "General" }))

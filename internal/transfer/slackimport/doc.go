@@ -2,7 +2,8 @@
 //
 // Run reads the export twice. The first pass finds the authors of each conversation, and settles who they are here
 // (people.go). The second converts and writes the messages, one conversation after the other (history.go), except
-// where they link to each other (links.go). A dry run takes the same path, but writes nothing and downloads only samples.
+// where they link to each other (links.go). A dry run takes the same path, but writes nothing and downloads only
+// samples.
 //
 // # Guarantees
 //
