@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	netmail "net/mail"
 	"net/url"
 	"os"
 	"regexp"
@@ -17,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/wneessen/go-mail"
+	"golang.org/x/net/idna"
 )
 
 // mailTimeout bounds the time until a mail server has accepted a digest.
@@ -51,6 +53,22 @@ func (m *Mail) helloName() string {
 }
 
 func isASCII(s string) bool { return utf8.RuneCountInString(s) == len(s) }
+
+// withASCIIDomain returns an address, which may have a name, with its domain in Punycode. Every server can deliver to
+// that, whereas Unicode needs SMTPUTF8 at each hop. It returns an invalid address as it is.
+func withASCIIDomain(address string) string {
+	a, err := netmail.ParseAddress(address)
+	if err != nil {
+		return address
+	}
+	at := strings.LastIndexByte(a.Address, '@') + 1
+	domain, err := idna.Lookup.ToASCII(a.Address[at:])
+	if err != nil || isASCII(a.Address[at:]) {
+		return address
+	}
+	a.Address = a.Address[:at] + domain
+	return a.String()
+}
 
 // client returns a client for one message between some addresses.
 func (m *Mail) client(addresses ...string) (*mail.Client, error) {
@@ -123,7 +141,8 @@ func (m *Mail) sendDigest(ctx context.Context, d digest, link string) error {
 // errRefused only if the recipient's address is at fault.
 func (m *Mail) send(ctx context.Context, to, subject, text, occasion string, options ...mail.MsgOption) error {
 	message := mail.NewMsg(append(options, mail.WithNoDefaultUserAgent())...)
-	if err := message.From(m.From); err != nil {
+	to = withASCIIDomain(to)
+	if err := message.From(withASCIIDomain(m.From)); err != nil {
 		return err
 	}
 	if err := message.To(to); err != nil {

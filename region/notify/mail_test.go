@@ -135,3 +135,15 @@ func TestMailHasNothingThatStrictServersReject(t *testing.T) {
 	require.Contains(t, server.Next().Commands, "MAIL FROM:<chat@example.net> SMTPUTF8")
 	require.Contains(t, (&Mail{OwnURL: "http://parley-0"}).helloName(), ".")
 }
+
+func TestInternationalDomainsNeedNoSMTPUTF8(t *testing.T) {
+	t.Parallel()
+	server := mailtest.New(t)
+	m := &Mail{URL: server.URL, From: "Chat <chat@münchen.example>", Insecure: true}
+	require.NoError(t, m.send(t.Context(), "Bob@Bücher.example", "hello", "hello", "1"))
+	sent := server.Next()
+	require.Subset(t, sent.Commands,
+		[]string{"MAIL FROM:<chat@xn--mnchen-3ya.example>", "RCPT TO:<Bob@xn--bcher-kva.example>"})
+	require.Equal(t, "<Bob@xn--bcher-kva.example>", sent.Header.Get("To"))
+	require.Equal(t, `"Chat" <chat@xn--mnchen-3ya.example>`, sent.Header.Get("From"))
+}
