@@ -38,6 +38,8 @@ var (
 	ErrTooMany = fmt.Errorf("an account can have up to %d passkeys", maxPasskeys)
 	// ErrLinkInvalid means that a one-time link is wrong, spent, expired or replaced.
 	ErrLinkInvalid = errors.New("the link is invalid or has expired")
+	// ErrLinkReplaced is ErrLinkInvalid for a link that a newer, valid one has replaced.
+	ErrLinkReplaced = fmt.Errorf("%w: a newer one has replaced it", ErrLinkInvalid)
 	// ErrHasAdministrator means that the installation needs no first administrator.
 	ErrHasAdministrator = errors.New("an administrator exists already")
 )

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -83,11 +85,20 @@ func (ls *Logins) CreateLink(ctx context.Context, user string, p Purpose, email 
 		return Link{}, err
 	}
 	link, f := newLink(region, user, p, email)
+	f.Id = replacedBy(state.LoginField(l.record, p.field()))
 	c.Set = []*logpb.LoginField{f}
 	if _, err := ls.changeIn(ctx, region, c); err != nil {
 		return Link{}, err
 	}
 	return link, nil
+}
+
+// replacedBy returns the Id of the link that follows another, which may be nil. It has the hashes of the last few
+// links that it has replaced, so that their holders can be told to use the newer one.
+func replacedBy(old *logpb.LoginField) []byte {
+	const maxReplaced = 8
+	hashes := slices.Concat(old.GetData(), old.GetId())
+	return hashes[:min(len(hashes), maxReplaced*sha256.Size)]
 }
 
 // openLink is a link that its issuer has found valid.
@@ -113,8 +124,16 @@ func (ls *Logins) open(ctx context.Context, secret string) (openLink, error) {
 	}
 	hasMoved := state.IsClaimed(record) && cmp.Or(record.GetHome(), region) != region
 	for _, f := range state.LoginFields(record, state.FieldLink) {
-		if isSameSecret(f.GetData(), HashSecret(secret)) && !hasExpired(f) && !hasMoved {
+		if hasExpired(f) || hasMoved {
+			continue
+		}
+		if isSameSecret(f.GetData(), HashSecret(secret)) {
 			return openLink{region: region, record: record, field: f}, nil
+		}
+		for replaced := range slices.Chunk(f.GetId(), sha256.Size) {
+			if isSameSecret(replaced, HashSecret(secret)) {
+				return openLink{}, ErrLinkReplaced
+			}
 		}
 	}
 	return openLink{}, ErrLinkInvalid

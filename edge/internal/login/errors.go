@@ -48,6 +48,8 @@ var explanations = []struct{ cause, refusal error }{
 	{accounts.ErrNameTaken, refuse(wire.CodeConflict, "user", "This username is taken. Choose another one.")},
 	{accounts.ErrBadName, refuse(wire.CodeBadRequest, "user", "This username isn't available. Choose another one.")},
 	{accounts.ErrReservedName, refuse(wire.CodeBadRequest, "user", "This username is reserved. Choose another one.")},
+	{accounts.ErrLinkReplaced, refuse(wire.CodeNotFound, "link",
+		"A newer link was sent, so this one no longer works. Use the latest link.")},
 	{accounts.ErrLinkInvalid, refuse(wire.CodeNotFound, "link",
 		"This link has expired or was already used. Ask for a new one.")},
 	{accounts.ErrHasAdministrator, refuse(wire.CodeNotFound, "link",
