@@ -65,6 +65,24 @@ type line struct {
 	replies   []*line // the nested ones
 
 	IsFirstImported bool // it begins a run of imported messages
+
+	// RefPage and ThreadPage are the paths of the earlier pages that have Ref and Thread, or "".
+	RefPage, ThreadPage string
+}
+
+// pagesByMessage has the path of the page of each message of a conversation so far, by ID.
+type pagesByMessage map[string]string
+
+// link points the replies on a page to the earlier pages that they refer to, and then adds the page's messages.
+func (pages pagesByMessage) link(lines []*line, path string) {
+	for _, l := range lines {
+		l.RefPage, l.ThreadPage = pages[l.Ref], pages[l.Thread]
+	}
+	for _, l := range lines {
+		if l.Kind == event.KindMessage {
+			pages[l.ID] = path
+		}
+	}
 }
 
 type reaction struct {

@@ -96,10 +96,10 @@ func (w *Writer) AddConversation(ctx context.Context, c Conversation, events ite
 		w.LeaveOutf("End-to-end encrypted messages and files are only included as ciphertext.")
 	}
 	var page []Event
-	size := 0
+	size, earlier := 0, make(pagesByMessage)
 	for e := range events {
 		if len(page) == pageEvents || size >= pageBytes {
-			if err := w.addPage(ctx, &c, page, true); err != nil {
+			if err := w.addPage(ctx, &c, page, earlier, true); err != nil {
 				return err
 			}
 			page, size = nil, 0
@@ -110,7 +110,7 @@ func (w *Writer) AddConversation(ctx context.Context, c Conversation, events ite
 		page, size = append(page, e), size+len(e.Text)+len(e.Data)
 	}
 	if len(page) > 0 {
-		if err := w.addPage(ctx, &c, page, false); err != nil {
+		if err := w.addPage(ctx, &c, page, earlier, false); err != nil {
 			return err
 		}
 	}
@@ -119,7 +119,9 @@ func (w *Writer) AddConversation(ctx context.Context, c Conversation, events ite
 }
 
 // addPage writes the files first, so that the page can say which of them are missing.
-func (w *Writer) addPage(ctx context.Context, c *Conversation, events []Event, hasNext bool) error {
+func (w *Writer) addPage(
+	ctx context.Context, c *Conversation, events []Event, earlier pagesByMessage, hasNext bool,
+) error {
 	for _, e := range events {
 		for i := range e.Files {
 			if err := w.addFile(ctx, &e.Files[i]); err != nil {
@@ -139,6 +141,7 @@ func (w *Writer) addPage(ctx context.Context, c *Conversation, events []Event, h
 	}
 	path := pathOf(p.Number)
 	c.Pages = append(c.Pages, path)
+	earlier.link(p.Lines, path)
 	if err := w.writeJSON(path, events); err != nil {
 		return err
 	}

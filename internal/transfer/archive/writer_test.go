@@ -234,3 +234,18 @@ func BenchmarkWriteMessages(b *testing.B) {
 	w := NewWriter(io.Discard, Manifest{}, testSource{})
 	require.NoError(b, w.AddConversation(b.Context(), Conversation{}, events))
 }
+
+func TestRepliesLinkToEarlierPages(t *testing.T) {
+	events := make([]Event, pageEvents+3)
+	for i := range events {
+		events[i] = message(i, "tea")
+	}
+	inThread, quoting, orphan := &events[pageEvents], &events[pageEvents+1], &events[pageEvents+2]
+	inThread.Ref, inThread.Thread, inThread.InThread = "aa.1/1", "aa.1/1", true
+	quoting.Ref, orphan.Ref = "aa.1/2", "bb.1/1"
+	a := build(t, nil, "tea", events...)
+	first := "../../" + link(a.Conversations[0].Pages[0])
+	require.Contains(t, a.html(1), `<a href="`+first+`#aa.1%2f1">In the thread of an earlier message</a>`)
+	require.Contains(t, a.html(1), `<a href="`+first+`#aa.1%2f2">Reply to an earlier message</a>`)
+	require.Contains(t, a.html(1), `<p class="muted">Reply to an earlier message</p>`)
+}
