@@ -1991,6 +1991,7 @@ components:
         member_count: { $ref: '#/components/schemas/count' }
         announcement: { type: boolean, description: 'Only owners can post.' }
         joined: { type: boolean, description: 'The user is a member.' }
+        archived: { type: boolean, description: 'The room is read-only.' }
     member:
       type: object
       required: [user, home]

@@ -52,7 +52,7 @@ func TestUserFindsAndJoinsAPublicRoomUntilItIsDeleted(t *testing.T) {
 	ann.send(&wire.Configure{ID: 56, Conv: news.ID, Announcement: new(false), Archived: new(true)})
 	require.Equal(t, event.SettingDiscussion, next[*wire.Event](ben).Event.Text)
 	require.Equal(t, event.SettingArchived, next[*wire.Event](ben).Event.Text)
-	require.Empty(t, rooms(wire.ListRooms{Query: "new"}).Rooms)
+	require.True(t, rooms(wire.ListRooms{Query: "new"}).Rooms[0].Archived)
 	_, welcome := n.connect("ben")
 	require.True(t, welcome.Conversations[0].Archived)
 

@@ -3298,6 +3298,8 @@ type Room struct {
 	Announcement bool
 	// The user is a member.
 	Joined bool
+	// The room is read-only.
+	Archived bool
 }
 
 func appendRoom(dst []byte, f Room) []byte {
@@ -3317,6 +3319,9 @@ func appendRoom(dst []byte, f Room) []byte {
 	if f.Joined {
 		dst = appendBool(append(dst, `,"joined":`...), f.Joined)
 	}
+	if f.Archived {
+		dst = appendBool(append(dst, `,"archived":`...), f.Archived)
+	}
 	return endObject(dst, start)
 }
 
@@ -3328,6 +3333,7 @@ func (r *reader) room() (f Room) {
 	f.MemberCount = int(r.number("member_count"))
 	f.Announcement = r.boolean("announcement")
 	f.Joined = r.boolean("joined")
+	f.Archived = r.boolean("archived")
 	return f
 }
 

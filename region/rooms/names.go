@@ -16,8 +16,8 @@ import (
 // nameTimeout is how long CheckName waits for other regions.
 const nameTimeout = 2 * time.Second
 
-// CheckName returns a Refusal if another public room has a name that looks the same. It considers the regions that
-// respond, so two that are cut off from each other can still choose the same name.
+// CheckName returns a Refusal if another public room has a name that looks the same, and isn't archived. It
+// considers the regions that respond, so two that are cut off from each other can still choose the same name.
 func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isPinned bool) error {
 	folded := fold.Name(name)
 	if folded == "" {
@@ -31,7 +31,8 @@ func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isP
 	defer cancel()
 	page, _ := r.ListAll(ctx, q) // after the timeout, it has the rooms of the regions that responded
 	i := slices.IndexFunc(page.Rooms, func(room *logpb.ListedRoom) bool {
-		return fold.Name(room.GetName()) == folded && !bytes.Equal(room.GetConv(), conv[:])
+		isRival := !room.GetSettings().IsArchived() && !bytes.Equal(room.GetConv(), conv[:])
+		return isRival && fold.Name(room.GetName()) == folded
 	})
 	if i < 0 {
 		return nil
@@ -43,8 +44,8 @@ func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isP
 	}
 }
 
-// EntersDirectory reports whether some changes of a room's settings make the directory list it.
-func EntersDirectory(old *logpb.RoomSettings, changes []string) bool {
+// ClaimsName reports whether some changes of a room's settings make it one whose name must be distinct.
+func ClaimsName(old *logpb.RoomSettings, changes []string) bool {
 	becomes := func(is bool, on, off string) bool {
 		return slices.Contains(changes, on) || is && !slices.Contains(changes, off)
 	}

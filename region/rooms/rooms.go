@@ -96,7 +96,7 @@ func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.C
 	if room == nil {
 		return state.NoSuchRoom(conv)
 	}
-	if EntersDirectory(room.GetSettings(), change.GetSettings()) {
+	if ClaimsName(room.GetSettings(), change.GetSettings()) {
 		if err := r.CheckName(ctx, conv, room.GetName(), room.GetZone() != ""); err != nil {
 			return err
 		}

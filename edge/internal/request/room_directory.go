@@ -30,6 +30,7 @@ func listRooms(ctx context.Context, s *Session, f *wire.ListRooms) (wire.ServerF
 			Zone:         room.GetZone(),
 			MemberCount:  int(room.GetMembers()),
 			Announcement: room.GetSettings().IsAnnouncement(),
+			Archived:     room.GetSettings().IsArchived(),
 			Joined:       room.GetJoined(),
 		})
 	}

@@ -21,7 +21,7 @@ func configure(ctx context.Context, s *Session, f *wire.Configure) (wire.ServerF
 	settings := changedSettings(f)
 	if slices.Contains(settings, event.SettingPublic) || slices.Contains(settings, event.SettingUnarchived) {
 		v, err := s.view(ctx, f.Conv)
-		if err == nil && v.Role == event.RoleOwner && rooms.EntersDirectory(v.Settings, settings) {
+		if err == nil && v.Role == event.RoleOwner && rooms.ClaimsName(v.Settings, settings) {
 			err = s.Region.Rooms.CheckName(ctx, f.Conv, v.Name, v.Zone != nil)
 		}
 		if err != nil {

@@ -100,11 +100,11 @@ export class Scripted {
   // rooms returns a page of the directory.
   #rooms(user, { query = '', after = '0', limit }) {
     const found = [...this.conversations.values()]
-      .filter(({ settings }) => settings.public && !settings.archived)
+      .filter(({ settings }) => settings.public)
       .filter(({ name, topic = '' }) => `${name}\n${topic}`.toLowerCase().includes(query.toLowerCase()))
       .sort((a, b) => a.name.localeCompare(b.name))
-      .map(({ id, name, topic, zone, users, settings: { announcement } }) => (
-        { id, name, topic, zone, announcement, member_count: users.length, joined: users.includes(user) }));
+      .map(({ id, name, topic, zone, users, settings: { announcement, archived } }) => (
+        { id, name, topic, zone, announcement, archived, member_count: users.length, joined: users.includes(user) }));
     const end = Number(after) + limit;
     const next = found.length > end ? String(end) : undefined;
     return { t: 'rooms', rooms: found.slice(Number(after), end), next, unreachable: this.unreachable };

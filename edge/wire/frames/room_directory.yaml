@@ -56,3 +56,4 @@ objects:
       - { name: member_count, number: 5, type: count, required: true }
       - { name: announcement, number: 6, type: boolean, description: Only owners can post. }
       - { name: joined, number: 7, type: boolean, description: The user is a member. }
+      - { name: archived, number: 3580, type: boolean, description: The room is read-only. }

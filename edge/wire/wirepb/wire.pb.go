@@ -8872,7 +8872,9 @@ type Room struct {
 	// Only owners can post.
 	Announcement *bool `protobuf:"varint,6,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
 	// The user is a member.
-	Joined        *bool `protobuf:"varint,7,opt,name=joined,proto3,oneof" json:"joined,omitempty"`
+	Joined *bool `protobuf:"varint,7,opt,name=joined,proto3,oneof" json:"joined,omitempty"`
+	// The room is read-only.
+	Archived      *bool `protobuf:"varint,3580,opt,name=archived,proto3,oneof" json:"archived,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8952,6 +8954,13 @@ func (x *Room) GetAnnouncement() bool {
 func (x *Room) GetJoined() bool {
 	if x != nil && x.Joined != nil {
 		return *x.Joined
+	}
+	return false
+}
+
+func (x *Room) GetArchived() bool {
+	if x != nil && x.Archived != nil {
+		return *x.Archived
 	}
 	return false
 }
@@ -10474,7 +10483,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"MemberMark\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x12\n" +
-	"\x04upto\x18\x02 \x01(\tR\x04upto\"\xf6\x01\n" +
+	"\x04upto\x18\x02 \x01(\tR\x04upto\"\xa5\x02\n" +
 	"\x04Room\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x19\n" +
@@ -10482,11 +10491,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04zone\x18\x04 \x01(\tH\x01R\x04zone\x88\x01\x01\x12!\n" +
 	"\fmember_count\x18\x05 \x01(\x04R\vmemberCount\x12'\n" +
 	"\fannouncement\x18\x06 \x01(\bH\x02R\fannouncement\x88\x01\x01\x12\x1b\n" +
-	"\x06joined\x18\a \x01(\bH\x03R\x06joined\x88\x01\x01B\b\n" +
+	"\x06joined\x18\a \x01(\bH\x03R\x06joined\x88\x01\x01\x12 \n" +
+	"\barchived\x18\xfc\x1b \x01(\bH\x04R\barchived\x88\x01\x01B\b\n" +
 	"\x06_topicB\a\n" +
 	"\x05_zoneB\x0f\n" +
 	"\r_announcementB\t\n" +
-	"\a_joined\"R\n" +
+	"\a_joinedB\v\n" +
+	"\t_archived\"R\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x17\n" +

@@ -75,7 +75,7 @@ func (b *Backend) publicRoomNamed(ctx context.Context, name string) (event.Conv,
 	page, err := b.Region.Rooms.ListAll(ctx, rooms.Query{Text: name})
 	var found []event.Conv
 	for _, room := range page.Rooms {
-		if room.GetName() == name {
+		if room.GetName() == name && !room.GetSettings().IsArchived() {
 			found = append(found, event.Conv(room.GetConv()))
 		}
 	}

@@ -132,6 +132,9 @@ func roomText(room wire.Room) string {
 		action = "Open"
 	}
 	text := action + " #" + room.Name + " · " + count(room.MemberCount, "member")
+	if room.Archived {
+		text += " · archived"
+	}
 	if room.Topic != "" {
 		text += " · " + room.Topic
 	}

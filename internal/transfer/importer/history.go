@@ -63,6 +63,9 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 		PageURL:         im.SignIn.PageURL(),
 	}
 	for _, room := range public.Rooms {
+		if room.GetSettings().IsArchived() { // its name is free
+			continue
+		}
 		t.PublicRooms[shard.ToConv(room.GetConv()).String()] = room.GetName()
 		if room.GetSettings().IsDefault() {
 			t.DefaultRooms = append(t.DefaultRooms, shard.ToConv(room.GetConv()).String())

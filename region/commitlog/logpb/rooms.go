@@ -11,7 +11,7 @@ func (x *RoomSettings) Has(text string) bool {
 	return slices.ContainsFunc(x.GetLatest(), func(s *RoomSetting) bool { return s.GetText() == text })
 }
 
-// IsPublic reports whether everybody can find and join the room, unless it is archived.
+// IsPublic reports whether everybody can find and join the room.
 func (x *RoomSettings) IsPublic() bool { return x.Has(event.SettingPublic) }
 
 // IsAnnouncement reports whether only owners can post in the room.

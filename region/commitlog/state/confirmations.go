@@ -77,7 +77,8 @@ func (t *txn) markConfirmed(c *conversation, grant string, users []string) (unco
 
 // confirmRole is confirm for any number of users. RoleMember confirms that they are in the room.
 func (t *txn) confirmRole(c *conversation, by, role string, users []string) error {
-	if role == event.RoleMember && c.settings.IsArchived() { // it admits nobody
+	isVisitor := t.basis.GetRank() == logpb.Basis_VISITOR
+	if role == event.RoleMember && c.settings.IsArchived() && !isVisitor { // it admits nobody else
 		return nil
 	}
 	for some := range slices.Chunk(users, maxEvicted) {

@@ -238,7 +238,7 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 	})
 	require.NoError(t, err)
 	isListed := slices.ContainsFunc(listed.GetRooms(), func(x *logpb.ListedRoom) bool { return event.Conv(x.GetConv()) == conv })
-	isOpen := u.settings[event.SettingPublic] && !u.settings[event.SettingArchived]
+	isOpen := u.settings[event.SettingPublic] && (s.meta.GetVersion() >= versionArchivedVisits || !u.settings[event.SettingArchived])
 	require.Equal(t, isOpen, isListed, "the directory in %s", s.region)
 	pins, err := s.allPins(conv)
 	require.NoError(t, err)

@@ -11,7 +11,7 @@ import (
 
 // An import writes history from another service as ordinary events, which are marked and have their original times.
 // Stamps can't go back, so a conversation takes more history only while all of its events are imported. To keep it so,
-// a room is archived until its import ends.
+// a room is archived, and admits no visitors, until its import ends.
 //
 // Every step of a command is idempotent, so an importer simply repeats a command whose outcome it doesn't know. The
 // keys of a conversation's messages ascend, and the highest one tells a later run where to continue.
@@ -29,6 +29,32 @@ func CanImport(snapshot *logpb.ConversationSnapshot) bool {
 
 func isOnlyImported(latest event.Stamp, x *logpb.Imported) bool {
 	return latest.Compare(logpb.ToStamp(x.GetTs(), x.GetN())) <= 0
+}
+
+// isBeingImported reports whether a room awaits the end of its import, which a join would prevent. The only trace that
+// the end leaves in an archived room is that its members have read all of it.
+func (t *txn) isBeingImported(c *conversation) (bool, error) {
+	if !c.settings.IsArchived() || c.imported == nil || !isOnlyImported(c.latestStamp, c.imported) {
+		return false, nil
+	}
+	members, err := t.memberNamesOf(c)
+	if err != nil {
+		return false, err
+	}
+	marks, err := t.readMarksOf(c.id, members)
+	hasReadAll := func(user string) bool { return logpb.ToCursor(marks[user].GetUpto()).Covers(c.heads) }
+	return !slices.ContainsFunc(members, hasReadAll), err
+}
+
+// memberNamesOf returns the users who are in a conversation.
+func (t *txn) memberNamesOf(c *conversation) (members []string, err error) {
+	err = t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
+		if !m.GetLeft() {
+			members = append(members, m.GetMember().GetUser())
+		}
+		return true
+	})
+	return members, err
 }
 
 // trackImport records an event if it is imported.
@@ -354,13 +380,7 @@ func (t *txn) endImport(c *conversation, end *logpb.ImportEnd) error {
 			return err
 		}
 	}
-	var members []string
-	err := t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
-		if !m.GetLeft() {
-			members = append(members, m.GetMember().GetUser())
-		}
-		return true
-	})
+	members, err := t.memberNamesOf(c)
 	for _, user := range members {
 		err = cmp.Or(err, t.raiseAndSendReadMark(c, user, slices.Clone(c.heads), nil))
 	}

@@ -191,7 +191,7 @@ func memberNames(members []event.Member) string {
 
 // checkJoin returns a refusal if a room can't take the members of a join.
 func (t *txn) checkJoin(c *conversation, join *event.Event) (Result, error) {
-	if c.settings.IsArchived() {
+	if c.settings.IsArchived() && string(join.Data) != event.SelfJoin { // visitors come to read
 		return refuseArchived(), nil
 	}
 	if refusal := t.checkMemberLimit(c, len(join.Members)); refusal != nil {

@@ -13,7 +13,7 @@ import (
 
 // Anybody can join a public room, in any region that has a member of it or keeps it while it is empty. Such a join
 // rests on the room being public as others rest on a member (grants.go): it is undone if it sorts after the event that
-// made the room private.
+// made the room private. Archiving a room undoes no join: from versionArchivedVisits on, anybody can join it to read.
 //
 // New users join the default rooms, which may be in any shard of any region. So the user's shard lists them as
 // newcomers from their registration until package rooms reports that it is done.
@@ -94,6 +94,9 @@ func (t *txn) admitVisitors(c *conversation, joining []event.Member) (Result, er
 	if len(joining) == 0 {
 		return Result{}, nil
 	}
+	if isImporting, err := t.isBeingImported(c); err != nil || isImporting {
+		return refuse(Conflict, "This room is still being imported. Try again later."), err
+	}
 	if err := t.actAs(c, joining[0].User, logpb.Basis_VISITOR); err != nil {
 		return Result{}, err
 	}
@@ -109,7 +112,10 @@ func (t *txn) admitVisitors(c *conversation, joining []event.Member) (Result, er
 // admits reports whether this region admits users to a room in a scope. c may be nil.
 func (t *txn) admits(c *conversation, scope logpb.RoomsQuery_Scope) (bool, error) {
 	isListed, err := t.isInScope(c, scope)
-	return isListed && (t.version >= versionKeptRooms || c.membersAt(t.s.region) > 0), err
+	if !isListed || t.excludesArchived(c, scope) {
+		return false, err
+	}
+	return t.version >= versionKeptRooms || c.membersAt(t.s.region) > 0, err
 }
 
 // trackPrivacy is trackMemberEvent for an event that may make a room private.

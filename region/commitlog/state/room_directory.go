@@ -59,8 +59,13 @@ func (c *conversation) matchesScope(scope logpb.RoomsQuery_Scope) bool {
 	if scope == logpb.RoomsQuery_ALL {
 		return c.kind == event.ConvRoom && !c.settings.IsDeleted()
 	}
-	isOpen := c.settings.IsPublic() && !c.settings.IsArchived()
-	return isOpen && (scope == logpb.RoomsQuery_PUBLIC || scope == logpb.RoomsQuery_DEFAULT && c.settings.IsDefault())
+	isDefault := c.settings.IsDefault() && !c.settings.IsArchived()
+	return c.settings.IsPublic() && (scope == logpb.RoomsQuery_PUBLIC || scope == logpb.RoomsQuery_DEFAULT && isDefault)
+}
+
+// excludesArchived reports whether the entry's version keeps a room out of a scope because it is archived.
+func (t *txn) excludesArchived(c *conversation, scope logpb.RoomsQuery_Scope) bool {
+	return t.version < versionArchivedVisits && scope == logpb.RoomsQuery_PUBLIC && c.settings.IsArchived()
 }
 
 // isInScope reports whether this region lists a room. Without a member here, its copy may be out of date, unless it
@@ -110,7 +115,7 @@ func (t *txn) indexRoom(c *conversation) error {
 		if scope == logpb.RoomsQuery_PUBLIC {
 			topic = indexed(c.topic.GetText())
 		}
-		if c.matchesScope(scope) {
+		if c.matchesScope(scope) && !t.excludesArchived(c, scope) {
 			errs = append(errs, t.set(directoryKey(scope, position), topic))
 		}
 	}
@@ -136,6 +141,16 @@ func (t *txn) sweepRoom(key []byte) error {
 		return err
 	}
 	return t.indexRoom(c)
+}
+
+// sweepDirectory indexes all rooms again, because entries before versionArchivedVisits left out archived ones. from is
+// the key of the first, with tableDirectory in place of its table. The result is as for indexEarlier.
+func (t *txn) sweepDirectory(from []byte) (Result, error) {
+	r, err := t.sweep(append([]byte{tableConv}, from[1:]...), t.sweepRoom)
+	if rest := t.s.meta.GetUnindexed(); len(rest) > 0 {
+		rest[0] = tableDirectory
+	}
+	return r, err
 }
 
 // Rooms returns a page of the directory. It has a pinned room only if the region that asks holds its zone.

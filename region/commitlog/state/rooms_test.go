@@ -77,7 +77,7 @@ func TestDirectoryFollowsNamesTopicsAndSettings(t *testing.T) {
 	require.False(t, aa.stores("tigers"))
 	aa.do(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: zoo[:], By: "a0", Kind: event.KindRename, Name: "Ark"}})
 	aa.do(configure(books, "a0", event.SettingArchived))
-	require.Equal(t, []string{"Ark", "Café"}, aa.listed(public, ""))
+	require.Equal(t, []string{"Ark", "books", "Café"}, aa.listed(public, ""))
 
 	aa.w.replicateAll(true)
 	require.Equal(t, []string{"Café"}, bb.listed(public, ""))
@@ -140,7 +140,8 @@ func TestSettingsDecideWhoMayDoWhat(t *testing.T) {
 		{&logpb.Command{AddMembers: membership(room, "a0", "a2")}, Forbidden},
 		{link(room, "a1"), Forbidden},
 		{follow(room, "a0", "a2"), Forbidden},
-		{enter(room, "a2"), NotFound},
+		{enter(room, "a4"), ""},
+		{attempt(room, "a4", event.KindMessage, none), Forbidden},
 		{administer(room, event.SettingDefault), Conflict},
 		{attempt(room, "a1", event.KindDelete, own), ""},
 

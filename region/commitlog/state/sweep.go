@@ -14,8 +14,12 @@ import (
 
 // startSweep runs before each entry. If earlier data is still being indexed, the sweep follows that.
 func (t *txn) startSweep() {
-	if meta := t.s.meta; t.version >= versionGrants && meta.GetVersion() < versionGrants && len(meta.GetUnindexed()) == 0 {
+	switch meta := t.s.meta; {
+	case len(meta.GetUnindexed()) > 0:
+	case t.version >= versionGrants && meta.GetVersion() < versionGrants:
 		meta.Unindexed = []byte{tableNotifications}
+	case t.version >= versionArchivedVisits && meta.GetVersion() < versionArchivedVisits:
+		meta.Unindexed = []byte{tableDirectory}
 	}
 }
 

@@ -110,6 +110,11 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		next = []byte{tableActivity}
 	case tableActivity:
 		r, err = t.indexEarlierActivity(from)
+		if t.version >= versionArchivedVisits {
+			next = []byte{tableDirectory}
+		}
+	case tableDirectory:
+		r, err = t.sweepDirectory(from)
 	}
 	if err != nil || next == nil || len(t.s.meta.GetUnindexed()) > 0 {
 		return r, err

@@ -158,6 +158,8 @@ const (
 	versionAllDecisions = 6
 	// versionImportedEdits is the first version that marks an imported message as edited.
 	versionImportedEdits = 6
+	// versionArchivedVisits is the first version in which anyone can find and join an archived public room.
+	versionArchivedVisits = 6
 	// versionVerdicts is the first version that judges a decision as it arrives, and announces no void join.
 	versionVerdicts = 6
 	// versionConfirmations is the first version that records a grant which changes nothing, and repeated restrictions

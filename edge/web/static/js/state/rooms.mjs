@@ -15,6 +15,7 @@ import { actorOf, listed } from './items.mjs';
  * @property {string} [zone]
  * @property {number} member_count
  * @property {boolean} [announcement]
+ * @property {boolean} [archived]
  * @property {boolean} [joined]
  */
 
@@ -23,8 +24,8 @@ import { actorOf, listed } from './items.mjs';
  * @param {Room} room
  * @param {boolean} isJoined
  */
-export function describeRoom({ member_count: members, announcement, zone }, isJoined) {
-  const facts = [isJoined && 'Joined', count(members, 'member'), announcement && 'Announcements'];
+export function describeRoom({ member_count: members, announcement, archived, zone }, isJoined) {
+  const facts = [isJoined && 'Joined', archived && 'Archived', count(members, 'member'), announcement && 'Announcements'];
   return [...facts, zone && `Stored in ${zone}`].filter(Boolean).join(' · ');
 }
 

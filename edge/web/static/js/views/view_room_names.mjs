@@ -8,7 +8,7 @@ import { replaceInProse } from '../shared/markdown.mjs';
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
 
-/** @typedef {{id: string, name: string, isPublic?: boolean}} Room */
+/** @typedef {{id: string, name: string, archived?: boolean, isPublic?: boolean}} Room */
 
 const LISTED = 200; // public rooms in a request
 const FRESH_FOR = 60_000; // ms
@@ -81,7 +81,8 @@ export class RoomNames {
     /** @type {Map<string, string>} */
     const ids = new Map();
     for (const { id, name, isPublic } of this.#own) ids.set(name, isPublic && !ids.has(name) ? id : '');
-    for (const { id, name } of this.#listed) if (!ids.has(name)) ids.set(name, id);
+    const openFirst = [...this.#listed].sort((a, b) => Number(a.archived ?? false) - Number(b.archived ?? false));
+    for (const { id, name } of openFirst) if (!ids.has(name)) ids.set(name, id);
     for (const [name, id] of this.picked) ids.set(name, id);
     const meant = spellingsIn(text, [...ids.keys()].filter(isLinkable));
     if (meant.size === 0) return text;

@@ -1,0 +1,63 @@
+package state
+
+import (
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestArchivedRoomsOpenToVisitorsWithTheUpgrade(t *testing.T) {
+	s := &testRegion{w: newTestRegions(t), region: "aa", origin: "aa.1", version: 5, fs: vfs.NewCrashableMem()}
+	s.open("state")
+	defer func() { require.NoError(t, s.Close()) }()
+	s.apply(&logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: s.origin, Shards: 1}})
+	s.indexAll(5)
+	room := s.publicRoom("old", "a0")
+	s.do(administer(room, event.SettingDefault))
+	s.do(configure(room, "a0", event.SettingArchived))
+	require.Empty(t, s.listed(logpb.RoomsQuery_PUBLIC, ""))
+	require.Equal(t, NotFound, s.try(enter(room, "a1")))
+
+	s.indexAll(versionArchivedVisits)
+	require.Equal(t, []string{"old"}, s.listed(logpb.RoomsQuery_PUBLIC, ""))
+	require.Empty(t, s.listed(logpb.RoomsQuery_DEFAULT, ""))
+	require.Empty(t, s.try(enter(room, "a1")))
+}
+
+func TestAJoinOfAnArchivedRoomFallsOnlyWithItsBeingPublic(t *testing.T) {
+	for _, setting := range []string{event.SettingAnnouncement, event.SettingPrivate} {
+		aa, bb, _ := newRoomRegions(t)
+		room := aa.publicRoom("tea", "a0", "b0")
+		aa.do(configure(room, "a0", event.SettingArchived))
+		aa.w.replicateAll(true)
+		aa.do(configure(room, "a0", event.SettingArchived, setting))
+		aa.w.tick()
+		bb.do(enter(room, "b1"))
+		aa.w.replicateAll(true)
+		for _, s := range []*testRegion{aa, bb} {
+			isMember, err := s.has(joinedKey("b1", room))
+			require.NoError(t, err)
+			require.Equal(t, setting != event.SettingPrivate, isMember, "%s in %s", setting, s.region)
+		}
+	}
+}
+
+func TestAVisitorDoesNotInterruptAnImport(t *testing.T) {
+	aa, _, _ := newRoomRegions(t)
+	room := event.KeyedRoom(event.Administrator, "old")
+	part := func(key string, end *logpb.ImportEnd) *logpb.Command {
+		return &logpb.Command{ImportHistory: &logpb.Import{
+			Conv: room[:], Kind: event.ConvRoom, Name: "old", Public: true, Created: 1, End: end,
+			Members:  []*logpb.Member{{User: "a0", Home: "aa"}},
+			Messages: []*logpb.ImportedMessage{{Message: &logpb.Event{From: "a0", Key: key, Ts: 2, Text: key}}},
+		}}
+	}
+	aa.do(part("1", nil))
+	require.Equal(t, Conflict, aa.try(enter(room, "a1")))
+	aa.do(part("2", &logpb.ImportEnd{Archived: true}))
+	require.Empty(t, aa.try(enter(room, "a1")))
+}
