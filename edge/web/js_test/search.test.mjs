@@ -48,3 +48,18 @@ test('a search for a date has the time zone of the device', async () => {
   const asked = await t.socket.answer('search', { t: 'found', results: [], more: false });
   assert.equal(asked.time_zone, new Intl.DateTimeFormat().resolvedOptions().timeZone);
 });
+
+test('a search in a public room that the user isn’t in offers to join it', async () => {
+  const t = await Tab.start();
+  const { search } = t.client;
+  search.query = 'tea in:"book CLUB"';
+  search.retry();
+  await t.socket.answer('search', { t: 'error', code: 'bad_request', message: 'query: in:book CLUB: want a room' });
+  const rooms = [{ id: 'a', name: 'Book club 2' }, { id: 'b', name: 'Book club', archived: true }];
+  assert.equal((await t.socket.answer('rooms', { t: 'rooms', rooms })).query, 'book CLUB');
+  await settle();
+  assert.deepEqual([search.joinable.id, search.error], ['b', 'Join “Book club” to search its messages.']);
+  search.retry();
+  await t.socket.answer('search', { t: 'found', results: [], more: false });
+  assert.deepEqual([search.joinable, search.error], [null, '']);
+});

@@ -175,3 +175,14 @@ func TestSwitcherSaysThatPeopleMayBeMissing(t *testing.T) {
 		require.Contains(t, p.screen(), "Keep typing to find more people.")
 	})
 }
+
+func TestSearchOffersToJoinThePublicRoomThatItNames(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.directory.rooms = []wire.Room{{ID: event.Conv{8}, Name: "Book club 2"}, {ID: event.Conv{9}, Name: "Book club"}}
+		p.join(room)
+		p.write(`/search tea in:"book club"`)
+		p.keys("enter")
+		require.Contains(t, p.screen(), "first use /join Book club")
+		require.NotContains(t, p.screen(), "Book club 2")
+	})
+}

@@ -104,6 +104,9 @@ func (f *fake) Pins(_ context.Context, q wire.ListPins) (*wire.Page, error) {
 func (f *fake) Search(_ context.Context, q wire.Search) (*wire.Found, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if strings.Contains(q.Query, "in:") {
+		return nil, &wire.Error{Code: wire.CodeBadRequest, Message: "query: want a room that you are in"}
+	}
 	answer := &wire.Found{More: true}
 	for _, log := range f.logs {
 		for _, e := range log {

@@ -2,8 +2,10 @@ package screen
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +13,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -63,7 +66,7 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 		zone := timeZoneOf(m.cfg.Location)
 		found, err := m.client.Search(ctx, wire.Search{Query: query, Limit: wire.DefaultPage, TimeZone: zone})
 		if err != nil {
-			return errorAnswer(err)
+			return errorAnswer(m.offerToJoin(ctx, query, err))
 		}
 		// Nobody has signed what the server claims to have found in an encrypted conversation.
 		found.Results = slices.DeleteFunc(found.Results, func(r wire.FoundMessage) bool {
@@ -96,6 +99,27 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 			return nil
 		}
 	}), nil
+}
+
+// inFilter matches the in: filter of a search, with its value.
+var inFilter = regexp.MustCompile(`(?i)(?:^|\s)in:(?:["“”„«»]([^"“”„«»]+)|(\S+))`)
+
+// offerToJoin explains why a search has failed, if it names a public room that the user isn't in. Otherwise it returns
+// err.
+func (m *model) offerToJoin(ctx context.Context, query string, err error) error {
+	var refusal *wire.Error
+	match := inFilter.FindStringSubmatch(query)
+	if match == nil || !errors.As(err, &refusal) || refusal.Code != wire.CodeBadRequest {
+		return err
+	}
+	name := match[1] + match[2]
+	named := slices.DeleteFunc(m.findRooms(ctx, name).rooms, func(r wire.Room) bool {
+		return fold.Name(r.Name) != fold.Name(name)
+	})
+	if len(named) == 0 || slices.ContainsFunc(named, func(r wire.Room) bool { return r.Joined }) {
+		return err
+	}
+	return userError(oneLine("To search this room, first use /join " + named[0].Name))
 }
 
 // timeZoneOf returns the IANA name of a time zone or, if that is unknown, its present offset.

@@ -299,6 +299,13 @@ function unknownUser(users, message) {
 }
 
 /**
+ * Returns the values of the in: filters of a search.
+ * @param {string} query
+ */
+export const placesIn = (query) => [...query.matchAll(FILTER)].filter(([, name]) => name.toLowerCase() === 'in')
+  .map(([, , quoted, bare]) => quoted ?? bare).filter(Boolean);
+
+/**
  * Says how to correct a search that the server has rejected.
  * @param {string} query
  * @param {string} message

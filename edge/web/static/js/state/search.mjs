@@ -1,12 +1,15 @@
 // Search finds messages on the server by their words.
 
 import { clip } from '../shared/format.mjs';
+import { placesIn } from '../shared/errors.mjs';
+import { fold } from '../shared/fold.mjs';
 import { contentOf } from './items.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
 
 const AFTER = 250; // ms without a change of the query
 const PAGE = 20; // messages
+const ROOMS = 100; // among which one that in: names is looked for
 const BEFORE = 40; // characters of an excerpt before the first match
 const LONGEST = 300; // characters of an excerpt
 const HAS_DATE = /(before|after|on):/i;
@@ -26,6 +29,7 @@ export class Search {
 
   clear() {
     this.turn++;
+    this.joinable = null; // a public room that the query names, and that the user isn't in
     Object.assign(this, { query: '', conv: null, state: '', error: '', results: [], more: false, after: undefined, isIncomplete: false });
   }
 
@@ -49,6 +53,11 @@ export class Search {
     if (this.query) this.#ask();
   }
 
+  /** Repeats the search, once the user has joined the room that it names. */
+  retry() {
+    this.sort(this.order);
+  }
+
   loadMore() {
     if (this.more && this.state === '') this.#ask();
   }
@@ -67,7 +76,7 @@ export class Search {
   async #ask() {
     const { client, query, conv, order, after } = this;
     const turn = ++this.turn;
-    this.state = 'waiting';
+    Object.assign(this, { state: 'waiting', joinable: null });
     client.on.changed();
     try {
       const zone = HAS_DATE.test(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
@@ -76,13 +85,30 @@ export class Search {
       if (turn !== this.turn) return;
       Object.assign(this, { state: '', error: '', results: after ? [...this.results, ...found.results] : found.results, more: found.more, after: found.after, isIncomplete: found.incomplete ?? false });
     } catch (error) {
+      const room = error.code === 'bad_request' && !conv && turn === this.turn ? await this.#findJoinable(query) : null;
       if (turn !== this.turn) return;
       if (error.code === 'unsupported') this.isSupported = false;
       this.state = error.code === 'lost' ? 'lost' : 'failed';
-      this.error = error.message;
+      this.joinable = room;
+      this.error = room ? `Join “${room.name}” to search its messages.` : error.message;
       if (!after) this.results = [];
     }
     client.on.changed();
+  }
+
+  /**
+   * Returns the public room that the first in: of a query names, unless the user is in it. One that is open comes before
+   * an archived namesake.
+   * @param {string} query
+   */
+  async #findJoinable(query) {
+    const { rooms } = this.client;
+    const key = (name) => fold(name).replace(/^#/, '').trim();
+    const [name] = placesIn(query);
+    const page = name && await rooms.list(name, ROOMS).catch(() => null);
+    const named = page ? page.results.filter((room) => key(room.name) === key(name)) : [];
+    if (named.some((room) => rooms.isJoined(room))) return null;
+    return named.find((room) => !room.archived) ?? named[0] ?? null;
   }
 }
 

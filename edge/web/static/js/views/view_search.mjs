@@ -27,11 +27,13 @@ export class SearchView {
     this.state = h('p', { class: 'hint', role: 'status' });
     this.scope = h('p', { class: 'hint' });
     this.more = h('button', { class: 'link', type: 'button', onclick: () => client.search.loadMore() }, 'Show more results');
+    const join = () => client.on.dialog('confirmJoin', client.search.joinable, () => client.search.retry());
+    this.join = h('button', { class: 'link', type: 'button', hidden: true, onclick: join }, 'Join room');
     const operators = h('details', {}, h('summary', {}, 'Search filters'), h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
       h('button', { type: 'button', onclick: () => onOperator(name) }, h('code', {}, name, h('i', {}, value)), ' ', meaning)))));
     this.el = h('section', { class: 'found', 'aria-label': 'Search results', onkeydown: ({ key }) => key === 'Escape' && onClose() },
       h('header', {}, h('h2', {}, 'Search results'), this.order, iconButton('close', 'Close search', onClose)),
-      h('div', { class: 'found-body' }, operators, this.list, this.state, this.more, this.scope));
+      h('div', { class: 'found-body' }, operators, this.list, this.state, this.join, this.more, this.scope));
     this.again = h('button', { class: 'side-link', type: 'button', hidden: true, onclick: () => this.reveal() }, icon('search'), 'Back to search results');
     this.list.addEventListener('focusin', ({ target }) => { this.opened = target; });
     this.rows = new Rows(this.list, { face: (result) => this.#face(result), make: (face) => row(face, onOpen) });
@@ -72,6 +74,7 @@ export class SearchView {
     const offline = connection.state !== 'online' && 'You can search messages when you’re back online.';
     const none = results.length === 0 && (state ? 'Searching…' : query && (more ? 'No results in recent messages' : 'No results'));
     setText(this.state, (state === 'failed' && error) || offline || none || (isIncomplete && 'Some results may be missing. Try again later.') || '');
+    this.join.hidden = state !== 'failed' || !search.joinable;
     this.more.hidden = !more || state === 'failed';
   }
 
