@@ -32,6 +32,11 @@ func (s *Server) ClaimLink(ctx context.Context, user string) (url string, expire
 	return s.login.ResetLink(ctx, user, accounts.ClaimImported)
 }
 
+// MailClaimLink e-mails a link from ClaimLink to the account's address.
+func (s *Server) MailClaimLink(ctx context.Context, l *accounts.Login) error {
+	return s.login.MailClaimLink(ctx, l)
+}
+
 // SendsMail reports whether the server can send e-mails.
 func (s *Server) SendsMail() bool { return s.cfg.Notifier.SendsMail() }
 

@@ -64,6 +64,7 @@ Run this against any node in any region. All regions must be reachable.`,
 	f.StringVar(&s.SignIn, "sign-in", "", "`METHOD` by which people claim their accounts if both are on: link or sso")
 	f.StringVar(&s.linksFile, "links", "claim-links.csv", "CSV `FILE` to add each new user's claim link to")
 	f.BoolVar(&s.RenewsLinks, "new-links", false, "replace the unused claim links of earlier runs")
+	f.BoolVar(&s.SendsLinks, "send-links", false, "email the claim links, and save only those that can't be sent")
 	f.StringVar(&s.FilesFolder, "files", "", "`FOLDER` with the files that the export only links to")
 	f.BoolVar(&s.Downloads, "download", false, "download files from Slack with the export's own token")
 	f.StringVar(&s.tokenFile, "token-file", "", "download files with the Slack token in `FILE`")
@@ -85,6 +86,9 @@ func (s *slackImport) run(cmd *cobra.Command, api *admin.Client) (err error) {
 	}
 	s.Progress = printProgress(cmd)
 	report, err := slackimport.Run(cmd.Context(), api, s.Options)
+	if report.MailedLinks > 0 {
+		defer notef(cmd, "Claim links sent by email: %d.", report.MailedLinks)
+	}
 	if len(report.Links) > 0 {
 		err = errors.Join(err, s.saveLinks(report))
 		defer notef(cmd, "Added the claim links of new users to %s. Send each person theirs: it works once, for 14 days.",

@@ -40,7 +40,7 @@ func (h *Handler) beginFirstPasskey(c *call) (any, error) {
 		return nil, err
 	}
 	if err := h.region.Logins.CheckName(c.ctx, name); err != nil {
-		return nil, h.explainClaim(name, err)
+		return nil, h.explainClaim(c.ctx, name, err)
 	}
 	return h.beginCreation(c, &accounts.Login{User: name, Handle: accounts.NewHandle()})
 }

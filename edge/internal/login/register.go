@@ -48,7 +48,7 @@ func (h *Handler) register(c *call) (any, error) {
 	defer cancel()
 	l, err := h.region.Logins.Register(ctx, r)
 	if err != nil {
-		return nil, h.explainClaim(r.Name, err)
+		return nil, h.explainClaim(ctx, r.Name, err)
 	}
 	h.log.Info("account created", "user", l.User, "admin", l.IsAdministrator, "address", c.address())
 	conv := h.enterRoom(c, in, l.User)
@@ -64,7 +64,12 @@ func (h *Handler) register(c *call) (any, error) {
 }
 
 // explainClaim returns the refusal for a name that could not be claimed or checked.
-func (h *Handler) explainClaim(name string, err error) error {
+func (h *Handler) explainClaim(ctx context.Context, name string, err error) error {
+	if errors.Is(err, accounts.ErrNameTaken) {
+		if l, err := h.region.Logins.Get(ctx, name); err == nil && l.IsUnclaimed() {
+			return errUnclaimed
+		}
+	}
 	if errors.Is(err, shard.ErrNameReserved) {
 		return refuse(wire.CodeConflict, "user", "Someone else is signing up with this username. Choose another one.")
 	}

@@ -77,8 +77,6 @@ type SignIn interface {
 	SetupLink(ctx context.Context) (url string, err error)
 	// ResetLink returns a one-time link with which a user replaces their password and passkeys.
 	ResetLink(ctx context.Context, user string) (url string, expires time.Time, err error)
-	// SendsMail reports whether MailResetLink works.
-	SendsMail() bool
 	// MailResetLink e-mails a reset link to an account's confirmed address.
 	MailResetLink(ctx context.Context, l *accounts.Login) error
 }

@@ -34,6 +34,7 @@ type Target struct {
 	HasAccounts     bool              `json:"has_accounts"`
 	HasSingleSignOn bool              `json:"has_single_sign_on"`
 	HasGroups       bool              `json:"has_groups"`
+	SendsMail       bool              `json:"sends_mail"`
 	MaxFileBytes    int64             `json:"max_file_bytes"` // 0 without file storage
 	RetentionDays   uint32            `json:"retention_days"` // 0 for forever
 	PublicRooms     map[string]string `json:"public_rooms"`   // their names, by ID
@@ -57,6 +58,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 		HasAccounts:     im.SignIn.HasAccounts(),
 		HasSingleSignOn: im.SignIn.IssuerURL() != "",
 		HasGroups:       hasGroups,
+		SendsMail:       im.SignIn.SendsMail(),
 		MaxFileBytes:    im.Files.MaxBytes(),
 		RetentionDays:   days,
 		PublicRooms:     make(map[string]string),

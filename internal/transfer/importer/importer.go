@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
@@ -38,6 +39,10 @@ type SignIn interface {
 	HasAccounts() bool
 	// ClaimLink returns a one-time link with which a person claims an imported account.
 	ClaimLink(ctx context.Context, user string) (url string, expires time.Time, err error)
+	// SendsMail reports whether the node can send e-mails.
+	SendsMail() bool
+	// MailClaimLink e-mails such a link to the account's address.
+	MailClaimLink(ctx context.Context, l *accounts.Login) error
 }
 
 // AddCallsTo adds what other regions may ask of this node for their imports.

@@ -23,6 +23,7 @@ var (
 	findUsersStep  = newStep("import-find-users", reads, forEachUser((*Importer).findImportedUser))
 	addUsersStep   = newStep("import-users", writes, forEachUser((*Importer).addImportedUser))
 	claimLinksStep = newStep("import-claim-links", writes, forEachUser((*Importer).claimLink))
+	mailLinksStep  = newStep("import-mail-links", writes, forEachUser((*Importer).mailLink))
 )
 
 // usersPerStep is how many users a step has. A node works on all of them at once.
@@ -216,4 +217,33 @@ func (im *Importer) claimLink(ctx context.Context, user string) (link Link, err 
 		link.URL, link.Expires, err = im.SignIn.ClaimLink(ctx, user)
 	}
 	return link, err
+}
+
+// MailedLink is the outcome of e-mailing a claim link. It is the zero value if the user has no unclaimed account with
+// an address.
+type MailedLink struct {
+	IsSent  bool   `json:"sent,omitempty"`
+	Failure string `json:"failure,omitempty"`
+}
+
+// MailLinks is ClaimLinks, except that the node sends each link to the address of its account.
+func (s *Session) MailLinks(ctx context.Context, users []string) ([]MailedLink, error) {
+	return takeForAll(ctx, s, mailLinksStep, "", users)
+}
+
+// mailLink returns a failure as an outcome, because repeating the step would send the others' e-mails twice.
+func (im *Importer) mailLink(ctx context.Context, user string) (MailedLink, error) {
+	l, err := im.Region.Logins.Latest(ctx, user)
+	switch {
+	case errors.Is(err, accounts.ErrNoAccount), err == nil && (!l.IsUnclaimed() || l.Email == ""):
+		return MailedLink{}, nil
+	case !im.SignIn.SendsMail():
+		err = errors.New("this node has no mail server")
+	case err == nil:
+		err = im.SignIn.MailClaimLink(ctx, l)
+	}
+	if err != nil {
+		return MailedLink{Failure: err.Error()}, nil //nolint:nilerr // see above
+	}
+	return MailedLink{IsSent: true}, nil
 }

@@ -60,6 +60,7 @@ type Report struct {
 	Imported      Counts             `json:"imported"`
 	Skipped       []Skipped          `json:"skipped"`
 	Warnings      []string           `json:"warnings"`
+	MailedLinks   int                `json:"mailed_links,omitempty"`
 	Links         []ClaimLink        `json:"-"` // they are secret
 }
 

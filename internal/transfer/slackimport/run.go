@@ -34,6 +34,7 @@ type Options struct {
 	MatchesNames   bool   // a user here with the same name is the same person
 	UsesEmailNames bool   // a new user's name is their email address
 	RenewsLinks    bool   // unused claim links are replaced
+	SendsLinks     bool   // claim links go out by email where possible
 
 	FilesFolder string       // has files that the archive lacks
 	Downloads   bool         // fetches the remaining files from Slack
@@ -106,6 +107,9 @@ func (r *run) plan(ctx context.Context, a *archive) (err error) {
 		return err
 	}
 	if err := r.checkFiles(ctx); err != nil {
+		return err
+	}
+	if err := r.checkMail(); err != nil {
 		return err
 	}
 	r.workspace = r.names()

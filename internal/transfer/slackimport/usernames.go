@@ -192,11 +192,11 @@ func (r *run) issueLinks(ctx context.Context) error {
 				count(all-len(people), "claim link"))
 		}
 	}
-	var users []string
-	for _, p := range people {
-		users = append(users, p.user)
+	people, err := r.mailLinks(ctx, people)
+	if err != nil {
+		return err
 	}
-	links, err := r.api.ClaimLinks(ctx, users)
+	links, err := r.api.ClaimLinks(ctx, usernamesOf(people))
 	for i, link := range links {
 		if p := people[i]; link.URL != "" {
 			r.report.Links = append(r.report.Links, ClaimLink{p.user, p.displayName, p.email, link})
