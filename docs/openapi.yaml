@@ -1513,7 +1513,7 @@ paths:
     post:
       operationId: adminListUsers
       summary: List and search the users of all regions, by user name
-      description: Searches user names and display names.
+      description: Searches user names and display names. A whole email address finds the built-in accounts that have confirmed it.
       tags: [administration]
       requestBody: { $ref: '#/components/requestBodies/adminPage' }
       responses:

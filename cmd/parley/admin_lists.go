@@ -109,7 +109,7 @@ func newUsers(api *admin.Client) *cobra.Command {
 			}
 			return rows, page.Page
 		},
-	}).command("the user name or display name", &cobra.Command{
+	}).command("the user name, display name or whole email address", &cobra.Command{
 		Use:   "users",
 		Short: "List and search the users of all regions",
 		Long: `List the users of all regions by user name. STORAGE is what their files and those of their bots count

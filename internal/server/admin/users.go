@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
@@ -52,7 +54,7 @@ type knownUser struct {
 	Moves uint32 `json:"moves,omitempty"`
 }
 
-// Users returns a page of the users whose user name or display name matches the query.
+// Users returns a page of the users whose user name, display name or whole e-mail address matches the query.
 func (c *Client) Users(ctx context.Context, req PageRequest) (UserPage, error) {
 	return call[UserPage](ctx, c, usersRoute, req)
 }
@@ -101,6 +103,11 @@ func (b *Backend) usersHere(ctx context.Context, req PageRequest) ([]knownUser, 
 	if err != nil {
 		return nil, err
 	}
+	owners, err := b.usersWithAddress(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	found = append(found, owners...) // users sorts them, and merges duplicates
 	administrators, err := b.Region.Logins.Administrators(ctx)
 	if err != nil {
 		return nil, err
@@ -122,6 +129,30 @@ func (b *Backend) usersHere(ctx context.Context, req PageRequest) ([]knownUser, 
 	}
 	b.addActivity(ctx, users)
 	return users, nil
+}
+
+// usersWithAddress returns the users whose account has the query as its e-mail address. It reads only indexes.
+func (b *Backend) usersWithAddress(ctx context.Context, req PageRequest) (found []*logpb.Listed, _ error) {
+	if !strings.Contains(req.Query, "@") {
+		return nil, nil
+	}
+	owners, err := b.Region.Logins.FindByEmail(ctx, strings.TrimSpace(req.Query))
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range owners {
+		last := len(l.User) - 1
+		justBefore := l.User[:last] + string([]byte{l.User[last] - 1, unicode.MaxASCII}) // user names are ASCII
+		q := &logpb.ListQuery{Kind: logpb.ListQuery_USERS, After: justBefore, Limit: 1}
+		page, err := shard.Set(b.Region.Shards()).OfUser(l.User).List(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		if len(page) > 0 && page[0].GetKey() == l.User && l.User > req.After {
+			found = append(found, page[0])
+		}
+	}
+	return found, nil
 }
 
 // addActivity adds the presence and the storage of the users whom this region serves, as far as they arrive in time.
