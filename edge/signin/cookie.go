@@ -22,38 +22,38 @@ const TokenPrefix = "cookie:"
 type session struct{ Token, Page string }
 
 // setCookie sets a cookie that scripts cannot read. An empty value removes it.
-func setCookie(w http.ResponseWriter, name, value string, life time.Duration, site http.SameSite) {
+func setCookie(w http.ResponseWriter, r *http.Request, name, value string, life time.Duration, site http.SameSite) {
 	c := &http.Cookie{Name: name, Value: value, Path: "/", MaxAge: int(life.Seconds()), HttpOnly: true, Secure: true, SameSite: site}
 	if value == "" {
 		c.MaxAge = -1
 	}
-	http.SetCookie(w, c)
+	SetCookie(w, r, c)
 }
 
-func (s session) set(w http.ResponseWriter, life time.Duration) {
+func (s session) set(w http.ResponseWriter, r *http.Request, life time.Duration) {
 	value := s.Token
 	if s.Page != "" {
 		value += "~" + s.Page
 	}
-	setCookie(w, sessionCookie, value, life, http.SameSiteStrictMode)
+	setCookie(w, r, sessionCookie, value, life, http.SameSiteStrictMode)
 }
 
 // SetSession signs a browser in with a token.
-func SetSession(w http.ResponseWriter, token string, life time.Duration) {
-	session{Token: token}.set(w, life)
+func SetSession(w http.ResponseWriter, r *http.Request, token string, life time.Duration) {
+	session{Token: token}.set(w, r, life)
 }
 
-func removeSession(w http.ResponseWriter) {
-	setCookie(w, sessionCookie, "", 0, http.SameSiteStrictMode)
+func removeSession(w http.ResponseWriter, r *http.Request) {
+	setCookie(w, r, sessionCookie, "", 0, http.SameSiteStrictMode)
 }
 
 // sessionOf returns the session of the browser that has sent a request, unless the request comes from another page.
 func sessionOf(r *http.Request) (s session, ok bool) {
-	c, err := r.Cookie(sessionCookie)
-	if err != nil {
+	value := Cookie(r, sessionCookie)
+	if value == "" {
 		return s, false
 	}
-	s.Token, s.Page, _ = strings.Cut(c.Value, "~")
+	s.Token, s.Page, _ = strings.Cut(value, "~")
 	return s, s.mayUse(r)
 }
 

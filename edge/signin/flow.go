@@ -82,7 +82,7 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) {
 		h.fail(w, h.accountFailure(person, err))
 		return
 	}
-	SetSession(w, token, life)
+	SetSession(w, r, token, life)
 	h.signIns.WithLabelValues("ok").Inc()
 	h.log.Info("user signed in", "user", user)
 	http.Redirect(w, r, "/", http.StatusSeeOther)

@@ -21,12 +21,12 @@ type flow struct{ State, Nonce, Verifier string }
 
 // flowCookies returns the cookies of the sign-ins in progress. Browsers send the oldest first.
 func flowCookies(r *http.Request) []*http.Cookie {
-	return slices.DeleteFunc(r.Cookies(), func(c *http.Cookie) bool { return !strings.HasPrefix(c.Name, flowCookie) })
+	return slices.DeleteFunc(cookies(r), func(c *http.Cookie) bool { return !strings.HasPrefix(c.Name, flowCookie) })
 }
 
 // setFlowCookie sets or removes the cookie of a flow. It is Lax, so that the issuer's redirect sends it.
-func setFlowCookie(w http.ResponseWriter, name, value string) {
-	setCookie(w, name, value, flowLife, http.SameSiteLaxMode)
+func setFlowCookie(w http.ResponseWriter, r *http.Request, name, value string) {
+	setCookie(w, r, name, value, flowLife, http.SameSiteLaxMode)
 }
 
 // saveFlow stores a flow in the browser, and drops the oldest ones beyond maxFlows.
@@ -37,10 +37,10 @@ func (i *Issuer) saveFlow(w http.ResponseWriter, r *http.Request, f flow) error 
 	}
 	others := slices.DeleteFunc(flowCookies(r), func(c *http.Cookie) bool { return c.Name == flowCookie })
 	for _, c := range others[:max(0, len(others)+1-maxFlows)] {
-		setFlowCookie(w, c.Name, "")
+		setFlowCookie(w, r, c.Name, "")
 	}
-	setFlowCookie(w, flowCookie+"-"+f.State, sealed)
-	setFlowCookie(w, flowCookie, sealed) // during an upgrade, the callback may reach a node that reads only this name
+	setFlowCookie(w, r, flowCookie+"-"+f.State, sealed)
+	setFlowCookie(w, r, flowCookie, sealed) // during an upgrade, the callback may reach a node that reads only this name
 	return nil
 }
 
@@ -50,7 +50,7 @@ func (i *Issuer) takeFlow(w http.ResponseWriter, r *http.Request) (found flow, o
 	for _, c := range flowCookies(r) {
 		var f flow
 		if i.sealer.Open(flowCookie, c.Value, &f) == nil && subtle.ConstantTimeCompare([]byte(f.State), state) == 1 {
-			setFlowCookie(w, c.Name, "")
+			setFlowCookie(w, r, c.Name, "")
 			found, ok = f, true
 		}
 	}

@@ -45,7 +45,7 @@ func (h *Handler) whoami(w http.ResponseWriter, r *http.Request) {
 		case err == nil:
 			answer.User, answer.Expires = identity.User, &identity.Expires
 		case isInvalid(err):
-			removeSession(w)
+			removeSession(w, r)
 		default:
 			refuse(w, wire.CodeUnavailable, err.Error())
 			return
@@ -104,7 +104,7 @@ func (h *Handler) accept(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	allowPage(w, r, t.Page)
-	t.set(w, time.Until(t.Expires))
+	t.set(w, r, time.Until(t.Expires))
 	http.Redirect(w, r, sessionPath, http.StatusSeeOther) // this address has no ticket, and its answer shows whether the browser has stored the cookie
 }
 
@@ -151,7 +151,7 @@ func (h *Handler) signedOut(w http.ResponseWriter, r *http.Request, err error) {
 		return
 	}
 	if _, ok := sessionOf(r); ok {
-		removeSession(w)
+		removeSession(w, r)
 	}
 	if !isPending {
 		w.WriteHeader(http.StatusNoContent)

@@ -68,7 +68,7 @@ func (h *Handler) startSession(
 	if o.Token {
 		s.Token = token
 	} else {
-		signin.SetSession(c.w, token, c.cfg.SessionLife)
+		signin.SetSession(c.w, c.r, token, c.cfg.SessionLife)
 	}
 	h.log.Info("user signed in", "user", l.User, "address", c.address())
 	return s, nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
@@ -145,7 +146,7 @@ func rememberBrowser(c *call, user, hash string) {
 	if err != nil || hash == "" {
 		return
 	}
-	http.SetCookie(c.w, &http.Cookie{
+	signin.SetCookie(c.w, c.r, &http.Cookie{
 		Name:     browserCookie,
 		Value:    value,
 		Path:     "/",
@@ -157,6 +158,6 @@ func rememberBrowser(c *call, user, hash string) {
 }
 
 func isKnownBrowser(c *call, l *accounts.Login) bool {
-	cookie, err := c.r.Cookie(browserCookie)
-	return err == nil && c.cfg.Sealer.Open(browserPurpose(l.User, l.PasswordHash), cookie.Value, new(bool)) == nil
+	value := signin.Cookie(c.r, browserCookie)
+	return value != "" && c.cfg.Sealer.Open(browserPurpose(l.User, l.PasswordHash), value, new(bool)) == nil
 }

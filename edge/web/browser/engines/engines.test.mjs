@@ -259,3 +259,18 @@ step('an encrypted room is written, and read again after a reload', async () => 
   const sent = (await eventsOf('Secrets')).findLast(({ kind }) => kind === 'message');
   assert.ok(sent.data && !`${sent.text}${atob(sent.data)}`.includes('cake'));
 });
+
+step('a session cookie works on http://localhost', async () => {
+  const { id } = await api(bob, 'conversations', { name: 'Lobby', members: [] });
+  const { token } = await api(bob, `conversations/${id}/invitations`, {});
+  await page.goto(`http://localhost:${PORT}/`);
+  const status = await page.evaluate(async (link) => {
+    const body = JSON.stringify({ user: 'carol', password: 'plum ferry lantern', link });
+    const headers = { 'Content-Type': 'application/json' };
+    return (await fetch('/v1/login/register', { method: 'POST', headers, body })).status;
+  }, `join=${token}`);
+  assert.equal(status, 200);
+  await page.reload();
+  await watchErrors();
+  await online();
+});
