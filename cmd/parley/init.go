@@ -132,6 +132,8 @@ func initSummary(dir string, r *setup.Result) string {
 		}
 		if accounts := n.Auth.Accounts; !accounts.Enabled && n.Edge.Insecure {
 			note("Built-in accounts require TLS, so users sign in to %s with tokens.", n.Region)
+		} else if n.Model == nil && accounts.Enabled && accounts.PasskeyDomain == "" {
+			note("Passkeys need a domain such as chat.example.net, so users sign in to %s with passwords.", n.Region)
 		} else if n.Model != nil && n.Model.Auth.Accounts.PasskeyDomain != accounts.PasskeyDomain {
 			note("Warning: the URL of %s is outside auth.accounts.passkey_domain of %s, so they can't share passkeys.",
 				n.Region, n.Model.Region)

@@ -133,6 +133,15 @@ func TestPasskeysWorkOnlyOnConfiguredPagesOfTheirDomain(t *testing.T) {
 	}
 }
 
+func TestPasskeysAreOfferedOnlyForADomainThatCanHaveThem(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	for domain, want := range map[string]string{"parley": "", "localhost": "localhost", "example.net": "example.net"} {
+		s.configure(func(a *edge.Accounts) { a.PasskeyDomain = domain })
+		require.Equal(t, want, s.browser().do("GET /v1/login", nil).want(http.StatusOK)["passkey_domain"])
+	}
+}
+
 func TestAPasskeyIsCreatedOnlyForARegistrationThatCanSucceed(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

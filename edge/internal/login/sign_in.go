@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-webauthn/webauthn/protocol"
+
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
@@ -24,12 +26,16 @@ func (h *Handler) describe(c *call) (any, error) {
 	if c.cfg == nil {
 		return map[string]any{"accounts": false}, nil
 	}
+	domain := h.passkeyDomain(c)
+	if protocol.ValidateRPID(domain) != nil { // such as a name without a dot: pages must not offer passkeys
+		domain = ""
+	}
 	return map[string]any{
 		"accounts":       true,
 		"sign_up":        c.cfg.SignUp,
 		"email":          h.notifier.SendsMail(),
 		"min_password":   minPassword,
-		"passkey_domain": h.passkeyDomain(c),
+		"passkey_domain": domain,
 	}, nil
 }
 

@@ -28,11 +28,11 @@ func (n *Node) publicHost() (host string, isSecure bool) {
 }
 
 // passkeyDomain returns the longest domain that a node's region shares with the others, or "" if its URL has an IP
-// address. Changing the domain invalidates all passkeys, so it leaves room for more regions: us-east.example.net yields
-// example.net even if that region is alone.
+// address or a name without a dot. Changing the domain invalidates all passkeys, so it leaves room for more regions:
+// us-east.example.net yields example.net even if that region is alone.
 func (n *Node) passkeyDomain(others []*Node) string {
 	domain, _ := n.publicHost()
-	if _, err := netip.ParseAddr(domain); err == nil {
+	if _, err := netip.ParseAddr(domain); err == nil || domain != "localhost" && !strings.Contains(domain, ".") {
 		return ""
 	}
 	registered, err := publicsuffix.EffectiveTLDPlusOne(domain)

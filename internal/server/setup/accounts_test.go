@@ -15,6 +15,7 @@ func TestAccountsFitTheURLsOfTheRegions(t *testing.T) {
 		"--url=https://us-east.chat.example.net us-east=10.1.0.1": {"chat.example.net"},
 		"--url=https://us-east.co.uk us-east=10.1.0.1":            {"us-east.co.uk"},
 		"--url=https://10.1.0.1 us-east=10.1.0.1":                 {""},
+		"--url=https://parley us-east=10.1.0.1":                   {""},
 		"--url=http://chat.example.net us-east=10.1.0.1":          {off},
 
 		"--url=a=https://one.chat.example.net --url=b=https://two.example.net a=10.1.0.1 b=10.2.0.1": {
