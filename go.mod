@@ -39,6 +39,7 @@ require (
 	github.com/maxmind/mmdbwriter v1.2.0
 	github.com/miekg/dns v1.1.73
 	github.com/minio/minio-go/v7 v7.4.1
+	github.com/mtibben/confusables v0.0.0-20210201002637-9d1b0723b659
 	github.com/pion/logging v0.2.4
 	github.com/pion/turn/v5 v5.1.4
 	github.com/pires/go-proxyproto v0.15.0

@@ -6,6 +6,7 @@
 //	markdown/emoji  emoji codes
 //	markdown/slack  converts Slack's markup
 //	fold            normalizes names and words for comparison
+//	lookalike       finds invisible and confusable names
 //	escape          makes text safe to print
 //	textfile        reads text files as editors save them
 package text

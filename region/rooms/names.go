@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -16,11 +17,20 @@ import (
 // nameTimeout is how long CheckName waits for other regions.
 const nameTimeout = 2 * time.Second
 
-// CheckName returns a Refusal if another public room has a name that looks the same, and isn't archived. It
-// considers the regions that respond, so two that are cut off from each other can still choose the same name.
+// ErrInvisibleName refuses the name of a room that nobody could see.
+var ErrInvisibleName = &state.Refusal{
+	Code:    state.BadRequest,
+	Message: "This name is invisible. Choose a name with a letter, a digit or a symbol.",
+}
+
+// CheckName returns a Refusal if a name is invisible, or if another public room that isn't archived has one that looks
+// the same.
+// It considers the regions that respond, so two that are cut off from each other can still choose the same name.
 func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isPinned bool) error {
-	folded := fold.Name(name)
-	if folded == "" {
+	if lookalike.IsInvisible(name) {
+		return ErrInvisibleName
+	}
+	if fold.Name(name) == "" {
 		return nil
 	}
 	q := Query{Scope: logpb.RoomsQuery_PUBLIC, Text: name}
@@ -32,7 +42,7 @@ func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isP
 	page, _ := r.ListAll(ctx, q) // after the timeout, it has the rooms of the regions that responded
 	i := slices.IndexFunc(page.Rooms, func(room *logpb.ListedRoom) bool {
 		isRival := !room.GetSettings().IsArchived() && !bytes.Equal(room.GetConv(), conv[:])
-		return isRival && fold.Name(room.GetName()) == folded
+		return isRival && lookalike.Same(room.GetName(), name)
 	})
 	if i < 0 {
 		return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -58,6 +59,9 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 		x.Name = strings.TrimSpace(*f.Name)
 		if strings.ContainsFunc(x.Name, accounts.IsInvisible) {
 			return nil, refusal(state.BadRequest, "name: must not contain control characters")
+		}
+		if lookalike.IsInvisible(x.GetName()) {
+			return nil, refusal(state.BadRequest, "This name is invisible. Enter a name that people can read.")
 		}
 	}
 	if f.Picture != nil {

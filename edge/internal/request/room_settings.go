@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -58,8 +59,11 @@ func configureRoom(
 	return s.execute(ctx, id, conv, &logpb.Command{ConfigureRoom: change})
 }
 
-// firstSettings returns the settings with which a room is created.
+// firstSettings returns the settings with which a room is created, if they and its name are allowed.
 func firstSettings(ctx context.Context, s *Session, f *wire.Create, conv event.Conv) (settings []string, err error) {
+	if lookalike.IsInvisible(f.Name) {
+		return nil, rooms.ErrInvisibleName
+	}
 	if f.Public {
 		if err := s.Region.Rooms.CheckName(ctx, conv, f.Name, f.Zone != ""); err != nil {
 			return nil, err

@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/rooms"
 )
 
 var roomRecords = []declaration{
@@ -109,8 +110,11 @@ func createCommand(s *Session, zone string, m *logpb.ConversationChange) (_ *log
 }
 
 func rename(ctx context.Context, s *Session, f *wire.Rename) (wire.ServerFrame, error) {
+	if lookalike.IsInvisible(f.Name) {
+		return nil, rooms.ErrInvisibleName
+	}
 	v, err := s.view(ctx, f.Conv)
-	if err == nil && v.Settings.IsPublic() && fold.Name(v.Name) != fold.Name(f.Name) {
+	if err == nil && v.Settings.IsPublic() && v.Name != f.Name {
 		err = s.Region.Rooms.CheckName(ctx, f.Conv, f.Name, v.Zone != nil)
 	}
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -44,6 +45,9 @@ func (b *Backend) setTeam(ctx context.Context, req setTeamRequest) (none struct{
 		x.Name = strings.TrimSpace(*req.Name)
 		if len(x.GetName()) > event.MaxDisplayName || strings.ContainsFunc(x.GetName(), accounts.IsInvisible) {
 			return none, fmt.Errorf("name: want up to %d bytes, without control characters", event.MaxDisplayName)
+		}
+		if lookalike.IsInvisible(x.GetName()) {
+			return none, fmt.Errorf("name: %+q is invisible: want a letter, a digit or a symbol", x.GetName())
 		}
 	}
 	if req.Logo != nil {

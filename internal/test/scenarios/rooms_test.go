@@ -157,6 +157,19 @@ func TestPublicRoomsAreFoundAndToldApartByHowTheirNamesLook(t *testing.T) {
 		require.ErrorContains(t, ben.Configure(w.ctx, wire.Configure{Conv: private, Public: new(true)}), taken)
 		require.NoError(t, w.aa.user("ann").Rename(w.ctx, street.id, "strasse"))
 
+		w.publicRoom("ann", "\u0422eam mail", "")
+		for _, name := range []string{"d\u0435v-ops", "DEV-0PS\u2800", "Team mail", "Team maiI"} {
+			_, err = ben.Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: name, Public: true})
+			require.ErrorContains(t, err, "already exists", name)
+		}
+		mall := w.publicRoom("ben", "team mall", "").id
+		for _, name := range []string{"\u200b", "\u3164", "\u2800"} {
+			_, err = ben.Create(w.ctx, wire.Create{Kind: event.ConvRoom, Name: name, Public: true})
+			require.ErrorContains(t, err, "invisible")
+			require.ErrorContains(t, ben.Rename(w.ctx, mall, name), "invisible")
+		}
+		require.ErrorContains(t, ben.SetProfile(w.ctx, wire.SetProfile{Name: new("\u3164")}), "invisible")
+
 		old := w.publicRoom("ben", "lane", "").id
 		require.NoError(t, ben.Configure(w.ctx, wire.Configure{Conv: old, Archived: new(true)}))
 		w.publicRoom("ann", "Lane", "")

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -185,17 +186,27 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 	return page, err
 }
 
-// searchDirectory calls f with the position of each room that matches a query, until f returns more = false. After
-// maxKeys keys, a search skips to the names that begin with its text, and reports that it was cut short.
+// searchDirectory calls f with the position of each room that has the words of a query, or whose name looks like its
+// text, until f returns more = false. After maxKeys keys, a search skips to the names that begin with its text, and
+// reports that it was cut short.
 func (r Reader) searchDirectory(
 	q *logpb.RoomsQuery, maxKeys int, f func(position []byte) (more bool, err error),
 ) (isCutShort bool, err error) {
 	words := bytes.Fields([]byte(fold.Name(string(indexed(q.GetText()))))) // people type a # before the name of a room
 	prefix, from := directoryKey(q.GetScope(), nil), append(directoryKey(q.GetScope(), q.GetAfter()), 0)
+	mayLookAlike := lookalike.Filter(string(indexed(q.GetText())))
 	visit := func(key, topic []byte) (bool, error) {
 		position := key[len(prefix):]
-		if !hasAllWords(position[:len(position)-len(event.Conv{})], topic, words) {
+		end := len(position) - len(event.Conv{})
+		if hasAllWords(position[:end], topic, words) {
+			return f(position)
+		}
+		if !mayLookAlike(string(position[:end-1])) {
 			return true, nil
+		}
+		c, err := r.conversation(event.Conv(position[end:]))
+		if err != nil || c == nil || !lookalike.Same(c.name, q.GetText()) {
+			return true, err
 		}
 		return f(position)
 	}
