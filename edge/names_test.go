@@ -31,7 +31,7 @@ func (p *peer) ask(f wire.ClientFrame) wire.ServerFrame {
 	return answer[wire.ServerFrame](p, 91)
 }
 
-func TestNamesMatchRegardlessOfCaseAndRevealNobody(t *testing.T) {
+func TestNamesMatchRegardlessOfCaseAndListNobodyHidden(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
 	ann := n.named("ann", "")
@@ -53,17 +53,17 @@ func TestNamesMatchRegardlessOfCaseAndRevealNobody(t *testing.T) {
 		{contacts, "Sam", false, "Sam"},
 		{contacts, "SAM", false, ambiguous},
 		{contacts, "Bob", true, "bob"}, // neither the hidden BOB nor eve
-		{contacts, "hidden", true, unknown},
 		{contacts, "ÉMILE  WEISS", true, "McKay"},
 		{contacts, "Émile", true, unknown},
 		{contacts, "Twin", true, "sam"},
 		{contacts, "TWIN", true, ambiguous},
 		{contacts, "Twin", false, unknown},
+		{contacts, "hidden", true, "Hidden"}, // a contact from here on
 		{all, "Bob", false, ambiguous},
 		{all, "hidden", false, "Hidden"},
 		{all, "émile weiß", true, ambiguous},
 		{none, "Bob", false, "bob"},
-		{none, "mckay", false, unknown},
+		{none, "mckay", false, "McKay"},
 		{none, "Twin", true, unknown},
 	} {
 		rules := *n.server.rules.Load()

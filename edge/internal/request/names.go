@@ -24,8 +24,8 @@ const maxDirectoryLookups = 20
 //  2. the users with exactly that display name;
 //  3. the users with that display name in another case.
 //
-// Unlike Bindings.ResolveUser, it reveals nobody whom the directory hides. The only hidden users that it considers have
-// the name as typed or in lowercase, and anybody can try both.
+// Unlike Bindings.ResolveUser, it lists nobody whom the directory hides. It finds a hidden user only by their whole
+// username: as typed, in lowercase, or in the only spelling that exists.
 type nameResolver struct {
 	*Session
 
@@ -34,8 +34,9 @@ type nameResolver struct {
 	// who is not registered yet must not reach an impostor.
 	hasDisplayNames bool
 	// exists reports whether there is a user with a valid username.
-	exists  func(ctx context.Context, user string) (bool, error)
-	lookups int
+	exists func(ctx context.Context, user string) (bool, error)
+	// lookups and spellingLookups count the calls of lookUp and onlySpelling that have asked every shard.
+	lookups, spellingLookups int
 }
 
 // resolve returns the user whom a name means, or "". If the name is ambiguous, the error is a Refusal.
@@ -75,13 +76,37 @@ func (r *nameResolver) matches(ctx context.Context, name string) (users []string
 			folded = append(folded, x.GetUser())
 		}
 	}
-	switch users = accounts.MatchUsers(name, users); {
+	if users = accounts.MatchUsers(name, users); len(users) == 0 && err == nil {
+		users, err = r.onlySpelling(ctx, name)
+	}
+	switch {
 	case len(users) > 0:
 		return users, err
 	case len(exact) > 0:
 		return exact, err
 	}
 	return folded, err
+}
+
+// onlySpelling returns the user who has a username in another case, unless there are several. Single sign-on keeps the
+// capitals of a name such as Dana.Fox@Example.net, which nobody would guess.
+func (r *nameResolver) onlySpelling(ctx context.Context, name string) ([]string, error) {
+	if event.CheckUser(name) != nil || r.spellingLookups == maxDirectoryLookups {
+		return nil, nil
+	}
+	r.spellingLookups++
+	known, err := r.Region.Bindings.Select(ctx, &logpb.BindingsQuery{Name: name})
+	var users []string
+	for _, b := range known {
+		users = append(users, b.GetUser())
+	}
+	if users = accounts.MatchUsers(name, users); err != nil || len(users) != 1 {
+		return nil, err
+	}
+	if isUser, err := r.exists(ctx, users[0]); err != nil || !isUser { // a name can be bound before its first sign-in
+		return nil, err
+	}
+	return users, nil
 }
 
 // lookUp returns the profiles in the directory that have a name, in any case.

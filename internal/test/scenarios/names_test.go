@@ -67,6 +67,10 @@ func TestRoutesTakeAUsernameInAnyCase(t *testing.T) {
 		}
 		require.Contains(t, messages(http.MethodGet, "BOB", nil), "second")
 
+		dana := w.aa.nodes.SignIn("Dana.Fox@Example.net")
+		require.Regexp(t, "^200", messages(http.MethodPost, "dana.fox@example.net", map[string]any{"text": "hello"}))
+		dana.WaitFor(event.Direct("ann", "Dana.Fox@Example.net"), "hello")
+
 		room := ann.CreateRoom("tea", bob)
 		require.NoError(t, ann.Role(w.ctx, room, event.RoleOwner, "Bob"))
 		require.NoError(t, ann.Role(w.ctx, room, event.RoleMember, "Bob"))
