@@ -233,7 +233,14 @@ paths:
                 # END generated
             example: { text: hello }
       responses:
-        '200': { $ref: '#/components/responses/sent' }
+        '200':
+          description: The message was stored
+          content:
+            application/json:
+              schema:
+                allOf: [{ $ref: '#/components/schemas/server.sent' }]
+                properties:
+                  recipient_deactivated: { type: boolean, description: 'The other user of this direct conversation is deactivated. Outside your home region, it may be missing unless the path has their exact username' }
         default: { $ref: '#/components/responses/problem' }
   /v1/conversations/{conv}/messages/{origin}/{seq}:
     parameters:

@@ -102,6 +102,7 @@ anyone who can list processes on the machine.`,
 					Timeout:   timeout,
 					In:        cmd.InOrStdin(),
 					Out:       cmd.OutOrStdout(),
+					Notes:     cmd.ErrOrStderr(),
 				})
 			}
 			if err != nil {

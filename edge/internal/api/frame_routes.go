@@ -62,11 +62,16 @@ func (h *handler) exchangeFrame(
 		}
 		return s.request(r.Context(), frame, fields)
 	})
-	name, isMissing := missingDirect(r, failure)
-	if isMissing && frame == wire.TypeSend && string(fields["kind"]) == `"message"` {
-		return s.sendFirst(r.Context(), name, fields)
+	if frame != wire.TypeSend || string(fields["kind"]) != `"message"` {
+		return a, failure
 	}
-	return a, failure
+	if name, isMissing := missingDirect(r, failure); isMissing {
+		a, failure = s.sendFirst(r.Context(), name, fields)
+	}
+	if failure != nil {
+		return a, failure
+	}
+	return h.noteDeactivated(r, s, fields, a), nil
 }
 
 // withSession calls do with the session of the request's token, to send a type of frame. If the session ends meanwhile,

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // Server is the node whose sessions handle the frames.
@@ -28,6 +29,10 @@ type Server interface {
 	// ResolveUser returns the user whom a typed username means, or else the name itself. It also finds users whom the
 	// directory hides, so neither its result nor its error is for clients.
 	ResolveUser(ctx context.Context, name string) (string, error)
+	// Recipient returns the other user of a sender's direct conversation, or "" for any other conversation.
+	Recipient(ctx context.Context, conv event.Conv, sender string) (string, error)
+	// IsDeactivated reports whether a user is known to be deactivated.
+	IsDeactivated(ctx context.Context, user string) bool
 	// FramePolicy returns the policy of a type of frame.
 	FramePolicy(frame string) policy.Policy
 	// Node returns the name of the node.

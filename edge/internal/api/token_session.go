@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -44,6 +45,8 @@ type tokenSession struct {
 	statuses chan []byte // presence frames, for the request that watches users
 	closed   chan struct{}
 	reason   *wire.Error // why the connection was closed
+
+	lastRecipient atomic.Pointer[recipient] // spares a read for each further message to a conversation
 }
 
 const helloID = 1

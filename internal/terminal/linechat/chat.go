@@ -40,6 +40,7 @@ type Config struct {
 	Frames bool   // print every frame, and send input lines that start with { as frames
 	In     io.Reader
 	Out    io.Writer
+	Notes  io.Writer // for warnings; may be nil
 
 	Timeout time.Duration // how long to be without a connection before giving up; 0 means forever
 
@@ -125,6 +126,7 @@ func (c *Chat) converse(ctx context.Context) (err error) {
 		if c.to, err = c.find(ctx, with); err != nil {
 			return fmt.Errorf("--with %s: %w", with, err)
 		}
+		c.warnIfDeactivated(ctx)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var printing sync.WaitGroup
