@@ -146,6 +146,16 @@ export class Conversations {
   }
 
   /**
+   * Reports whether the user has signed a room's create, under the root key that this device uses.
+   * @param {string} conv
+   */
+  async isCreator(conv) {
+    if (!isEncrypted(conv) || isDirect(conv)) return false;
+    await this.fetch(conv, []);
+    return this.membership(conv).creator === nameOf(this.#account.signer());
+  }
+
+  /**
    * Names a user under their current root.
    * @param {string} user
    */

@@ -319,6 +319,11 @@ export class Encryption {
   }
 
   /** @param {string} conv */
+  isCreator(conv) {
+    return this.#conversations.isCreator(conv);
+  }
+
+  /** @param {string} conv */
   admitted(conv) {
     if (isDirect(conv)) return [];
     return [...new Set([...this.#conversations.membership(conv).members.values()].map(({ user }) => user))].sort();

@@ -279,9 +279,11 @@ export class Encryption {
   createDirect(user: string): Promise<Conversation>;
   /** Call it to show the list: `remove` and `leave` rely on the latest result. */
   members(conv: string): Promise<Member[]>;
+  /** Reports whether this user created a room, with their current keys. Its signed records decide, not the server. */
+  isCreator(conv: string): Promise<boolean>;
   /**
-   * Returns the users whom a room's records admit, after a call of `members`. Show those whom `members` leaves out too:
-   * they read the next message if the server lists them by then.
+   * Returns the users whom a room's records admit, after a call of `members` or `isCreator`. Show those whom `members`
+   * leaves out too: they read the next message if the server lists them by then.
    */
   admitted(conv: string): string[];
   /** Adds users to a room, and admits those who have keys. They read from now on. */

@@ -49,6 +49,8 @@ export class Membership {
     const create = signed.get('create')?.[0];
     const all = follow(create, signed.get('add') ?? []);
 
+    /** The name of the create's signer, if its signature is valid. */
+    this.creator = create && nameOf(create);
     /** All who were ever let in, even by a removed member, by name. */
     this.ever = new Map(all.flatMap(namedBy).map(({ user, root }) => [nameOf({ user, root }), { user, root }]));
     const removals = (signed.get('remove') ?? []).filter((record) => this.ever.has(nameOf(record)));
