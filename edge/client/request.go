@@ -194,8 +194,8 @@ func (c *Client) Info(ctx context.Context, conv event.Conv) (*wire.Conversation,
 	return replyAs[*wire.Conversation](c.roundTrip(ctx, &wire.Info{ID: c.newID(), Conv: conv}))
 }
 
-// Create creates a room, or returns the direct conversation with a user. A request for a room with a key may be
-// repeated, and returns the same room. With a zone, only the regions of that zone store the room.
+// Create creates a room, or returns the direct conversation with a user or a group of users. A request for a room with
+// a key may be repeated, and returns the same room. With a zone, only the regions of that zone store the room.
 func (c *Client) Create(ctx context.Context, f wire.Create) (*wire.Conversation, error) {
 	f.ID = c.newID()
 	return replyAs[*wire.Conversation](c.roundTrip(ctx, &f))

@@ -100,7 +100,8 @@ export interface Threads {
 /** The request that creates a room, or finds a direct conversation. */
 export interface Create {
   t: 'create';
-  kind: 'room' | 'dm';
+  /** A `group` is a direct conversation with 2 to 8 others. Its members are fixed, and determine its ID. */
+  kind: 'room' | 'dm' | 'group';
   name?: string;
   members?: string[];
   /** A person has typed `members`, so they may be display names too. */
@@ -227,6 +228,10 @@ export interface ICE {
 export interface Conversation extends Frame, Settings {
   id: string;
   kind: string;
+  /** A direct conversation between 3 to 9 people. Its `kind` is `room`, and it has no name: show its `members`. */
+  group?: true;
+  /** Everyone in a direct conversation or a group. */
+  members?: { user: string; home: string }[];
   name?: string;
   /** The zone to which the room is pinned. */
   zone?: string;

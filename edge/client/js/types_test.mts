@@ -14,6 +14,8 @@ const { zones = [] } = await client.connected();
 const room = await client.request({ t: 'create', kind: 'room', name: 'Payroll', zone: zones[0] });
 // @ts-expect-error A room may have no zone.
 console.log(room.zone.length);
+const group = await client.request({ t: 'create', kind: 'group', members: ['bob', 'carol'] });
+if (group.group) console.log(group.members?.map(({ user }) => user));
 const { rooms } = await client.request({ t: 'rooms', query: 'tea' });
 const joined = await client.request({ t: 'join_room', conv: rooms[0].id });
 await client.request({ t: 'configure', conv: joined.id, archived: !joined.archived });
