@@ -24,6 +24,7 @@ func commands() []command {
 		{"room", "NAME [USER...]", "Create a room", 1, (*model).makeRoom},
 		{"rooms", "[QUERY]", "Browse public rooms", 0, (*model).browseRooms},
 		{"join", "NAME", "Join a public room", 1, (*model).joinRoom},
+		{"group", "USER USER...", "Message several people", 2, (*model).openGroup},
 		{"add", "USER...", "Add people to this room", 1, func(m *model, words []string) (tea.Cmd, error) {
 			names := namesIn(words)
 			return m.change(names, "Added "+m.nameList(names)+".", m.signed("add", m.client.AddByName))
@@ -130,7 +131,7 @@ func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, erro
 	switch {
 	case t == nil:
 		return nil, errNoConversation
-	case m.directPartner(t) != "":
+	case t.isDirect():
 		return nil, errNotARoom
 	}
 	return m.request(func(ctx context.Context) answerMsg {

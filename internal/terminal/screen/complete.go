@@ -69,7 +69,7 @@ func (m *model) completeCommand(text string) (tea.Cmd, bool) {
 			return nil, false
 		}
 		m.suggest(args, pathSuggestions(path, name == "save"), 0)
-	case name == "add" || name == "room" && strings.Contains(args, " "):
+	case name == "add" || name == "group" || name == "room" && strings.Contains(args, " "):
 		return m.completeUser(word, "", m.directPartners(), true), true
 	case name == "block" || name == "unblock":
 		users, _ := m.knownMembers()
@@ -94,7 +94,7 @@ func (m *model) completeMention(before string) (tea.Cmd, bool) {
 	}
 	typed := before[found[len(found)-1][1]-1:]
 	users, areAll := m.knownMembers()
-	if t := m.thread(); t != nil && m.directPartner(t) == "" {
+	if t := m.thread(); t != nil && !t.isDirect() {
 		users = append(users, event.MentionRoom)
 	}
 	if strings.Contains(typed, " ") && len(m.userSuggestions(typed, "@", users)) == 0 {

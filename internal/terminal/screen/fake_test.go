@@ -82,6 +82,9 @@ func (f *fake) Create(ctx context.Context, c wire.Create) (*wire.Conversation, e
 	if c.Kind == event.ConvDM {
 		return f.Info(ctx, event.Direct("alice", c.Members[0]))
 	}
+	if c.Kind == event.ConvGroup {
+		return f.Info(ctx, event.Group(append([]string{"alice"}, c.Members...)...))
+	}
 	return &wire.Conversation{ID: event.Conv{0xcc}, Kind: c.Kind, Name: c.Name, MemberCount: len(c.Members) + 1}, nil
 }
 

@@ -13,7 +13,7 @@ import (
 func (m *model) entry(conv event.Conv, width int, chosen bool) string {
 	t := m.threads[conv]
 	sign, name := m.presence.sign(m.directPartner(t)), m.title(conv)
-	if room, ok := strings.CutPrefix(name, "#"); ok && m.directPartner(t) == "" {
+	if room, ok := strings.CutPrefix(name, "#"); ok && !t.isDirect() {
 		sign, name = "#", room
 	}
 	name = markedTitle(conv, name)

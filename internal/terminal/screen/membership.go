@@ -22,7 +22,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 			switch {
 			case err != nil:
 				m.showError(err)
-			case m.directPartner(t) != "":
+			case t.isDirect():
 				t.hasLeft = true
 				m.showNote("You left this conversation. A new message will reopen it.")
 			}

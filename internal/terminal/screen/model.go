@@ -284,7 +284,7 @@ func (m *model) handleEvent(e *event.Event) {
 		case t == m.thread() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
 		case e.IsVoluntaryJoin():
-		case t == m.thread() || t.lastOwnChange != e || t.hasLeft || m.directPartner(t) != "":
+		case t == m.thread() || t.lastOwnChange != e || t.hasLeft || t.isDirect():
 		case string(e.Data) == event.Undo:
 			m.showNote("You were added back to %s.", m.title(t.conv))
 		case e.From != m.user:
@@ -336,7 +336,7 @@ func (m *model) updateConversation(about *wire.Conversation) {
 	delete(m.deleted, about.ID) // it was restored
 	m.threadOf(about.ID).describe(about)
 	m.moveInOrder(about.ID)
-	m.people.want(m.directPartner(m.threads[about.ID]))
+	m.people.want(m.othersIn(m.threads[about.ID])...)
 }
 
 // moveInOrder moves a conversation to its place in the list, which has the latest first.
@@ -397,7 +397,7 @@ func (m *model) openFirst() tea.Cmd {
 	return nil
 }
 
-// title returns the name of a conversation: a user, or a room as #NAME.
+// title returns the name of a conversation: a user, the others in a group, or a room as #NAME.
 func (m *model) title(conv event.Conv) string {
 	t := m.threads[conv]
 	switch {
@@ -406,6 +406,8 @@ func (m *model) title(conv event.Conv) string {
 	case conv.IsEncryptedDirect() && m.directPartner(t) != m.user:
 		// Only the username is verified. The server can choose display names, and the conversation's name.
 		return cmp.Or(oneLine(m.directPartner(t)), "#"+conv.String()[:8])
+	case t.isGroup():
+		return m.groupTitle(t)
 	case m.directPartner(t) != "":
 		if other := m.directPartner(t); other != m.user {
 			return m.name(other)
@@ -417,9 +419,9 @@ func (m *model) title(conv event.Conv) string {
 	return "#" + conv.String()[:8]
 }
 
-// directPartner returns the other user of a direct conversation, which may be this user, or "" for a room.
+// directPartner returns the other user of a one-to-one conversation, which may be this user, and otherwise "".
 func (m *model) directPartner(t *thread) string {
-	if !t.isDirect() {
+	if !t.isOneToOne() {
 		return ""
 	}
 	if t.conv.IsEncrypted() { // its ID proves who can read it

@@ -57,11 +57,9 @@ func (m *model) usersNamed(names, users []string) (found []string, err error) {
 // directPartners returns the other users of the direct conversations.
 func (m *model) directPartners() (users []string) {
 	for _, t := range m.threads {
-		if user := m.directPartner(t); user != "" {
-			users = append(users, user)
-		}
+		users = append(users, m.othersIn(t)...)
 	}
-	return users
+	return slices.Compact(slices.Sorted(slices.Values(users)))
 }
 
 // Limits for reading a room's members. An owner must be able to remove one while an overloaded server sheds reads.

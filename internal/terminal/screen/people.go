@@ -202,7 +202,7 @@ func (m *model) fetchProfiles() tea.Cmd {
 
 func (m *model) fetchRoster() tea.Cmd {
 	t := m.thread()
-	if t == nil || t.hasLeft || t.roster.isCurrent || t.roster.isFetching || m.directPartner(t) != "" {
+	if t == nil || t.hasLeft || t.roster.isCurrent || t.roster.isFetching || t.isDirect() {
 		return nil
 	}
 	t.roster.isCurrent, t.roster.isFetching = true, true
@@ -235,8 +235,8 @@ func retryLater(err error, again func()) tea.Cmd {
 
 // members returns the known members of a conversation, and whether those are all.
 func (m *model) members(t *thread) (users []string, areAll bool) {
-	if partner := m.directPartner(t); partner != "" {
-		return slices.Compact([]string{partner, m.user}), true
+	if others := m.othersIn(t); len(others) > 0 {
+		return slices.Compact(append(others, m.user)), true
 	}
 	return t.roster.users, t.roster.isComplete
 }

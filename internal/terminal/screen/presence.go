@@ -2,6 +2,7 @@ package screen
 
 import (
 	"context"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -29,9 +30,11 @@ func (m *model) watch() tea.Cmd {
 	}
 	var users []string
 	for _, conv := range m.order {
-		user := m.directPartner(m.threads[conv])
-		if user != "" && user != m.user && !m.presence.watched[user] && len(users) < wire.MaxUsers && len(users)+len(m.presence.watched) < maxWatched {
-			users = append(users, user)
+		for _, user := range m.othersIn(m.threads[conv]) {
+			hasRoom := len(users) < wire.MaxUsers && len(users)+len(m.presence.watched) < maxWatched
+			if hasRoom && user != m.user && !m.presence.watched[user] && !slices.Contains(users, user) {
+				users = append(users, user)
+			}
 		}
 	}
 	if len(users) == 0 {

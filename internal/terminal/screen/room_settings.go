@@ -43,7 +43,7 @@ func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
 	switch {
 	case t == nil:
 		return nil, errNoConversation
-	case m.directPartner(t) != "":
+	case t.isDirect():
 		return nil, errNotARoom
 	}
 	title := m.title(t.conv)

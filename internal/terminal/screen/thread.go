@@ -90,8 +90,14 @@ func newThread(conv event.Conv) *thread {
 	}
 }
 
-// isDirect reports whether the thread is known to be a direct conversation.
-func (t *thread) isDirect() bool {
+// isDirect reports whether the thread is known to be a direct conversation, which may be a group.
+func (t *thread) isDirect() bool { return t.isOneToOne() || t.isGroup() }
+
+// isGroup reports whether the thread is known to be a group. An encrypted one never is, whatever the server says.
+func (t *thread) isGroup() bool { return t.info != nil && t.info.Group && !t.conv.IsEncrypted() }
+
+// isOneToOne reports whether the thread is known to be a direct conversation with one user.
+func (t *thread) isOneToOne() bool {
 	return t.info != nil && (t.conv.IsEncryptedDirect() || t.info.Kind == event.ConvDM && !t.conv.IsEncrypted())
 }
 

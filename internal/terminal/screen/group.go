@@ -1,0 +1,62 @@
+package screen
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/region/event"
+)
+
+const (
+	errGroupSize = userError("Enter 2 to 8 other people. For more, create a room with /room.")
+	errNoGroups  = userError("This server doesn't support group messages yet. Create a room with /room.")
+)
+
+// openGroup opens the group with some users, and creates it if necessary.
+func (m *model) openGroup(words []string) (tea.Cmd, error) {
+	names := slices.Compact(slices.Sorted(slices.Values(namesIn(words))))
+	names = slices.DeleteFunc(names, func(name string) bool { return name == m.user })
+	if size := len(names) + 1; size < event.MinGroupMembers || size > event.MaxGroupMembers {
+		return nil, errGroupSize
+	}
+	return m.openFound("the group", func(ctx context.Context) (*wire.Conversation, error) {
+		return m.client.Create(ctx, wire.Create{Kind: event.ConvGroup, Members: names, DisplayNames: true})
+	}, func(m *model, err error) tea.Cmd {
+		if lacksGroups(err) {
+			err = errNoGroups
+		}
+		m.showError(err)
+		return nil
+	}), nil
+}
+
+// lacksGroups reports whether an error comes from a region whose upgrade isn't finalized, or from an earlier server,
+// which doesn't know the kind.
+func lacksGroups(err error) bool {
+	refusal, ok := errors.AsType[*wire.Error](err)
+	return ok && (refusal.Code == wire.CodeUnsupported || strings.HasPrefix(refusal.Message, "kind: "))
+}
+
+// othersIn returns whom a direct conversation is with: this user for notes to self, and nobody for a room.
+func (m *model) othersIn(t *thread) []string {
+	if t.isGroup() {
+		return slices.DeleteFunc(usersOf(t.info.Members), func(user string) bool { return user == m.user })
+	}
+	if partner := m.directPartner(t); partner != "" {
+		return []string{partner}
+	}
+	return nil
+}
+
+// groupTitle returns the current names of the others in a group, in alphabetical order.
+func (m *model) groupTitle(t *thread) string {
+	others := m.othersIn(t)
+	slices.SortFunc(others, func(a, b string) int { return strings.Compare(fold.Text(m.name(a)), fold.Text(m.name(b))) })
+	return m.nameList(others)
+}
