@@ -15,19 +15,6 @@ const audit = (what, on = page) => check(on, what, ['light', 'dark']);
 const button = (name, on = page) => on.getByRole('button', { name, exact: true });
 const lastSent = (id) => world.conversations.get(id).events.findLast(({ kind }) => kind !== 'join');
 const linkTo = (conv, event) => `${PAGE}/#conv=${conv}&message=${idOf(event)}`;
-const named = (name) => [...world.conversations.values()].filter((conv) => conv.name === name);
-
-test('choosing several people starts a room that is named after them, once', async () => {
-  const name = 'alice, bob, and carol';
-  const decoy = world.create('bob', { kind: 'room', name, members: ['alice', 'bob:alerts'] });
-  for (const people of ['carol, bob', 'bob, alice, carol']) {
-    await alice.start(people);
-    await page.locator('.conversation-title h2', { hasText: name }).waitFor();
-    const [, group, ...others] = named(name);
-    assert.deepEqual([group.users, group.settings.public, others], [['alice', 'carol', 'bob'], undefined, []]);
-    assert.ok(page.url().includes(group.id) && !page.url().includes(decoy.id));
-  }
-});
 
 test('#name is completed and becomes a link, which offers to join a public room', async () => {
   const { id } = room('Lobby');

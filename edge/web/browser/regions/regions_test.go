@@ -62,6 +62,12 @@ func TestProfilesAndForwardingInThreeRegions(t *testing.T) {
 	browser.Run(t, "profiles.test.mjs", browser.LinksOf(t, people), "PARLEY_PROGRAM="+program, "PARLEY_ADMIN="+admin)
 }
 
+func TestGroupInThreeRegions(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	_, people, _ := parleytest.StartDev(t)
+	browser.Run(t, "groups.test.mjs", browser.LinksOf(t, people))
+}
+
 func TestDetailsInThreeRegions(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	_, people, _ := parleytest.StartDev(t)

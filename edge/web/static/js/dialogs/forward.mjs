@@ -68,7 +68,7 @@ export function forward(client, c, item) {
   const person = (user) => ({ key: `@${user}`, title: profiles.name(user), user });
   /** @returns {Target} */
   const targetOf = (to) => ({
-    ...to.direct ? person(to.other(me)?.user ?? me) : { key: to.id }, title: client.title(to), conv: to.id,
+    ...to.isOneToOne ? person(to.person(me)) : { key: to.id }, title: client.title(to), conv: to.id,
     ...to.isEncrypted && { key: to.id, isEncrypted: true },
   });
 

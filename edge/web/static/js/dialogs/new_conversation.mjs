@@ -3,9 +3,11 @@
 import { uuid } from '../shared/random.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { field, select, toggle } from './controls.mjs';
-import { groupOf } from './group.mjs';
+import { encryptedGroup } from './encrypted_group.mjs';
 import { people } from './people_field.mjs';
 import { accessToggles, entered } from './room_access.mjs';
+
+const MAX_GROUP = 9; // people, including the user
 
 // newConversation starts a direct conversation, a group or a room. isPublic starts with the choice of a public room.
 export function newConversation(client, onOpen, isPublic = false) {
@@ -28,18 +30,24 @@ export function newConversation(client, onOpen, isPublic = false) {
   const box = dialog('New conversation', form('Create', async () => {
     const typed = await client.profiles.namesIn(whom.input.value);
     const members = typed.length > 1 ? typed.filter((user) => user !== client.me) : typed;
-    const given = entered(name, 'name');
-    const group = !given && members.length > 1 ? await groupOf(client, members) : null;
-    const room = given || group?.name;
+    const room = entered(name, 'name');
+    const isEncryptedGroup = isEncrypted && !room && members.length > 1;
     const access = { public: isPublic || undefined, ...changes };
     if (isEncrypted) access.public = undefined;
     const zone = residency.input.value || undefined;
-    if (!room && zone) throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
-    if (!given && (access.public || access.announcement)) throw new Error('Enter a room name.');
+    if (!room && !isEncryptedGroup && zone) {
+      throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
+    }
+    if (!room && (access.public || access.announcement)) throw new Error('Enter a room name.');
     if (!room && members.length === 0) throw new Error('Add at least one person, or enter a room name.');
-    const fields = room ? { kind: 'room', name: room, key, zone, ...access } : { kind: 'dm' };
+    if (!room && !isEncrypted && members.length >= MAX_GROUP) {
+      throw new Error(`A group message can have up to ${MAX_GROUP} people. Enter a room name to create a room.`);
+    }
+    const kind = members.length > 1 ? 'group' : 'dm';
+    const fields = room ? { kind: 'room', name: room, key, zone, ...access } : { kind };
     if (isEncrypted && !await (await client.encrypted.load()).screens.prepare()) return;
-    const id = await group?.find(isEncrypted, zone) ?? await client.create({ ...fields, members, encrypted: isEncrypted || undefined });
+    const id = isEncryptedGroup ? await encryptedGroup(client, { members, key, zone })
+      : await client.create({ ...fields, members, encrypted: isEncrypted || undefined });
     box.close();
     onOpen(id);
   }, whom.el, name.el, ...toggles, client.encrypted.isAvailable && encryption, zones.length > 0 && residency.el));

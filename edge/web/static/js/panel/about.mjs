@@ -27,7 +27,7 @@ export function aboutTab(client, c, on) {
     face: (/** @type {Part} */ part) => part,
     make: (/** @type {Part} */ { draw }) => draw(),
   });
-  const partsOf = c.direct ? directParts : roomParts;
+  const partsOf = c.isOneToOne ? personParts : c.isGroup ? groupParts : roomParts;
   return { el, update: () => rows.update(partsOf(client, c, on).filter(Boolean)) };
 }
 
@@ -76,7 +76,25 @@ function roomParts(client, c, on) {
  * @param {Actions} on
  * @returns {(Part | false)[]}
  */
-function directParts(client, c, on) {
+function groupParts(client, c, on) {
+  const title = client.title(c);
+  return [
+    identity([c.id, 'room', '', { name: title }], title, 'Group message'),
+    facts([
+      ['Access', `Only these ${c.count} people. To include someone else, start a new conversation.`],
+      retention(c),
+    ]),
+    hide(client, c, on),
+  ];
+}
+
+/**
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {Actions} on
+ * @returns {(Part | false)[]}
+ */
+function personParts(client, c, on) {
   const other = c.other(client.me);
   const { user, home } = other ?? { user: client.me, home: client.connection.welcome?.home };
   const name = client.profiles.name(user);
@@ -86,8 +104,6 @@ function directParts(client, c, on) {
     on.close();
     client.on.connect();
   };
-  const hide = () => confirm('Hide this conversation?', ['Its messages are kept, and it comes back with the next one.'],
-    'Hide conversation', () => remove(client, c, on));
   return [
     identity([user, 'person', presence, { name, picture: client.profiles.of(user).picture }], client.title(c),
       other ? PRESENCE[presence] : 'Only you can see these messages.'),
@@ -99,7 +115,7 @@ function directParts(client, c, on) {
       retention(c),
     ]),
     Boolean(peerOf(client, c)) && action('Connect', 'Send files of any size directly between your devices.', connect),
-    action('Hide…', 'Remove this conversation from your list.', hide),
+    hide(client, c, on),
     Boolean(other) && {
       ...(c.blocked
         ? action('Unblock', `You blocked ${name}.`, block)
@@ -107,6 +123,18 @@ function directParts(client, c, on) {
       key: 'block',
     },
   ];
+}
+
+/**
+ * Returns the action that hides a direct conversation.
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {Actions} on
+ */
+function hide(client, c, on) {
+  const ask = () => confirm('Hide this conversation?', ['Its messages are kept, and it comes back with the next one.'],
+    'Hide conversation', () => remove(client, c, on));
+  return action('Hide…', 'Remove this conversation from your list.', ask);
 }
 
 /**

@@ -31,14 +31,14 @@ import { pinsTab } from './pins.mjs';
 
 /** @typedef {(client: Client, c: Conversation, on: Actions) => Tab} MakeTab */
 
-/** @type {{id: string, label: string, make: MakeTab, isForRooms?: true, isEncrypted?: boolean}[]} */
+/** @type {{id: string, label: string, make: MakeTab, isFor?: (c: Conversation) => boolean}[]} */
 const TABS = [
   { id: 'about', label: 'About', make: aboutTab },
-  { id: 'members', label: 'Members', make: membersTab, isForRooms: true },
+  { id: 'members', label: 'Members', make: membersTab, isFor: (c) => !c.isOneToOne },
   { id: 'pins', label: 'Pins', make: pinsTab },
   { id: 'files', label: 'Files', make: filesTab },
-  { id: 'integrations', label: 'Integrations', make: integrationsTab, isForRooms: true, isEncrypted: false },
-  { id: 'encryption', label: 'Encryption', make: encryptionTab, isEncrypted: true },
+  { id: 'integrations', label: 'Integrations', make: integrationsTab, isFor: (c) => !c.direct && !c.isEncrypted },
+  { id: 'encryption', label: 'Encryption', make: encryptionTab, isFor: (c) => c.isEncrypted },
 ];
 
 /** @type {MakeTab} Its content is downloaded with the rest of encryption. */
@@ -123,8 +123,7 @@ class Panel {
     this.c = c;
     this.#client = client;
     this.#on = on;
-    this.#kinds = TABS.filter(({ isForRooms }) => !(isForRooms && c.direct))
-      .filter(({ isEncrypted = c.isEncrypted }) => isEncrypted === c.isEncrypted);
+    this.#kinds = TABS.filter(({ isFor }) => isFor?.(c) ?? true);
     this.#tabs = new Tabs('details', this.#kinds, (id) => {
       history.replaceState(history.state, '', location.pathname + detailsAddress(c.id, id));
       this.update(id);

@@ -1,4 +1,4 @@
-// The Members tab: who is in a room, and the ways to add, promote and remove people.
+// The Members tab: who is in a room or group, and the ways to add, promote and remove people in a room.
 
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { fold } from '../shared/fold.mjs';
@@ -21,6 +21,7 @@ const SEARCH_FROM = 10; // members
 
 /** @type {MakeTab} */
 export function membersTab(client, c) {
+  if (c.isGroup) return memberList(client, c);
   const names = people(client, 'Add people', 'Separate names with commas.', { required: true });
   const add = form('Add', async () => {
     await client.add(c.id, await client.profiles.namesIn(names.input.value));

@@ -32,6 +32,7 @@ const TOO_MANY_PEOPLE = 'You can add up to 200 people at a time. Remove some nam
 const CHECK_NAMES = 'Check the names, or pick people from the suggestions.';
 const NOT_A_MEMBER = 'You’re no longer a member of this conversation. Ask a member to add you back.';
 const MESSAGE_GONE = 'The message was deleted, or you no longer have access to it.';
+const NO_GROUPS = 'Group messages aren’t available until Parley is upgraded. Enter a room name to create a room.';
 const RECOVERING = 'This room is being restored. Try again in a few minutes.';
 
 /** The actions that a room's zone or a ban can forbid. Only the server knows the cause. */
@@ -75,7 +76,11 @@ const BY_ACTION = {
   history: { not_found: 'The messages are no longer available.' },
   create: {
     not_found: ({ members = [] }, message) => unknownUser(members, message),
-    bad_request: serverSentenceOr(CHECK_NAMES),
+    bad_request: (request, message) => {
+      const isUnknownKind = request.kind === 'group' && message.startsWith('kind: '); // to an earlier server
+      return isUnknownKind ? NO_GROUPS : serverSentenceOr(CHECK_NAMES)(request, message);
+    },
+    unsupported: ({ kind }) => (kind === 'group' ? NO_GROUPS : GENERAL.unsupported),
     too_large: TOO_MANY_PEOPLE,
   },
   add: {

@@ -154,10 +154,9 @@ export class Client {
     return hasOutage && (unavailable.has(c.id) || (c.stale && !this.directory.listing && !this.directory.more));
   }
 
-  // title is what c is called in lists: the other one of a direct conversation by their name.
+  // title is what c is called in lists: a direct conversation by the current names of the others.
   title(c) {
-    const other = c.other(this.me);
-    return other?.user ? this.profiles.name(other.user, c.id) : c.title(this.me);
+    return c.title(this.me, (user) => this.profiles.name(user, c.id));
   }
 
   // list returns the conversations, the latest active first, with favorites before the others and archived rooms last.
@@ -242,6 +241,7 @@ export class Client {
       if (!staysMarked) this.notify.markUnread(c, false);
       this.directory.refresh(c);
       this.pins.load(c);
+      if (c.direct) this.#watch(c.listed); // nothing announces one that this tab has created
     }
     this.on.changed();
   }
@@ -525,7 +525,7 @@ export class Client {
         c.readTo(cursor, this.me);
         this.threads.onRoomRead(c);
         if (!c.counter.isExact) this.directory.refresh(c);
-      } else if (c.direct) c.seen = Cursor.max(c.seen, cursor);
+      } else if (c.isOneToOne) c.seen = Cursor.max(c.seen, cursor);
     }
   }
 

@@ -26,6 +26,7 @@ export class Conversation {
   constructor(frame) {
     this.id = frame.id;
     this.isEncrypted = isEncrypted(frame.id);
+    this.isGroup = false;
     this.isCountStale = false; // members have joined or left while it wasn't open
     this.obstacle = null; // why the user can't write in this encrypted conversation: {text, action?, run?}
     this.addedBy = new Map(); // user -> who added that member to this encrypted room, by its signed records
@@ -70,7 +71,7 @@ export class Conversation {
     unread.mentions -= this.counter.hails.size; // Hails keeps those
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
-      cursor, events, more: log.more || held.length < log.events.length, loaded, threads, ...settings,
+      cursor, events, more: log.more || held.length < log.events.length, loaded, threads, group: this.isGroup, ...settings,
       retention_days: this.retentionDays, expired_before: this.expiredBefore,
       mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
         .concat(Object.values(settings), this.retentionDays, this.expiredBefore, JSON.stringify(threads)).join(' '),
@@ -95,6 +96,7 @@ export class Conversation {
     this.blocked = Boolean(blocked); // this user has blocked the other one
     this.role = role; // this user's, in a room
     this.kind = !this.isEncrypted ? kind : this.id[14] === 'd' ? 'dm' : 'room'; // the server can't change an ID
+    this.isGroup = Boolean(frame.group) && !this.isEncrypted; // its kind is 'room', for earlier clients
     this.name = name;
     this.topic = topic;
     this.zone = zone; // to which the room is pinned
@@ -145,7 +147,13 @@ export class Conversation {
     else if (isListed(event, this.log) && (!last || last.in_thread || compare(last, event) < 0)) this.last = event;
   }
 
+  /** Whether this is a direct conversation, of any size: its members are fixed, and every message notifies them. */
   get direct() {
+    return this.isOneToOne || this.isGroup;
+  }
+
+  /** Whether this is a direct conversation with one other user, or the user's notes to self. */
+  get isOneToOne() {
     return this.kind === 'dm';
   }
 
@@ -172,16 +180,23 @@ export class Conversation {
     return this.isEncrypted && this.direct && !this.#verified;
   }
 
-  // other is the other one of a direct conversation; null where there is none.
+  // other is the other one of a one-to-one conversation; null where there is none.
   other(me) {
     if (this.isUnidentified) return NOBODY;
-    return this.direct ? this.people.find((p) => p.user !== me) ?? null : null;
+    return this.isOneToOne ? this.people.find((p) => p.user !== me) ?? null : null;
   }
 
-  title(me) {
+  /** Returns the user whose picture stands for a one-to-one conversation, and '' for any other conversation. */
+  person(me) {
+    return this.isOneToOne ? this.other(me)?.user ?? me : '';
+  }
+
+  /** Returns the name of a room, or the names of the other people in a direct conversation. */
+  title(me, nameOf = (user) => user) {
     if (!this.direct) return this.name || 'Untitled room';
     if (this.isUnidentified) return 'Encrypted conversation';
-    return this.other(me)?.user ?? 'Notes to self';
+    const names = this.people.filter(({ user }) => user !== me).map(({ user }) => nameOf(user));
+    return names.sort((a, b) => a.localeCompare(b)).join(', ') || 'Notes to self';
   }
 
   // refusal says why nothing can be written in a direct conversation; null for others.

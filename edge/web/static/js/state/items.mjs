@@ -284,8 +284,8 @@ export function contentOf({ files, data, sealed, unreadable }) {
   return files ? files.map(({ name }) => name).join(', ') : data ? 'App data' : '';
 }
 
-// lastWords is the one line that the list shows of an event.
-export function lastWords(event, me, direct, nameOf = (user) => user) {
+// lastWords is the one line that the list shows of an event. In a group, it names the author, as in a room.
+export function lastWords(event, me, direct, nameOf = (user) => user, isGroup = false) {
   if (isCall(event)) return describeCall(event, me, true); // no other end without seconds is listed
   // In a list, the server presents a call as a message.
   if (event.key?.startsWith('call/') && event.text) {
@@ -295,5 +295,5 @@ export function lastWords(event, me, direct, nameOf = (user) => user) {
   const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is
   if (event.from === me) return `${caveat(event)}You: ${isolated}`;
-  return caveat(event) + (direct ? text : `${nameOf(event.from)}: ${isolated}`);
+  return caveat(event) + (direct && !isGroup ? text : `${nameOf(event.from)}: ${isolated}`);
 }

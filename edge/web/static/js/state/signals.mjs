@@ -1,6 +1,7 @@
 // Signals: the status of other users, and who is typing. Signals can be lost, and end with the connection.
 
 const WATCHED = 500; // users at most; the server allows some more
+const BATCH = 200; // users in one request
 const TYPING_FOR = 6000; // ms for which a typing signal counts
 const TYPING_EVERY = 3000; // ms between the typing signals of this user
 const LATE = 1000; // ms after a message in which a typing signal of its sender may be older than the message
@@ -24,11 +25,13 @@ export class Signals {
 
   // watch requests the status of users, and its changes.
   async watch(users) {
-    const some = [...new Set(users)].filter((user) => !this.watched.has(user)).slice(0, WATCHED - this.watched.size);
+    const most = Math.min(BATCH, WATCHED - this.watched.size);
+    const some = [...new Set(users)].filter((user) => !this.watched.has(user)).slice(0, most);
     if (some.length === 0 || this.connection.state !== 'online') return;
     for (const user of some) this.watched.add(user);
     try {
       await this.connection.request({ t: 'watch', users: some });
+      if (some.length === BATCH) await this.watch(users);
     } catch (error) {
       // The server refuses the whole request if one of the users shares no conversation with this user any more. The others are
       // requested when they are next in view.

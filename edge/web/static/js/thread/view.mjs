@@ -17,7 +17,7 @@ const MAX_LOADED = 2000; // events that are loaded without a click, to reach a l
 const EDGE = 20; // px at the top and the bottom of the view in which a reply doesn't count as seen
 
 /** @param {{direct: boolean}} c */
-const destinationOf = (c) => (c.direct ? 'as a direct message' : 'to the room');
+const destinationOf = (c) => (c.isOneToOne ? 'as a direct message' : `to the ${c.isGroup ? 'group' : 'room'}`);
 
 export class ThreadView {
   // place is the element in which it is shown. on is what draw needs (view_message.mjs), write(user) and close().

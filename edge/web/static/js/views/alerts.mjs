@@ -81,7 +81,7 @@ export class Alerts {
       : clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     const thread = event.in_thread && rootOf(event);
-    const body = c.direct && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;
+    const body = c.isOneToOne && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;
     const data = { conv: c.id, event: idOf(event), ...(thread && { thread }) };
     this.notified.add(c.id);
     const options = { body: caveat(event) + body, tag: c.id, renotify: true, silent: true, data };

@@ -90,7 +90,7 @@ export class Actions {
       item.text && ['copy', 'Copy text', () => this.#copy(item.text)],
       ['link', 'Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, isInThread && item.root)}`)],
       !mine && ['person', 'View profile', () => client.on.profile(from)],
-      !c.direct && !mine && ['send', `Message ${client.profiles.name(from)}`, () => view.write(from)],
+      !c.isOneToOne && !mine && ['send', `Message ${client.profiles.name(from)}`, () => view.write(from)],
     ], [
       canPost && mine && item.text && !item.forwarded && ['pencil', 'Edit message', () => view.composer.edit(item)],
       can && !mine && ['flag', 'Report message…', ask('report', item)],

@@ -199,7 +199,7 @@ export class ConversationView {
     const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
     const items = itemsOf([...events, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user, c.id), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
-    this.context = { me, room: !c.direct, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles, notify: this.client.notify, previewOf: this.#previewOf };
+    this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles, notify: this.client.notify, previewOf: this.#previewOf };
     this.hasEnd = !c.log.ahead;
     const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter, c.newFrom) : [];
     this.#hold(() => this.#edge(c), shown);
@@ -267,15 +267,15 @@ export class ConversationView {
     setText(this.title, this.client.title(c));
     const other = c.other(me);
     const names = c.people.length < 7 ? c.people.filter((p) => p.user !== me).map((p) => this.client.profiles.name(p.user, c.id)) : [];
-    const few = !c.topic && names.length > 0 && names.length < 6 && names.length >= c.count - 1;
+    const few = !c.isGroup && !c.topic && names.length > 0 && names.length < 6 && names.length >= c.count - 1;
     const members = few ? `You, ${names.join(', ')}` : count(c.count, 'member');
     const cut = this.#cut(c);
     const time = other && !this.client.signals.isUnreachable(other.user)
       && this.client.profiles.localTimeOf(other.user);
     const topic = other ? this.client.profiles.statusOf(other.user) : c.topic;
-    this.about.className = c.direct ? 'whereabouts' : cut ? '' : 'count';
+    this.about.className = c.isOneToOne ? 'whereabouts' : cut ? '' : 'count';
     const person = [other && !c.isEncrypted && this.client.profiles.of(other.user).name && other.user, time, this.#status(other)];
-    setText(this.about, c.direct ? person.filter(Boolean).join(' · ') : cut || members);
+    setText(this.about, c.isOneToOne ? person.filter(Boolean).join(' · ') : cut || members);
     setText(this.topic, topic);
     this.topic.title = topic;
     this.title.classList.toggle('encrypted', c.isEncrypted);
@@ -291,7 +291,7 @@ export class ConversationView {
     this.retention.title = `Messages are deleted after ${count(c.retentionDays, 'day')}`;
     setText(this.retention, c.retentionDays ? `${c.retentionDays}-day history` : '');
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
-    this.people.hidden = !c.member || c.direct;
+    this.people.hidden = !c.member || c.isOneToOne;
     this.unreadThreads.update(c);
     this.pins.hidden = !c.member || c.pins.length === 0;
     this.pins.title = count(c.pins.length, 'pinned message');
@@ -315,9 +315,9 @@ export class ConversationView {
     return `${listed(regions)} ${regions.length === 1 ? 'is' : 'are'} unreachable. Messages to ${who} will be delivered later.`;
   }
 
-  // seenId is the last own message that the other one has read, in a direct conversation.
+  // seenId is the last own message that the other one has read, in a one-to-one conversation.
   #seenId(c) {
-    if (!c.direct) return null;
+    if (!c.isOneToOne) return null;
     return this.items.findLast(({ type, event }) => type === 'message' && event.from === this.client.me && Cursor.has(c.seen, event))?.id;
   }
 

@@ -205,7 +205,7 @@ export class ListView {
     this.#searched();
   }
 
-  // found are the conversations whose name, or that of the other person, has all words of the search.
+  // found are the conversations whose name, or those of the other people, has all words of the search.
   #found() {
     const { me } = this.client;
     if (this.within) return [];
@@ -213,7 +213,7 @@ export class ListView {
     const words = query.replace(/^[@#]/, '').split(/\s+/).filter(Boolean);
     return this.client.list().filter((c) => {
       if (query.startsWith(c.direct ? '#' : '@')) return false;
-      const people = c.direct ? c.people.filter(({ user }) => user !== me || !c.other(me)) : [];
+      const people = c.direct ? c.people.filter(({ user }) => user !== me || c.person(me) === me) : [];
       const names = [c.title(me), ...people.flatMap(({ user }) => [user, this.client.profiles.of(user).name])];
       return words.every((word) => fold(names.join('\n')).includes(word));
     });

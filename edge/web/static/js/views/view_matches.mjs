@@ -80,7 +80,7 @@ export class MatchesView {
   /** @param {Conversation[]} listed the conversations that are shown already, and so are left out */
   update(listed) {
     const { me, rooms, connection } = this.#client;
-    const keys = new Set(listed.map((c) => (c.direct && !c.isEncrypted ? c.other(me)?.user ?? me : c.id)));
+    const keys = new Set(listed.map((c) => (!c.isEncrypted && c.person(me)) || c.id));
     const typed = this.#people.query?.toLowerCase();
     const isExact = (/** @type {Profile} */ { user }) => Number(user.toLowerCase() === typed);
     /** @type {Match[][]} */

@@ -78,16 +78,17 @@ export class SectionsView {
 function faceOf(client, c, isTabStop) {
   const { me, open, profiles } = client;
   const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
-  const user = c.direct ? c.other(me)?.user ?? me : '';
-  const typing = c.direct && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
+  const user = c.person(me);
+  const typing = c.isOneToOne && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
   const draft = c.id !== open && client.encrypted.storeOf(c.id).get(`draft.${me}/${c.id}`)?.text;
-  const last = c.last && !c.hasExpired(c.last) ? lastWords(c.last, me, c.direct, nameOf) : '';
+  const last = c.last && !c.hasExpired(c.last) ? lastWords(c.last, me, c.direct, nameOf, c.isGroup) : '';
   return {
     key: c.id,
     title: client.title(c),
     user,
     picture: user && profiles.of(user).picture,
     presence: user && user !== me ? client.signals.statusOf(user) : '',
+    isGroup: c.isGroup,
     isPublic: c.isPublic,
     isEncrypted: c.isEncrypted,
     preview: c.member ? clip(typing || (draft ? `Draft: ${draft}` : last), 120) : 'You’re no longer a member',
@@ -111,8 +112,8 @@ function row(face, on) {
   const { key, title, user, picture, presence, badge, isTyping, isMuted } = face;
   const classes = ['conv', badge.isBold && 'unread', isMuted && 'muted', face.hasLeft && 'left'].filter(Boolean);
   const states = [
-    presence, !user && !face.isPublic && 'private', isMuted && 'muted', face.hasDraft && 'has a draft',
-    badge.isBold && 'unread', badge.hasMention && 'mentions you',
+    presence, face.isGroup ? 'group' : !user && !face.isPublic && 'private', isMuted && 'muted',
+    face.hasDraft && 'has a draft', badge.isBold && 'unread', badge.hasMention && 'mentions you',
   ];
   const props = {
     class: classes.join(' '),
@@ -139,7 +140,8 @@ function row(face, on) {
 }
 
 /**
- * Returns what stands before the name of a room: a number sign if it is public, and otherwise a lock.
- * @param {{isPublic?: boolean}} room
+ * Returns what stands before a title: people for a group, a number sign for a public room, and otherwise a lock.
+ * @param {{isGroup?: boolean, isPublic?: boolean}} room
  */
-export const roomIcon = ({ isPublic }) => h('span', { class: 'avatar room-icon' }, icon(isPublic ? 'hash' : 'lock'));
+export const roomIcon = ({ isGroup, isPublic }) =>
+  h('span', { class: 'avatar room-icon' }, icon(isGroup ? 'people' : isPublic ? 'hash' : 'lock'));

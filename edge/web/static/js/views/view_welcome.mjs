@@ -122,14 +122,15 @@ function summarize(all, unread) {
  * @param {Conversation} c
  */
 function faceOf(client, c) {
-  const user = c.direct ? c.other(client.me)?.user ?? client.me : '';
+  const user = c.person(client.me);
   const { messages, mentions, more } = client.countsOf(c);
-  let detail = c.direct ? 'Direct message' : c.topic || count(c.count, 'member');
+  let detail = c.isOneToOne ? 'Direct message' : c.topic || count(c.count, 'member');
   if (mentions > 0) detail = count(mentions, 'mention');
   else if (more) detail = 'New messages';
   else if (messages > 0) detail = count(messages, 'new message');
   const picture = user && client.profiles.of(user).picture;
-  return { key: c.id, title: client.title(c), user, picture, isPublic: c.isPublic, isEncrypted: c.isEncrypted, detail };
+  const { isGroup, isPublic, isEncrypted } = c;
+  return { key: c.id, title: client.title(c), user, picture, isGroup, isPublic, isEncrypted, detail };
 }
 
 /**
