@@ -74,3 +74,25 @@ func TestGroupThatWasImportedAsARoomStaysOne(t *testing.T) {
 		require.NotContains(t, w.conversationsOf(w.aa.user("ada"), 2), "")
 	})
 }
+
+func TestLaterExportWithOtherMembersOfAGroupAddsOnlyNewMessages(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		imported := func(dir string) int { return w.aa.mustImport(slackimport.Options{Archive: dir}).Imported.Messages }
+		require.Equal(t, 3, imported(groupsExport(t, 3, 10)))
+		for _, size := range []int{4, 2} {
+			require.Zero(t, imported(groupsExport(t, size, 10)), "%d members", size)
+		}
+		withNews := func(size int) string {
+			dir, news := groupsExport(t, size, 10), `[{"user": "U0BEN", "ts": "1700100000.000100", "text": "News"}]`
+			require.NoError(t, os.WriteFile(filepath.Join(dir, "mpdm-0", "2023-11-16.json"), []byte(news), 0o600))
+			return dir
+		}
+		require.Equal(t, 1, imported(withNews(4)))
+		require.Zero(t, imported(withNews(3)), "the first members again")
+		ada := w.aa.user("ada")
+		convs := w.conversationsOf(ada, 3)
+		require.Len(t, convs, 3)
+		require.Equal(t, []string{"0"}, ada.Messages(event.Group("ada", "ben", "u3")))
+		require.Equal(t, []string{"News"}, ada.Messages(convs["ada, ben, u3, u4 (Slack history)"].ID))
+	})
+}

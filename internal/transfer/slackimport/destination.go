@@ -42,9 +42,14 @@ func (c *conversation) keyOf(ts timestamp) string {
 	return fmt.Sprintf("%s%010d.%06d", c.keyPrefix(), ts/1e6, ts%1e6)
 }
 
+// seriesRoom returns the ID of the nth room of a series.
+func seriesRoom(series string, n int) event.Conv {
+	return event.KeyedRoom(event.Administrator, fmt.Sprint(series, " ", n))
+}
+
 // roomID returns the ID of a room in the series that takes the keys before one, or in the first series for "".
 func (c *conversation) roomID(before string, n int) event.Conv {
-	return event.KeyedRoom(event.Administrator, fmt.Sprint(cmp.Or(before, c.keyPrefix()), " ", n))
+	return seriesRoom(cmp.Or(before, c.keyPrefix()), n)
 }
 
 // findDestination returns nil if the conversation was imported, and then deleted here. series has before and isPublic.
@@ -57,9 +62,10 @@ func (r *run) findDestination(
 		if d.isSeparate = n > 0 || d.before != ""; c.kind == directMessages && !d.isSeparate {
 			d.id = event.Direct(members[0].user, members[len(members)-1].user)
 		}
+		isOpen := true
 		if c.kind == groupMessages && !d.isSeparate {
 			var err error
-			if d.id, err = r.groupOrRoom(ctx, c, members, d.id); err != nil {
+			if d.id, isOpen, err = r.groupOrRoom(ctx, c, members); err != nil {
 				return nil, err
 			}
 		}
@@ -72,7 +78,7 @@ func (r *run) findDestination(
 			d.first, d.after = cmp.Or(d.first, found.FirstKey), max(d.after, found.LastKey)
 			c.rooms[d.id] = found.Region
 		}
-		if d.id.IsGroup() && !r.canWriteGroup(c, members) {
+		if !isOpen {
 			continue
 		}
 		d.isPublic = d.isPublic && (found.IsPublic || !found.Exists) // what is private here or in Slack stays so

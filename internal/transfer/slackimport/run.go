@@ -55,6 +55,7 @@ type run struct {
 	now           timestamp
 	roster        *roster
 	conversations []*conversation
+	groups        map[*person]importer.Groups // see groupsOf
 	workspace     *slack.Workspace
 	linkable      map[string]*conversation // by what stands for them in Slack's links, in lower case
 	files         *fileSources
