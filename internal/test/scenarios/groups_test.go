@@ -47,6 +47,7 @@ func TestRegionsCreateTheSameGroupWithFixedMembers(t *testing.T) {
 			ann.ReportCall(ctx, wire.ReportCall{Conv: id, Call: "c1", State: "started"}),
 		} {
 			require.ErrorContains(t, err, wire.CodeForbidden)
+			require.ErrorContains(t, err, "group")
 		}
 		_, err := ann.Create(ctx, groupWith("ben", "ann"))
 		require.ErrorContains(t, err, "want 2 to 8 other users")

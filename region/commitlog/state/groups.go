@@ -25,3 +25,11 @@ func (t *txn) checkGroup(id event.Conv, kind string, members []*logpb.Member) er
 	}
 	return err
 }
+
+// refuseDirect refuses what only rooms allow. The format's %s becomes what users call the conversation.
+func (c *conversation) refuseDirect(format string) Result {
+	if c.id.IsGroup() {
+		return refuse(Forbidden, format, "group")
+	}
+	return refuse(Forbidden, format, "direct message")
+}

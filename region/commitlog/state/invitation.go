@@ -88,7 +88,7 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 	case member == nil:
 		return refuseNotMember(conv), nil
 	case c.kind != event.ConvRoom:
-		return refuse(Forbidden, "You can't add people to a direct message. Create a room instead."), nil
+		return c.refuseDirect("You can't add people to a %s. Create a room instead."), nil
 	case c.settings.IsArchived():
 		return refuseArchived(), nil
 	case x.GetExpires() <= t.now || x.GetExpires() > t.now+MaxInvitationAge:

@@ -24,7 +24,7 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 		return refuseNotMember(id), nil
 	}
 	if c.kind != event.ConvRoom {
-		return refuse(Forbidden, "You can't add people to a direct message. Create a room instead."), nil
+		return c.refuseDirect("You can't add people to a %s. Create a room instead."), nil
 	}
 	var added []event.Member
 	var present []string
@@ -77,7 +77,7 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 		if t.version >= versionDMSettings && len(users) == 1 && users[0].GetUser() == m.GetBy() {
 			return t.changeDMSettings(c, m.GetBy(), LeaveDM)
 		}
-		return refuse(Forbidden, "You can't remove people from a direct message."), nil
+		return c.refuseDirect("You can't remove people from a %s."), nil
 	}
 	mustRecord, err := t.mustRecord(c)
 	if err != nil {

@@ -32,7 +32,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	case c.kind == event.ConvDM && !(&event.Event{Kind: m.GetKind()}).ChangesRoom():
 		return t.changeDirect(c, m.GetBy(), m.GetKind())
 	case c.kind != event.ConvRoom && !isPin:
-		return refuse(Forbidden, "Direct messages don't have a name, a topic or owners."), nil
+		return c.refuseDirect("A %s doesn't have a name, a topic or owners."), nil
 	case c.kind == event.ConvRoom && !isOwner && isPin && !t.letsMembersPin(c):
 		return refuse(Forbidden, "Only owners can pin messages in this room."), nil
 	case c.kind == event.ConvRoom && !isOwner && !isPin:

@@ -30,7 +30,7 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	case member == nil:
 		return refuseNotMember(id), nil
 	case c.kind != event.ConvRoom:
-		return refuse(Forbidden, "Direct messages can't be made public, archived or deleted."), nil
+		return c.refuseDirect("A %s can't be made public, archived or deleted."), nil
 	case member.GetRole() != event.RoleOwner, m.GetBy() == event.Administrator: // a token may carry any name
 		return refuse(Forbidden, "Only room owners can change a room's settings or delete it."), nil
 	}
