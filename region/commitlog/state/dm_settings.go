@@ -56,7 +56,7 @@ func (t *txn) createDirect(c *conversation, by string, members []event.Member) (
 // changeDirect is changeDMSettings, and blocks or unblocks in the other conversation of the two users as well.
 func (t *txn) changeDirect(c *conversation, user, kind string) (Result, error) {
 	if t.isGroup(c.id) && (kind == BlockUser || kind == UnblockUser) {
-		return refuse(Forbidden, "You can't block a group. Mute or hide it instead."), nil
+		return refuse(Forbidden, NoGroupBlocks), nil
 	}
 	other, err := t.otherDirect(c)
 	if other != nil && (kind == BlockUser || kind == UnblockUser) {

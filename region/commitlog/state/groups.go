@@ -11,6 +11,9 @@ import (
 // blocks. A region at an earlier version treats its replica as any direct conversation, so it stores the same events
 // and lets nobody change the members. It may accept a block, which has no effect from VersionGroups on.
 
+// NoGroupBlocks is the reason why a block is refused in a group.
+const NoGroupBlocks = "You can't block a group. Mute or hide it instead."
+
 // isGroup reports whether the rules of groups apply to a conversation.
 func (t *txn) isGroup(id event.Conv) bool { return t.version >= VersionGroups && id.IsGroup() }
 
