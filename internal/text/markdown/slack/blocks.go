@@ -115,6 +115,9 @@ func (c *converter) element(e *value) string {
 	if text := e.get("text"); text.isObject() {
 		return c.element(text)
 	}
+	if url := optional("url"); url != "" && c.workspace != nil { // such as a workflow, or an item of a list
+		return link(escape(oneLine(decodeEntities(rawText(e)))), decodeEntities(url))
+	}
 	return escapeLines(escape(rawText(e)))
 }
 
@@ -133,6 +136,7 @@ func (c *converter) richText(section *value) string {
 	texts := make([]string, len(elements)+1)
 	for i, e := range elements {
 		texts[i] = c.element(e)
+		c.hasGap = c.hasGap || texts[i] == "" && e.get("type").optional() != "text"
 	}
 	var out bytes.Buffer
 	var closing []string // the marks with which out ends, the outermost first

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/parley-chat/parley/region/event"
@@ -38,15 +39,7 @@ type Exported struct {
 // Convert returns the messages for some content: none if it is empty, and several if it is too long for one. It leaves
 // out the previews of links, and whatever has the wrong type.
 func (w *Workspace) Convert(x Exported) []Message {
-	c := converter{workspace: w, layout: layout{extraBytes: maxHistoryBytes}}
-	if len(x.Blocks) > 0 {
-		c.labels = labelsIn(x.protect(x.Text))
-	}
-	c.begin("")
-	c.blocks(x.list(x.Blocks))
-	if c.added == 0 {
-		c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))
-	}
+	c := w.body(&x)
 	for _, a := range x.list(x.Attachments).objects() {
 		if a.get("is_share").isOn() || a.get("from_url").optional()+a.get("original_url").optional() == "" {
 			c.attachment(a)
@@ -71,6 +64,41 @@ func (w *Workspace) Convert(x Exported) []Message {
 		messages = append(messages, Message{Text: piece, Mentions: c.mentions})
 	}
 	return messages
+}
+
+// body returns a converter with the blocks of a message. Its text takes the place of rich text that can't be read in
+// full, so that a type which Slack adds later is not lost.
+func (w *Workspace) body(x *Exported) *converter {
+	var labels map[string]string
+	if len(x.Blocks) > 0 {
+		labels = labelsIn(x.protect(x.Text))
+	}
+	begin := func() *converter {
+		c := &converter{workspace: w, labels: labels, layout: layout{extraBytes: maxHistoryBytes}}
+		c.begin("")
+		return c
+	}
+	c, blocks := begin(), x.list(x.Blocks).objects()
+	for _, b := range blocks {
+		before := c.added
+		c.block(b)
+		c.hasGap = c.hasGap || c.added == before && b.get("type").optional() != "divider"
+	}
+	if c.added == 0 {
+		c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))
+		return c
+	}
+	isRichText := func(b *value) bool { return b.get("type").optional() == "rich_text" }
+	// A bot's text may be only a summary for notifications.
+	if !c.hasGap || x.IsByBot || strings.TrimSpace(x.Text) == "" || !slices.ContainsFunc(blocks, isRichText) {
+		return c
+	}
+	c = begin()
+	c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))
+	for _, b := range slices.DeleteFunc(blocks, isRichText) {
+		c.block(b)
+	}
+	return c
 }
 
 var unescape = strings.NewReplacer(`\`, "", typedBackslash, `\`).Replace

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/event"
@@ -54,6 +55,20 @@ func TestExportedMessageReadsAsItDidInSlack(t *testing.T) {
 		require.Equal(t, c.mentions, messages[0].Mentions)
 	}
 	require.Empty(t, workspace.Convert(Exported{Text: " \n"}))
+}
+
+func TestExportedMessageKeepsWhatItsBlocksDoNotExplain(t *testing.T) {
+	const see = `{"type": "text", "text": "See "}, `
+	const mixed = `[{"type": "rich_text", "elements": [{"type": "rich_text_section", "elements": [
+		{"type": "text", "text": "Join"}]}]}, {"type": "call"}, {"type": "section", "text": "Agenda"}]`
+	for want, x := range map[string]Exported{
+		"See the plan":                  typed("See the plan", see+`{"type": "new", "id": "X1"}`),
+		"See F1":                        typed("See F1", see+`{"type": "canvas", "file_id": "F1"}`),
+		"See [it](https://example.net)": typed("", see+`{"type": "new", "text": "it", "url": "https://example.net"}`),
+		"Join call 7\nAgenda":           {Text: "Join call 7", Blocks: []byte(mixed)},
+	} {
+		assert.Equal(t, want, workspace.Convert(x)[0].Text)
+	}
 }
 
 func TestLongExportedMessageIsSplitAndLosesNothing(t *testing.T) {

@@ -28,6 +28,7 @@ type converter struct {
 	linksNames bool              // a bare @name is a mention
 	workspace  *Workspace        // nil for a webhook
 	labels     map[string]string // see labelsIn
+	hasGap     bool              // an element of rich text has yielded nothing
 }
 
 // Convert returns the message for a payload in JSON. An error begins with the name of the field that is wrong.
