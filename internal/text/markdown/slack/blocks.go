@@ -39,11 +39,7 @@ func (c *converter) block(b *value) {
 	case "rich_text_preformatted":
 		var code strings.Builder
 		for _, e := range b.get("elements").objects() {
-			text := cmp.Or(rawText(e), e.get("url").optional())
-			if text == "" {
-				text = strings.ReplaceAll(c.element(e), `\`, "")
-			}
-			code.WriteString(text)
+			code.WriteString(c.codeElement(e))
 		}
 		c.add(part{}, codeBlock(code.String()))
 	case "rich_text_list":
@@ -119,6 +115,25 @@ func (c *converter) element(e *value) string {
 		return link(escape(oneLine(decodeEntities(rawText(e)))), decodeEntities(url))
 	}
 	return escapeLines(escape(rawText(e)))
+}
+
+// codeElement returns an inline element as the text of a code block, which has no links.
+func (c *converter) codeElement(e *value) string {
+	text, url := rawText(e), e.get("url").optional()
+	if c.workspace != nil && url != "" {
+		text, url = decodeEntities(text), decodeEntities(url)
+		if text != "" && !strings.HasSuffix(strings.TrimSuffix(url, "/"), strings.TrimSuffix(text, "/")) {
+			return text + " (" + url + ")"
+		}
+	}
+	if id := e.get("channel_id").optional(); e.get("type").optional() == "channel" {
+		text, _ = c.workspace.channel(id, c.labels[id])
+	}
+	if text = cmp.Or(text, url); text == "" {
+		text = strings.ReplaceAll(c.element(e), `\`, "")
+	}
+	c.hasGap = c.hasGap || text == "" && e.get("type").optional() != "text"
+	return text
 }
 
 // rawText returns the text of an element, which is a string or a text object.
@@ -198,8 +213,8 @@ func (c *converter) addList(list *value) {
 		indent := strings.Repeat("   ", int(depth))
 		text = indent + strings.ReplaceAll(text, "\n", "\n"+indent)
 	}
-	if list.get("border").isOn() {
-		text = quote(text)
+	if list.get("border").isOn() && strings.TrimSpace(text) != "" {
+		text = "> " + strings.ReplaceAll(text, "\n", "\n> ") // quote would trim the first item's indent
 	}
 	c.addIndented(part{}, text)
 }

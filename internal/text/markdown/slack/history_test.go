@@ -71,6 +71,23 @@ func TestExportedMessageKeepsWhatItsBlocksDoNotExplain(t *testing.T) {
 	}
 }
 
+func TestExportedCodeAndQuotedListsKeepTheirContent(t *testing.T) {
+	const code = `{"type": "rich_text_preformatted", "elements": [%s]}`
+	const item = `{"type": "rich_text_section", "elements": [{"type": "text", "text": "a"}]}`
+	const list = `{"type": "rich_text_list", "border": 1, "indent": %d, "elements": [` + item + `, ` + item + `]}`
+	for want, elements := range map[string]string{
+		"```\n#plans\n```":            fmt.Sprintf(code, `{"type": "channel", "channel_id": "C2"}`),
+		"```\nit (http://a.net)\n```": fmt.Sprintf(code, `{"type": "link", "text": "it", "url": "http://a.net"}`),
+		"```\na.net\n```":             fmt.Sprintf(code, `{"type": "link", "text": "a.net", "url": "http://a.net"}`),
+		"```\nhttp://a.net?a&b\n```":  fmt.Sprintf(code, `{"type": "link", "url": "http://a.net?a&amp;b"}`),
+
+		"> - a\n> - a\n>    - a\n>    - a": fmt.Sprintf(list+", "+list, 0, 1),
+	} {
+		x := Exported{Blocks: fmt.Appendf(nil, `[{"type": "rich_text", "elements": [%s]}]`, elements)}
+		assert.Equal(t, want, workspace.Convert(x)[0].Text)
+	}
+}
+
 func TestLongExportedMessageIsSplitAndLosesNothing(t *testing.T) {
 	for _, text := range []string{strings.Repeat("語", 40_000), "```" + strings.Repeat("語語語\n", 10_000) + "```"} {
 		letters := 0
