@@ -243,7 +243,7 @@ func (im *Importer) mailLink(ctx context.Context, user string) (MailedLink, erro
 		err = im.SignIn.MailClaimLink(ctx, l)
 	}
 	if err != nil {
-		return MailedLink{Failure: err.Error()}, nil //nolint:nilerr // see above
+		return MailedLink{Failure: err.Error()}, nil
 	}
 	return MailedLink{IsSent: true}, nil
 }
