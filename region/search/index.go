@@ -31,7 +31,7 @@ const (
 	// format rises when earlier versions must build an index again, and oldestFormat when this one must.
 	format, oldestFormat = 5, 4
 	// revision rises when an index must be compared with all messages. It answers searches meanwhile.
-	revision = 3
+	revision = 4
 )
 
 // meta describes an index. It is written with each change.
