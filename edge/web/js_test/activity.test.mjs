@@ -143,3 +143,18 @@ test('an @here that reached the user is listed, and keeps its badges after a rel
   assert.deepEqual([listed({}, newer), listed({}, newer, 'more'), listed({ kind: 'reply' }, [])], [2, 1, 0]);
   assert.deepEqual(badges(await reload([])), [0, 0]);
 });
+
+test('an @here is remembered for its user alone, in a thread without a badge, and until they sign out', async () => {
+  const t = await start([]);
+  const reply = () => event(US, 4, 4, { text: '@here', mentions: ['@active'], thread: `${US}/1`, in_thread: true });
+  Object.assign(t.client.connection, { since: 0 }).clock.add(0, 0, 0); // so that it arrives live
+  await t.socket.frame(reply());
+  const { client, conv } = await Tab.start({ conversations: [conversation({ head: `${US}:4` })] }, { store: t.store });
+  assert.deepEqual([client.hails.has(reply()), client.hails.has({ ...reply(), seq: 5 })], [true, false]);
+  assert.equal(conv.counter.total.mentions, 0);
+  assert.deepEqual(t.client.activity.rowsOf({ filter: {}, items: [], isLoaded: true }), []);
+  const bob = await Tab.start({ user: 'bob' }, { store: t.store });
+  assert.equal(bob.client.hails.has(reply()), false);
+  client.forget();
+  assert.equal(client.hails.has(reply()), false);
+});

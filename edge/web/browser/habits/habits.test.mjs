@@ -167,6 +167,9 @@ test('@here reaches those who are active, and @room in a large room asks first',
   await alice.send('@here lunch');
   await bob.conv('Everyone').locator('.dot.number').waitFor();
   assert.deepEqual(lastSent(id).mentions, ['@active']);
+  await bob.page.reload();
+  await bob.choose('Everyone');
+  await bob.page.locator('.msg.calls', { hasText: 'lunch' }).waitFor();
   await bob.leave();
   const carol = await open('carol');
   await carol.choose('Everyone');

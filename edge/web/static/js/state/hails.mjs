@@ -1,5 +1,5 @@
 // The latest messages whose @here reached the user. The server doesn't know who was active, so the browser keeps their
-// IDs, for the badges and for Activity.
+// IDs, for the badges, the highlights and Activity.
 
 import { ACTIVE, calls } from '../shared/mentions.mjs';
 import { idOf } from './log.mjs';
@@ -9,7 +9,7 @@ import { idOf } from './log.mjs';
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
 
-/** @typedef {Pick<Event, 'conv' | 'origin' | 'seq' | 'ts'>} Hail */
+/** @typedef {Pick<Event, 'conv' | 'origin' | 'seq' | 'ts' | 'in_thread'>} Hail */
 
 const MOST = 50; // messages that are kept
 
@@ -25,7 +25,7 @@ export class Hails {
   constructor(client) {
     this.#client = client;
     client.onFrame('event', (/** @type {Event & {isHailed?: boolean}} */ event) => {
-      if (event.isHailed && !event.in_thread) this.#add(event);
+      if (event.isHailed) this.#add(event);
       if (event.kind === 'delete') this.#forget(event.conv, event.ref ?? '');
       if (event.kind === 'edit') this.#received.delete(`${event.conv} ${event.ref}`);
     });
@@ -42,9 +42,9 @@ export class Hails {
 
   /** @param {Event} event */
   #add(event) {
-    const { conv, origin, seq, ts } = event;
+    const { conv, origin, seq, ts, in_thread } = event;
     const others = this.#all.filter((hail) => keyOf(hail) !== keyOf(event));
-    this.#client.store.set(this.#name, [...others, { conv, origin, seq, ts }].slice(-MOST));
+    this.#client.store.set(this.#name, [...others, { conv, origin, seq, ts, in_thread }].slice(-MOST));
     this.#received.set(keyOf(event), event);
     const [oldest] = this.#received.keys();
     if (this.#received.size > MOST) this.#received.delete(oldest);
@@ -60,6 +60,15 @@ export class Hails {
     if (rest.length < all.length) this.#client.store.set(this.#name, rest);
     this.#received.delete(`${conv} ${id}`);
     this.#client.get(conv)?.counter.hails.delete(id);
+  }
+
+  /**
+   * Reports whether a message has reached the user by @here, in this page or an earlier one.
+   * @param {Event & {isHailed?: boolean}} event
+   */
+  has(event) {
+    if (!event.mentions?.includes(ACTIVE)) return false;
+    return Boolean(event.isHailed) || this.#all.some((hail) => keyOf(hail) === keyOf(event));
   }
 
   /**
@@ -83,7 +92,7 @@ export class Hails {
     const since = next ? items.at(-1)?.ts ?? Infinity : 0;
     return this.#all.flatMap((hail) => {
       const c = client.get(hail.conv);
-      if (!c?.member || hail.ts < since) return [];
+      if (!c?.member || hail.in_thread || hail.ts < since) return [];
       if (!isShown && !client.threads.isUnread(c, { ...hail, kind: 'message', from: '' })) return [];
       const event = (!isShown && this.#received.get(keyOf(hail))) || client.quotes.get(hail.conv, idOf(hail));
       if (event === null) this.#forget(hail.conv, idOf(hail));

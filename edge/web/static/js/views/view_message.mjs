@@ -18,7 +18,7 @@ const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicato
 const REACTION = 24; // characters shown of a reaction
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
-export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles, previewOf, notify }) {
+export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles, previewOf, notify, hails }) {
   const { type, key, event } = item;
   const conv = event?.conv ?? event?.unsent?.conv;
   const nameOf = (user) => profiles.name(user, conv);
@@ -33,7 +33,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   const mine = event.from === me;
   return {
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), name: nameOf(event.from), room, group: item.group, followed: item.followed,
-    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && (calls(item, me) || event.isHailed), plain: item.deleted || !item.text, conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded, conv) : '',
+    text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && (calls(item, me) || hails.has(event)), plain: item.deleted || !item.text, conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded, conv) : '',
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from, conv), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
