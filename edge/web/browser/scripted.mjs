@@ -314,7 +314,11 @@ export class Scripted {
     const words = query.toLowerCase().split(/\s+/);
     const from = words.find((word) => word.startsWith('from:'))?.slice(5);
     if (from === '') throw refusal('bad_request', "query: from: isn't a valid filter. Use a username, such as from:bob.");
-    const texts = words.filter((word) => !/^(from|has):/.test(word));
+    const place = words.find((word) => word.startsWith('in:'))?.slice(3);
+    const isPlace = ({ name, users }) => users.includes(user) && name?.toLowerCase() === place;
+    if (place) conv = [...this.conversations.values()].find(isPlace)?.id;
+    if (place && !conv) throw refusal('bad_request', `query: in:${place}: want a room that you are in`);
+    const texts = words.filter((word) => !/^(from|has|in):/.test(word));
     const hasFiles = (e) => e.files || !words.includes('has:file');
     const spans = ({ text }) => texts.flatMap((word) => [...text.toLowerCase().matchAll(word)].map(({ index }) => [index, index + word.length])).sort((a, b) => a[0] - b[0]);
     const found = [...this.conversations.values()].filter((c) => c.users.includes(user) && (!conv || c.id === conv)).flatMap((c) => c.events)

@@ -277,3 +277,16 @@ test('people pickers say when there are too many matches to find everyone', asyn
   await hint.waitFor();
   world.isFindIncomplete = false;
 });
+
+test('a search in a public room that the user isn’t in offers to join it, and then finds its messages', async () => {
+  const { id } = world.create('bob', { kind: 'room', name: 'Chess', public: true });
+  world.send('bob', id, { text: 'a gambit' });
+  await page.reload();
+  await page.getByRole('searchbox').fill('gambit in:chess');
+  await page.getByText('Join “Chess” to search its messages.').waitFor();
+  await audit('the offer to join a room');
+  await button('Join room').click();
+  await alice.answer('Join');
+  await page.locator('.result', { hasText: 'a gambit' }).waitFor();
+  assert.ok(await button('Join room').isHidden());
+});
