@@ -57,6 +57,9 @@ func TestAVisitorDoesNotInterruptAnImport(t *testing.T) {
 		}}
 	}
 	aa.do(part("1", nil))
+	c, err := aa.conversation(room)
+	require.NoError(t, err)
+	aa.do(&logpb.Command{ReadMark: &logpb.ReadMark{Conv: room[:], User: "a0", Upto: logpb.FromCursor(c.heads)}})
 	require.Equal(t, Conflict, aa.try(enter(room, "a1")))
 	aa.do(part("2", &logpb.ImportEnd{Archived: true}))
 	require.Empty(t, aa.try(enter(room, "a1")))

@@ -32,7 +32,7 @@ func isOnlyImported(latest event.Stamp, x *logpb.Imported) bool {
 }
 
 // isBeingImported reports whether a room awaits the end of its import, which a join would prevent. The only trace that
-// the end leaves in an archived room is that its members have read all of it.
+// the end leaves in an archived room is that its members have read all of it, so markRead ignores them until then.
 func (t *txn) isBeingImported(c *conversation) (bool, error) {
 	if !c.settings.IsArchived() || c.imported == nil || !isOnlyImported(c.latestStamp, c.imported) {
 		return false, nil

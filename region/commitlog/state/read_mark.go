@@ -32,6 +32,11 @@ func (t *txn) markRead(m *logpb.ReadMark) (Result, error) {
 	if member == nil {
 		return refuseNotMember(id), nil
 	}
+	if t.version >= versionArchivedVisits { // the mark would pass for the end of the import, which raises it anyway
+		if isImporting, err := t.isBeingImported(c); err != nil || isImporting {
+			return Result{}, err
+		}
+	}
 	upto := logpb.ToCursor(m.GetUpto()).Min(c.heads)
 	if !m.GetRoomOnly() {
 		if err := t.readPassedReplies(c, m.GetUser(), upto); err != nil {
