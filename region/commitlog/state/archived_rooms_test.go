@@ -64,3 +64,25 @@ func TestAVisitorDoesNotInterruptAnImport(t *testing.T) {
 	aa.do(part("2", &logpb.ImportEnd{Archived: true}))
 	require.Empty(t, aa.try(enter(room, "a1")))
 }
+
+func TestAVisitorDoesNotInheritAnArchivedRoom(t *testing.T) {
+	aa, bb, _ := newRoomRegions(t)
+	room := aa.publicRoom("tea", "a0", "b0")
+	step := func(s *testRegion, command *logpb.Command) {
+		s.w.tick()
+		s.do(command)
+		s.w.replicateAll(true)
+	}
+	step(aa, configure(room, "a0", event.SettingArchived))
+	step(aa, enter(room, "a1"))
+	step(bb, enter(room, "b1"))
+	step(aa, &logpb.Command{RemoveMembers: membership(room, "a0", "a0")})
+	step(bb, configure(room, "b0", event.SettingAnnouncement)) // as the heir
+	step(bb, &logpb.Command{RemoveMembers: membership(room, "b0", "b0")})
+	for s, user := range map[*testRegion]string{aa: "a1", bb: "b1"} {
+		require.Equal(t, Forbidden, s.try(configure(room, user, event.SettingUnarchived)))
+		require.Equal(t, Forbidden, s.try(configure(room, user, event.SettingDeleted)))
+	}
+	step(aa, administer(room, event.SettingUnarchived))
+	require.Empty(t, aa.try(configure(room, "a1", event.SettingDiscussion)), "an open room has an owner")
+}

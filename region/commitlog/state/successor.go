@@ -11,6 +11,7 @@ import (
 // If no active member has the role of owner, the member who has been in the room longest owns it, as its successor.
 // People come before bots, and bots before deactivated users. This follows from the memberships and accounts alone, so
 // all regions select the same member, even if the last two owners leave in two regions at the same time.
+// Anybody can join an archived public room, so those who have joined it since inherit nothing until it is unarchived.
 
 // rank orders the members who may inherit a room: the lowest comes first.
 type rank int
@@ -46,7 +47,7 @@ func (t *txn) findSuccessor(c *conversation) error {
 	err := t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
 		// Members who joined by the same event are compared by name.
 		isEarlier := first == nil || t.seniorityOf(m).Before(t.seniorityOf(first))
-		if m.GetLeft() || !isEarlier && firstRank == rankPerson && !isOwner(m) {
+		if m.GetLeft() || !isOwner(m) && (!isEarlier && firstRank == rankPerson || t.isOnlyVisiting(c, m)) {
 			return true
 		}
 		var r rank
@@ -65,6 +66,14 @@ func (t *txn) findSuccessor(c *conversation) error {
 	}
 	t.markDirty(c)
 	return nil
+}
+
+// isOnlyVisiting reports whether a member has joined a room since it was archived.
+func (t *txn) isOnlyVisiting(c *conversation, m *logpb.Membership) bool {
+	isEarlierArchiving := func(s *logpb.RoomSetting) bool {
+		return s.GetText() == event.SettingArchived && settingPlace(s).Before(t.seniorityOf(m))
+	}
+	return t.version >= versionArchivedVisits && slices.ContainsFunc(c.settings.GetLatest(), isEarlierArchiving)
 }
 
 // announceSuccessor writes a role event for the successor, after the last owner has left in this region. Only a person
@@ -106,13 +115,16 @@ func (t *txn) hasOwner(c *conversation, atMost rank, except []event.Member) (isF
 }
 
 // mayRemove reports whether a member may remove a user from a room. An owner may remove anybody, and all may remove
-// themselves. Any person may remove a bot from a room that only bots own.
+// themselves. Any person but a visitor of an archived room may remove a bot from a room that only bots own.
 func (t *txn) mayRemove(c *conversation, actor *logpb.Member, user string) (bool, error) {
 	if actor.GetUser() == user || actor.GetRole() == event.RoleOwner {
 		return true, nil
 	}
 	if t.version < versionGrants || !IsBot(user) || IsBot(actor.GetUser()) || c.successor != "" && !IsBot(c.successor) {
 		return false, nil
+	}
+	if m, err := t.membership(c, actor.GetUser()); err != nil || t.isOnlyVisiting(c, m) {
+		return false, err
 	}
 	isOwnedByPerson, err := t.hasOwner(c, rankPerson, nil)
 	return !isOwnedByPerson, err
