@@ -34,7 +34,15 @@ func Same(a, b string) bool {
 // Filter returns a function that selects the candidates for Same among names whose case is lost, as in an index.
 func Filter(name string) func(other string) bool {
 	lower, upper := lowerKey(name), writtenKey(strings.ToUpper(name))
+	var cannotEnd [256]bool // by the last byte, which rules out most names without their keys
+	for _, r := range "abcdefghijklmnopqrstuvwxyz0123456789" {
+		cannotEnd[r] = !strings.HasSuffix(lower, lowerKey(string(r))) &&
+			!strings.HasSuffix(upper, writtenKey(string(unicode.ToUpper(r))))
+	}
 	return func(other string) bool {
+		if other != "" && cannotEnd[other[len(other)-1]] {
+			return false
+		}
 		return lowerKey(other) == lower || writtenKey(strings.ToUpper(other)) == upper
 	}
 }
