@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/internal/text/markdown"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -156,7 +156,7 @@ func (r *run) roomName(c *conversation, d *destination) string {
 
 func (r *run) isNameTaken(name string, by event.Conv) bool {
 	for id, other := range r.target.PublicRooms {
-		if fold.Name(name) == fold.Name(other) && id != by.String() {
+		if lookalike.Same(name, other) && id != by.String() {
 			return true
 		}
 	}
@@ -199,7 +199,7 @@ func (r *run) becomesDefault(c *conversation, d *destination) bool {
 		return false
 	}
 	for _, id := range r.target.DefaultRooms {
-		if name := r.target.PublicRooms[id]; id != d.id.String() && fold.Name(name) == fold.Name(r.labelOf(c)) {
+		if name := r.target.PublicRooms[id]; id != d.id.String() && lookalike.Same(name, r.labelOf(c)) {
 			if !d.exists {
 				r.report.warnf("%q stays the default room, and the history of Slack's #%s goes to %q. To have only "+
 					"one room, delete %[1]q before the import", name, r.labelOf(c), r.roomName(c, d))

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -146,7 +147,10 @@ func cleanName(name string, limit int) string {
 		}
 		return r
 	}, strings.Join(strings.Fields(name), " "))
-	return strings.TrimSpace(strings.ToValidUTF8(name[:min(len(name), limit)], ""))
+	if name = strings.ToValidUTF8(name[:min(len(name), limit)], ""); lookalike.IsInvisible(name) {
+		return ""
+	}
+	return strings.TrimSpace(name)
 }
 
 // maxDerivedName leaves room in a username for a prefix or a suffix.
