@@ -20,6 +20,7 @@ import (
 func (s *Server) Handler(page http.Handler) http.Handler {
 	gate := s.newGate(page)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = signin.GuardCookies(r, signInNode{s})
 		signin.Authorize(w, r)
 		gate.ServeHTTP(w, r)
 	})

@@ -1,6 +1,7 @@
 package signin
 
 import (
+	"context"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -50,10 +51,22 @@ func cookies(r *http.Request) []*http.Cookie {
 	return all
 }
 
-// isPlainLocal reports whether a browser has sent a request to its own machine without TLS. The origin gives away a
-// proxy that ends TLS and replaces the host. Names below localhost don't count: they can set each other's cookies.
+type behindTLS struct{}
+
+// GuardCookies returns a request that has no twins if the region's public URL begins with https. A proxy that ends TLS
+// may replace the host with a loopback address, and nothing in a navigation need give it away.
+func GuardCookies(r *http.Request, node interface{ IsPublicTLS() bool }) *http.Request {
+	if isPlainLocal(r) && node.IsPublicTLS() {
+		return r.WithContext(context.WithValue(r.Context(), behindTLS{}, true))
+	}
+	return r
+}
+
+// isPlainLocal reports whether a browser has sent a request to its own machine without TLS. Names below localhost don't
+// count: they can set each other's cookies.
 func isPlainLocal(r *http.Request) bool {
-	if r.TLS != nil || strings.HasPrefix(r.Header.Get("Origin"), "https:") {
+	if r.TLS != nil || r.Context().Value(behindTLS{}) != nil || strings.HasPrefix(r.Header.Get("Origin"), "https:") ||
+		strings.HasPrefix(r.Header.Get("X-Forwarded-Proto"), "https") {
 		return false
 	}
 	host := strings.ToLower((&url.URL{Host: r.Host}).Hostname())

@@ -42,3 +42,24 @@ func TestOnlyPlainLocalhostHasASessionWithoutSecureCookies(t *testing.T) {
 		require.Equal(t, "original", SessionToken(r), c)
 	}
 }
+
+type publicTLS bool
+
+func (p publicTLS) IsPublicTLS() bool { return bool(p) }
+
+func TestAProxyThatEndsTLSGetsNoTwins(t *testing.T) {
+	for _, c := range []struct {
+		isPublicTLS publicTLS
+		forwarded   string
+		hasTwins    bool
+	}{{true, "", false}, {false, "https", false}, {false, "", true}} {
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://127.0.0.1:8080", http.NoBody)
+		r.Header.Set("X-Forwarded-Proto", c.forwarded)
+		r.Header.Set("Cookie", "parley-session=twin")
+		r = GuardCookies(r, c.isPublicTLS)
+		w := httptest.NewRecorder()
+		SetSession(w, r, "token", time.Hour)
+		require.Equal(t, c.hasTwins, len(w.Result().Cookies()) == 2, c)
+		require.Equal(t, c.hasTwins, Cookie(r, sessionCookie) == "twin", c)
+	}
+}
