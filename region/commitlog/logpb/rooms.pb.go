@@ -26,7 +26,7 @@ const (
 type RoomsQuery_Scope int32
 
 const (
-	RoomsQuery_PUBLIC  RoomsQuery_Scope = 0 // public rooms that are not archived
+	RoomsQuery_PUBLIC  RoomsQuery_Scope = 0 // public rooms
 	RoomsQuery_DEFAULT RoomsQuery_Scope = 1 // those of them that new users join
 	RoomsQuery_ALL     RoomsQuery_Scope = 2 // for administrators: without topics, with owners
 )
