@@ -234,6 +234,7 @@ func serverFrames() []ServerFrame {
 		&Conversation{ID: convB, Kind: event.ConvRoom, Name: "news", Public: true, Announcement: true, Archived: true},
 		&Bans{Re: 10, Conv: convB, More: true, Bans: []BannedUser{{User: "dan", By: "alice", TS: 1_790_000_000_000}}},
 		&Rooms{Re: 11, Rooms: []Room{{ID: convB, Name: "tea"}}, Incomplete: true},
+		&Rooms{Re: 12, Rooms: []Room{{ID: convB, Name: "old", Archived: true}}},
 		&Rooms{Re: 10, Next: "dGVh", Unreachable: []string{"eu-west"}, Rooms: []Room{
 			{ID: convA, Name: "news", Topic: "Weekly", Zone: "eu", MemberCount: 3, Announcement: true, Joined: true},
 			{ID: convB, Name: "tea", MemberCount: 1},
