@@ -23,9 +23,13 @@ type standing struct {
 
 // evaluateAccount evaluates the records of one user, which are sorted by ID.
 func evaluateAccount(records []*record, t trust) (a account) {
+	byRoot := map[string][]*record{}
+	for _, r := range records {
+		byRoot[r.Root] = append(byRoot[r.Root], r)
+	}
 	for _, key := range ofType(records, typeRoot) {
-		if a.find(key.Root) == nil {
-			own := filter(records, func(other *record) bool { return other.Root == key.Root })
+		if own := byRoot[key.Root]; own != nil {
+			delete(byRoot, key.Root)
 			r := evaluateRoot(key, own, t.accepted[key.Root])
 			r.isConfirmed, r.identities = t.confirmed[key.Root], t.identities[key.Root]
 			r.isSeen = t.seen[key.Root]

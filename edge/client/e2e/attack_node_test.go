@@ -134,6 +134,8 @@ func (d *nodeDevice) serve(ctx context.Context, frame []byte) (wire.ServerFrame,
 		return &wire.OK{}, d.link.AddRecords(ctx, *f)
 	case *wire.Create:
 		return d.link.Create(ctx, *f)
+	case *wire.List:
+		return d.link.List(ctx, *f)
 	case *wire.Info:
 		return d.link.Info(ctx, f.Conv)
 	case *wire.Members:
@@ -184,6 +186,24 @@ func (d *nodeDevice) Approve(ctx context.Context, code string) error {
 func (d *nodeDevice) Revoke(ctx context.Context, id string) error {
 	return d.call(ctx, nil, "revoke", id)
 }
+
+func (d *nodeDevice) Retire(ctx context.Context) error { return d.call(ctx, nil, "retire") }
+
+func (d *nodeDevice) WouldLoseKeys(ctx context.Context) (bool, error) {
+	return callNode[bool](ctx, d, "wouldLoseKeys")
+}
+
+func (d *nodeDevice) askToRevoke(ctx context.Context, id string) (dialog, error) {
+	stays, err := callNode[[]string](ctx, d, "planRevocation", id)
+	return dialog{sorted(stays...), d.confirm}, err
+}
+
+func (d *nodeDevice) askToRemove(ctx context.Context, conv event.Conv, user string) (dialog, error) {
+	stays, err := callNode[[]string](ctx, d, "planRemoval", conv.String(), user)
+	return dialog{sorted(stays...), d.confirm}, err
+}
+
+func (d *nodeDevice) confirm(ctx context.Context) error { return d.call(ctx, nil, "confirm") }
 
 func (d *nodeDevice) Person(ctx context.Context, user string) (Person, error) {
 	return callNode[Person](ctx, d, "person", user)

@@ -28,6 +28,10 @@ type honestDevice interface {
 	Recover(ctx context.Context, code string) error
 	Approve(ctx context.Context, code string) error
 	Revoke(ctx context.Context, id string) error
+	Retire(context.Context) error
+	WouldLoseKeys(context.Context) (bool, error)
+	askToRevoke(ctx context.Context, id string) (dialog, error)
+	askToRemove(ctx context.Context, conv event.Conv, user string) (dialog, error)
 	Person(ctx context.Context, user string) (Person, error)
 	AcceptKey(Person) error
 	CreateRoom(context.Context, wire.Create) (*wire.Conversation, error)
@@ -36,6 +40,12 @@ type honestDevice interface {
 	Remove(ctx context.Context, conv event.Conv, user string) error
 	Seal(context.Context, Draft) (wire.Send, []string, error)
 	Open(context.Context, *event.Event) (*Message, error)
+}
+
+// dialog is a plan as a person sees it: the users or the IDs of the devices that stay, and a button.
+type dialog struct {
+	stays   list
+	confirm func(context.Context) error
 }
 
 // library is an implementation of the protocol.
@@ -68,6 +78,22 @@ func newGoDevice(link *uplink) honestDevice {
 func (d goDevice) refresh(ctx context.Context) error {
 	_, err := d.sync(ctx)
 	return err
+}
+
+func (d goDevice) askToRevoke(ctx context.Context, id string) (dialog, error) {
+	plan, err := d.PlanRevocation(ctx, id)
+	if err != nil {
+		return dialog{}, err
+	}
+	return dialog{listOf(plan.Stays, func(d DeviceInfo) string { return d.ID }), plan.Revoke}, nil
+}
+
+func (d goDevice) askToRemove(ctx context.Context, conv event.Conv, user string) (dialog, error) {
+	plan, err := d.PlanRemoval(ctx, conv, user)
+	if err != nil {
+		return dialog{}, err
+	}
+	return dialog{listOf(plan.Stays, func(m Member) string { return m.User }), plan.Remove}, nil
 }
 
 type scenario func(*testing.T, *stage)

@@ -8,8 +8,10 @@ import (
 	"io"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"filippo.io/age"
 	"github.com/hashicorp/golang-lru/simplelru"
 
 	"github.com/parley-chat/parley/edge/client"
@@ -33,6 +35,7 @@ type Config struct {
 type server interface {
 	Records(context.Context, wire.GetRecords) (*wire.Records, error)
 	AddRecords(context.Context, wire.AddRecords) error
+	List(context.Context, wire.List) (*wire.Conversations, error)
 	Create(context.Context, wire.Create) (*wire.Conversation, error)
 	Info(context.Context, event.Conv) (*wire.Conversation, error)
 	Members(context.Context, wire.Members) (*wire.MembersReply, error)
@@ -57,6 +60,8 @@ type Device struct {
 	now    func() time.Time
 	ended  context.Context // ends with Close, or when the client does
 	stop   func()          // ends the goroutines, and waits for them
+
+	lastUsed atomic.Pointer[age.X25519Identity] // it has decrypted the latest message
 
 	mu          sync.Mutex
 	sets        map[setID]*set
@@ -146,8 +151,7 @@ func newDevice(user string, s server, cfg Config) (*Device, error) {
 // Close stops the device's background work. It doesn't close the client.
 func (d *Device) Close() { d.stop() }
 
-// Forget closes the device, and deletes its keys and records. Call it when the user signs out. The device stays in
-// their list until another one revokes it.
+// Forget closes the device, and deletes its keys and records. Call it when the user signs out, after Retire.
 func (d *Device) Forget() error {
 	d.Close()
 	return d.store.destroy()
@@ -227,6 +231,8 @@ func (s self) state() State {
 		return Unapproved
 	case s.Root != current.Root:
 		return Revoked
+	case current.retired[s.id()] && !current.isRevoked(s.id()): // its keys should have been deleted
+		return Unapproved
 	default:
 		return current.stateOf(s.id())
 	}
@@ -305,15 +311,14 @@ func (d *Device) unwrap(s self) unwrapped {
 		return unwrapped{}
 	}
 	var device string
-	var openers keyring
 	if s.keyPair != nil {
-		device, openers = s.id(), keyring{s.identity}
+		device = s.id()
 	}
 	d.mu.Lock()
 	u := d.unwrapped
 	d.mu.Unlock()
 	if u.root != s.account[0] || u.device != device {
-		u = unwrapped{root: s.account[0], device: device, keyring: s.account.readable(openers...)}
+		u = unwrapped{root: s.account[0], device: device, keyring: s.account.readable(s.keyPair)}
 		d.mu.Lock()
 		d.unwrapped = u
 		d.mu.Unlock()

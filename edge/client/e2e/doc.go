@@ -10,16 +10,17 @@
 //     accepted. A time that a thief has chosen never hides a message. An [*Error] says what to do.
 //   - A user's keys are trusted on first use, also the device's own user's. After they change, sending fails until
 //     AcceptKey is called.
-//   - A revoke or a removal keeps only the devices and members that Devices or Members has shown.
+//   - A revoke or a removal keeps only the devices and members that its plan, Devices or Members has shown. Sending
+//     vouches for nobody: whoever came in through a removed member or a replaced key is pending until Admit.
 //   - A device keeps every identity that it has had, and gives its history only to a root key that the user confirms.
 //   - A device never forgets a record. It uploads those of its user and its rooms again if the server loses them.
 //   - Sealing a draft with the same key again returns the same ciphertext for a week, also after a restart.
 //
 // # Structure
 //
-// record.go, secrets.go, account.go, root.go, generation.go, room.go and message.go are the protocol, and do no I/O.
-// sets.go keeps the records in step with the server, trust.go has what a device has decided about root keys, and
-// store.go keeps both on disk. The other files are the API.
+// record.go, secrets.go, account.go, root.go, generation.go, room.go, doubt.go and message.go are the protocol, and do
+// no I/O. sets.go keeps the records in step with the server, trust.go has what a device has decided about root keys,
+// and store.go keeps both on disk. The other files are the API.
 //
 // # Edge cases and reasons
 //

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // State says whether a device can take part in encrypted conversations.
@@ -30,6 +31,9 @@ type DeviceInfo struct {
 	Added            time.Time // by the device's own clock
 	VerificationCode string    // 30 digits in groups of five
 	ApprovedBy       string    // a device's ID; "" for the first device, a recovered one, or one that isn't approved
+	// SignedOut marks an approved device that has called Retire. It gets no new keys. A thief can claim that too, so
+	// revoke it if the user doesn't recognize it.
+	SignedOut bool
 	// KeyChanged is set by Status if the user's key was reset elsewhere, which anyone with their sign-in token can do.
 	// Ask whether it was them. If so, call AcceptKey once they have compared Person.Fingerprint with the device where
 	// they did it, or Recover with the new code. If not, sign them out everywhere and call Reset. A revoked device
@@ -44,7 +48,8 @@ func (d *Device) Status(ctx context.Context) (DeviceInfo, error) {
 		return DeviceInfo{}, err
 	}
 	var info DeviceInfo
-	if r := s.account.current(); s.keyPair != nil && r != nil && s.Root == r.Root && r.requests[s.id()] != nil {
+	r := s.account.current()
+	if s.keyPair != nil && r != nil && s.Root == r.Root && r.requests[s.id()] != nil && s.state() != Unapproved {
 		info = r.describe(s.id())
 	}
 	info.State, info.KeyChanged = s.state(), s.mustAsk()
@@ -75,7 +80,7 @@ func (d *Device) Devices(ctx context.Context) (devices []DeviceInfo, err error) 
 
 func (r *root) describe(device string) DeviceInfo {
 	info := DeviceInfo{ID: device, State: r.stateOf(device), VerificationCode: verificationCode(r.principal, device)}
-	info.ApprovedBy = r.approver(device)
+	info.ApprovedBy, info.SignedOut = r.approver(device), info.State == Ready && r.retired[device]
 	if request := r.requests[device]; request != nil {
 		info.Name, info.Added = request.Name, time.UnixMilli(request.TS)
 	}
@@ -96,8 +101,9 @@ func (d *Device) SetUp(ctx context.Context) (recoveryCode string, err error) {
 }
 
 // Reset replaces the user's keys, and returns a new recovery code. All other devices lose their approval, other users
-// are warned, and a member of each room must admit the user again. Only the messages that this device can read now
-// stay readable, until Recover is given an earlier code. It works in every state.
+// are warned, and a member of each room must admit the user again. An approved device keeps the rooms in which the user
+// is alone. Only the messages that this device can read now stay readable, until Recover is given an earlier code. It
+// works in every state.
 func (d *Device) Reset(ctx context.Context) (recoveryCode string, err error) {
 	s, err := d.look(ctx, always)
 	if err != nil {
@@ -111,12 +117,8 @@ func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	rootKeys, key, code := newRootAt(old.account.next(), d.user, ts)
 	device := newKeyPair(key.principal)
 	records := []*record{key, d.request(device), rootKeys.record(typeApprove, ts, record{Device: device.id()})}
-	history := old.account.entered("").readable()
-	if old.keyPair != nil {
-		history = old.account.entered(old.Root).readable(old.identity)
-	}
 	// One generation always fits. If the history needs more, healing adds them.
-	history = old.account.recorded(history)
+	history := old.account.readable(old.keyPair)
 	history = history[:min(len(history), maxWrapped)]
 	records = append(records, evaluateRoot(key, records, true).wrap(device.signer, ts, history)...)
 	// The key is confirmed first, so that the device recognizes it as soon as the server announces it.
@@ -130,7 +132,54 @@ func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	if _, err := d.save(key.set(), records, key.Root); err != nil {
 		return "", err
 	}
-	return code, d.adopt(device, old.keyPair)
+	handover := d.handOver(ctx, old, key.principal)
+	if err := d.adopt(device, old.keyPair); err != nil {
+		return code, err
+	}
+	for _, r := range handover {
+		_ = d.uploadNew(ctx, []*record{r}) // the next fetch tries again
+	}
+	return code, nil
+}
+
+// handOver stores and returns the records with which a device admits its user's new root key to the rooms where nobody
+// else could. It skips a room that fails, because the user must get their new recovery code.
+func (d *Device) handOver(ctx context.Context, old self, successor principal) (records []*record) {
+	if old.keyPair == nil || old.account.find(old.Root) == nil || !old.account.find(old.Root).isActive(old.id()) {
+		return nil
+	}
+	for _, conv := range d.rooms(ctx) {
+		v, err := d.load(ctx, always, conv)
+		if err != nil || !v.isMember(old.principal) || v.room.hasOthers(d.user) {
+			continue
+		}
+		fields := v.room.addition(conv.String(), v.room.members[old.principal], []principal{successor})
+		add := old.record(typeAdd, d.ts(), fields)
+		for _, r := range []*record{old.record(typeReceipt, d.ts(), record{IDs: []string{add.id}}), add} {
+			if _, err := d.save(r.set(), []*record{r}); err == nil {
+				records = append(records, r)
+			}
+		}
+	}
+	return records
+}
+
+// rooms returns the user's encrypted rooms, as far as the server lists them.
+func (d *Device) rooms(ctx context.Context) (rooms []event.Conv) {
+	for request := (wire.List{Limit: 200, Partial: true}); ; {
+		page, err := d.server.List(ctx, request)
+		if err != nil {
+			return rooms
+		}
+		for _, info := range page.Conversations {
+			if request.After = info.ID; info.ID.IsEncrypted() && !info.ID.IsEncryptedDirect() {
+				rooms = append(rooms, info.ID)
+			}
+		}
+		if !page.More || len(page.Conversations) == 0 {
+			return rooms
+		}
+	}
 }
 
 func (d *Device) request(device *keyPair) *record {
@@ -175,7 +224,7 @@ func (d *Device) RequestApproval(ctx context.Context) (code string, err error) {
 // enroll gives s new keys under the current root key, unless it has usable ones. It returns their request.
 func (d *Device) enroll(s *self) (*record, error) {
 	r := s.account.current()
-	if s.keyPair != nil && r.requests[s.id()] != nil && s.state() != Revoked {
+	if s.keyPair != nil && r.requests[s.id()] != nil && (s.state() == Waiting || s.state() == Ready) {
 		return r.requests[s.id()], nil
 	}
 	former := s.keyPair
@@ -217,7 +266,7 @@ func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
 	if err != nil {
 		return err
 	}
-	approve := rootKeys.record(typeApprove, d.ts(), record{Device: s.id()})
+	approve := s.account.current().signOnce(rootKeys.signer, typeApprove, d.ts(), record{Device: s.id()})
 	return d.change(ctx, s, []*record{request, approve}, rootKeys.identity)
 }
 
@@ -257,50 +306,6 @@ func (d *Device) Approve(ctx context.Context, code string) error {
 		}
 	}
 	return fail(CodeWrongVerificationCode)
-}
-
-// Revoke removes another device for good, or rejects its request. It doesn't sign the device out of the server.
-//
-// The devices that it has approved stay approved if the latest result of Devices showed them so. Without such a result,
-// those stay that this device already knew of.
-func (d *Device) Revoke(ctx context.Context, id string) error {
-	shown, err := d.devicesShown()
-	if err != nil {
-		return err
-	}
-	s, err := d.look(ctx, always) // nothing is healed first, since the device to revoke can make that fail
-	if err != nil {
-		return err
-	}
-	r := s.account.current()
-	switch {
-	case s.state() != Ready:
-		return fail(CodeNotReady)
-	case id == s.id() || id == r.Root || r.stateOf(id) == Unapproved:
-		return fail(CodeNoSuchDevice)
-	}
-	// This device may have been approved since the list was shown, or since it last heard from the server.
-	isShown := func(device string) bool { return shown[device] || device == s.id() }
-	var revokes []*record
-	for _, fields := range r.revocations(id, isShown) {
-		revokes = append(revokes, s.record(typeRevoke, d.ts(), fields))
-	}
-	return d.change(ctx, s, revokes)
-}
-
-// devicesShown returns the devices whose approvals a revoke may keep.
-func (d *Device) devicesShown() (map[string]bool, error) {
-	d.mu.Lock()
-	shown := d.shownDevices
-	d.mu.Unlock()
-	if shown != nil {
-		return shown, nil
-	}
-	s, err := d.recall()
-	if err != nil || s.account.current() == nil {
-		return nil, err
-	}
-	return s.account.current().settled(), nil
 }
 
 // change publishes records of the user together with the generations that they call for.

@@ -87,7 +87,7 @@ var sentences = map[string]string{
 		"Ask them to set up encryption, or to go online if they already have.",
 	CodeFormerRecoveryCode: "That code belongs to your earlier keys. " +
 		"It has unlocked your older messages on this device. Approve the device, or enter your new code, to send.",
-	CodeSetFull: "Your key storage is full, so someone else may be using your account. " +
+	CodeSetFull: "Your key storage is full. This can happen after many sign-ins, or if someone else uses your account. " +
 		"Sign out everywhere, and try again.",
 	CodeNotSetUp:              "You haven't set up encryption yet. Set it up on this device first.",
 	CodeNotAdmitted:           "You haven't been admitted to this encrypted room yet. Ask a member to admit you.",
@@ -103,6 +103,9 @@ var sentences = map[string]string{
 // unconfirmedCode is the sentence for the recovery code of a current root key that the device has left.
 const unconfirmedCode = "That code belongs to other keys than this device last used. " +
 	"Compare your fingerprint with the device where you set them up, confirm that they're yours, and enter it again."
+
+// nobodyCanAdmit is the sentence for a room in which the server lists none of the members.
+const nobodyCanAdmit = "Nobody is left in this encrypted room who can admit you. Create a new room instead."
 
 // Error is a failure of encryption. Errors of the server and the network are returned as the client reports them.
 type Error struct {

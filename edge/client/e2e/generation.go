@@ -52,7 +52,7 @@ func (k keyring) unwrap(generations []*record, openers ...identity) keyring {
 	for _, id := range k {
 		found[id.Recipient().String()] = id
 	}
-	wasTried := map[*record]bool{}
+	wasTried, wasParsed := map[*record]bool{}, map[string]bool{}
 	settle(generations, func(g *record) bool {
 		var with []identity
 		if own := found[g.Recipient]; own != nil {
@@ -67,7 +67,11 @@ func (k keyring) unwrap(generations []*record, openers ...identity) keyring {
 		if err != nil || json.Unmarshal(plain, &w) != nil || !slices.Equal(w.After, g.After) {
 			return false
 		}
-		for _, secret := range w.Identities {
+		for _, secret := range w.Identities[:min(len(w.Identities), 1+maxWrapped)] {
+			if wasParsed[secret] { // parsing derives the recipient, which is as costly as decrypting
+				continue
+			}
+			wasParsed[secret] = true
 			if id, err := age.ParseX25519Identity(secret); err == nil && found[id.Recipient().String()] == nil {
 				found[id.Recipient().String()] = id
 				k = append(k, id)
@@ -102,14 +106,22 @@ func (a account) openers(more ...identity) keyring {
 	return all
 }
 
-// readable returns the identities with which a device reads.
-func (a account) readable(openers ...identity) keyring {
+// readable returns the identities with which a device reads, in the order in which to try them. keys may be nil.
+func (a account) readable(keys *keyPair) keyring {
+	if keys == nil {
+		return a.recorded(a.entered("").unwrap())
+	}
+	return a.recorded(a.entered(keys.Root).unwrap(keys.identity))
+}
+
+// unwrap returns all that the device's identities lead to under some root keys.
+func (a account) unwrap(openers ...identity) keyring {
 	all := a.generations(func(r *root) []*record { return r.generations })
 	return keyring(nil).unwrap(all, a.openers(openers...)...)
 }
 
 // entered returns a root key, and the others under which the device has had an identity. Only their generations are
-// passed on: anyone can add a root key with generations for the device, as many as would never fit in the set.
+// opened: anyone with the user's token can add a root key with any number of generations for the device.
 func (a account) entered(key string) account {
 	return slices.DeleteFunc(slices.Clone(a), func(r *root) bool { return r.Root != key && len(r.identities) == 0 })
 }
@@ -124,18 +136,40 @@ func (a account) held(openers ...identity) keyring {
 	return a.recorded(keyring(nil).unwrap(from.generations((*root).shareable), from.openers(openers...)...))
 }
 
-// recorded returns the identities that belong to a generation. A stolen device can wrap any number of others.
-func (a account) recorded(k keyring) keyring {
-	recipients := map[string]bool{}
-	for _, r := range a {
-		for _, g := range r.generations {
-			recipients[g.Recipient] = true
+// recorded returns the identities that belong to a generation, the newest first and those of revoked devices last. A
+// stolen device can wrap any number of others.
+func (a account) recorded(k keyring) (ordered keyring) {
+	rest := map[string]identity{}
+	for _, id := range k {
+		rest[id.Recipient().String()] = id
+	}
+	for _, isActive := range []bool{true, false} {
+		for _, r := range slices.Backward(a) {
+			for _, g := range r.generations {
+				if id := rest[g.Recipient]; id != nil && r.isActive(g.By) == isActive {
+					ordered = append(ordered, id)
+					delete(rest, g.Recipient)
+				}
+			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(k), func(id identity) bool { return !recipients[id.Recipient().String()] })
+	return ordered
 }
 
-// heal returns new generations, unless the best one gives every active device all that is held. This one rule covers
+// missing returns the signed-in devices that no usable generation with a recipient is for.
+func (r *root) missing(recipient string) []string {
+	has := map[string]bool{}
+	for _, g := range r.generations {
+		if g.Recipient == recipient && r.isUsable(g) {
+			for _, device := range g.For {
+				has[device] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(r.signedIn(), func(device string) bool { return has[device] })
+}
+
+// heal returns new generations, unless the best one gives every signed-in device all that is held. This one rule covers
 // approvals, revokes, and forks after a partition.
 func (r *root) heal(device signer, ts int64, held keyring) []*record {
 	shareable := r.shareable()
@@ -153,12 +187,15 @@ func (r *root) heal(device signer, ts int64, held keyring) []*record {
 		link := keyring{held.find(base.Recipient)}
 		earlier = slices.Concat(link, held.without(link.unwrap(shareable)))
 	}
-	active := r.devices(Ready)
 	isForAll := func(g *record) bool {
-		return r.isUsable(g) && containsAll(g.For, active) && held.find(g.Recipient) != nil
+		return r.isUsable(g) && held.find(g.Recipient) != nil && len(r.missing(g.Recipient)) == 0
 	}
 	switch {
-	case base != nil && base == r.best && len(earlier) == 1 && isForAll(base):
+	case base != nil && base == r.best && len(earlier) == 1:
+		// A new device gets the history anyway, so it needs no new identity, and the others need no new copy.
+		if missing := r.missing(base.Recipient); len(missing) > 0 {
+			return []*record{r.generation(device, ts, base.N, missing, earlier)}
+		}
 		return nil
 	case r.best != nil && r.best.N == event.MaxSeq && slices.ContainsFunc(shareable, isForAll):
 		return nil // no generation is sure to beat the best one, so trying would never end
@@ -177,26 +214,30 @@ func (r *root) lastNumber() (n int64) {
 	return n
 }
 
-// wrap returns as many generations as it takes to give the active devices the earlier identities. Each one leads to
+// wrap returns as many generations as it takes to give the signed-in devices the earlier identities. Each one leads to
 // the one before it.
 func (r *root) wrap(device signer, ts int64, earlier keyring) (generations []*record) {
-	g := record{N: r.lastNumber(), After: idsOf(r.revokes), For: r.devices(Ready)}
-	recipients := []string{r.Recovery}
-	for _, d := range g.For {
-		recipients = append(recipients, r.requests[d].Recipient)
-	}
-	for {
-		own, count := newIdentity(), min(len(earlier), maxWrapped)
-		w := wrapping{After: g.After, Identities: []string{own.String()}}
-		for _, id := range earlier[:count] {
-			w.Identities = append(w.Identities, id.String())
-		}
-		g.N, g.Recipient = min(g.N+1, event.MaxSeq), own.Recipient().String()
-		g.Wrapped = encrypt(marshal(w), append([]string{g.Recipient}, recipients...)...)
-		generations = append(generations, device.record(typeGeneration, ts, g))
+	for n := r.lastNumber(); ; {
+		own, count := keyring{newIdentity()}, min(len(earlier), maxWrapped)
+		n = min(n+1, event.MaxSeq)
+		generations = append(generations, r.generation(device, ts, n, r.signedIn(), append(own, earlier[:count]...)))
 		if count == len(earlier) {
 			return generations
 		}
-		earlier = append(keyring{own}, earlier[count:]...)
+		earlier = append(own, earlier[count:]...)
 	}
+}
+
+// generation returns the record that gives identities to some devices. The first identity is the generation's own.
+func (r *root) generation(by signer, ts, n int64, devices []string, identities keyring) *record {
+	g := record{N: n, Recipient: identities[0].Recipient().String(), After: idsOf(r.revokes), For: devices}
+	recipients, w := []string{g.Recipient, r.Recovery}, wrapping{After: g.After}
+	for _, device := range devices {
+		recipients = append(recipients, r.requests[device].Recipient)
+	}
+	for _, id := range identities {
+		w.Identities = append(w.Identities, id.String())
+	}
+	g.Wrapped = encrypt(marshal(w), recipients...)
+	return by.record(typeGeneration, ts, g)
 }

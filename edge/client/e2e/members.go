@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ type MemberState string
 // The states of a member. Only the first gets new messages.
 const (
 	MemberAdmitted     MemberState = "member"
-	MemberPending      MemberState = "pending"       // no member has signed their addition: see Admit
+	MemberPending      MemberState = "pending"       // nobody, or only someone who is gone, has added them: see Admit
 	MemberNoKeys       MemberState = "no_keys"       // they haven't set up encryption; afterward they are pending
 	MemberKeyChanged   MemberState = "key_changed"   // nobody gets messages from this device until AcceptKey is called
 	MemberNoGeneration MemberState = "no_generation" // one of their devices must go online to renew their key
@@ -28,6 +29,7 @@ type Member struct {
 	User  string
 	State MemberState
 	// AddedBy is the user who has signed their addition to a room, or "" if none has. The creator adds themselves.
+	// A pending member has it if that user, or one who led to them, has since been removed or has reset their keys.
 	AddedBy string
 }
 
@@ -101,39 +103,41 @@ func (d *Device) principals(accounts map[string]account, users []string) (found 
 // Members returns the users whom the server lists in a conversation, sorted by name. Show the result before calling
 // Remove, Ban or Leave, which rely on it.
 func (d *Device) Members(ctx context.Context, conv event.Conv) (members []Member, err error) {
-	v, listed, err := d.survey(ctx, conv)
+	v, err := d.survey(ctx, conv)
 	if err != nil {
 		return nil, err
 	}
-	for _, user := range listed {
-		members = append(members, Member{User: user, State: v.stateOf(user), AddedBy: v.adder(user)})
+	for _, user := range v.listed {
+		members = append(members, v.describe(user))
 	}
-	seen := v.show(listed)
+	seen := v.show()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.shownMembers[conv] = seen
 	return members, nil
 }
 
-// survey returns the latest view of a conversation, and the users whom the server lists.
-func (d *Device) survey(ctx context.Context, conv event.Conv) (*view, []string, error) {
+// survey returns the latest view of a conversation, with the users whom the server lists.
+func (d *Device) survey(ctx context.Context, conv event.Conv) (*view, error) {
 	if !conv.IsEncrypted() {
-		return nil, nil, fail(CodeNotEncrypted)
+		return nil, fail(CodeNotEncrypted)
 	}
 	// A user is listed before their addition is signed. In the other order, they could seem to have left.
 	records, err := d.roomRecords(ctx, always, conv)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	listed, err := d.listed(ctx, conv)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	v, err := d.evaluate(ctx, always, conv, records, listed)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return v, listed, nil
+	v.listed = listed
+	v.weigh()
+	return v, nil
 }
 
 // listed returns this user and the other members according to the server, sorted.
@@ -174,36 +178,31 @@ func (d *Device) listed(ctx context.Context, conv event.Conv) ([]string, error) 
 type roster struct {
 	*view
 	device signer
-	listed []string
 }
 
-// enter returns the roster of a conversation. It signs the removal of members whom the server has removed, and of
-// keys that were reset, so that neither can add readers or return without being admitted.
+// enter returns the roster of a conversation.
 func (d *Device) enter(ctx context.Context, conv event.Conv) (*roster, error) {
-	v, listed, err := d.survey(ctx, conv)
+	v, err := d.survey(ctx, conv)
 	if err != nil {
 		return nil, err
 	}
 	s, err := d.heal(ctx, v.accounts[d.user])
+	canAdmit := func(user string) bool {
+		current := v.accounts[user].current()
+		return current != nil && v.isMember(current.principal)
+	}
 	switch {
 	case err != nil:
 		return nil, err
 	case s.state() != Ready:
 		return nil, fail(CodeNotReady)
+	case !v.isMember(s.principal) && len(v.room.additions) > 0 && !slices.ContainsFunc(v.listed, canAdmit):
+		return nil, &Error{Code: CodeNotAdmitted, sentence: nobodyCanAdmit}
 	case !v.isMember(s.principal):
 		return nil, fail(CodeNotAdmitted)
 	}
 	v.accounts[d.user] = s.account
-	return &roster{v, s.signer, listed}, d.signRemovals(ctx, v, s.signer, v.show(listed), func(p principal) bool {
-		if !v.isMember(p) {
-			return false
-		}
-		if !slices.Contains(listed, p.User) {
-			return d.now().Sub(time.UnixMilli(v.room.members[p].TS)).Abs() > replicationGrace
-		}
-		a := v.accounts[p.User]
-		return a.find(p.Root) != nil && a.current() != nil && a.current().Root != p.Root && !a.hasChanged()
-	})
+	return &roster{v, s.signer}, nil
 }
 
 // Add adds users to a room, and admits those who have keys. They read what is sent from then on.
@@ -222,6 +221,9 @@ func (d *Device) Add(ctx context.Context, conv event.Conv, users ...string) erro
 
 // Admit signs the addition of pending members, such as those who have joined by invitation. Call it only when the user
 // decides to: the server can list anybody. If some have no keys, it admits the others and fails with CodeNoKeys.
+//
+// It also signs the removal of members whom the server has removed, and of keys that were reset. Of the members who are
+// pending because of those, only the named ones stay.
 func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) error {
 	r, err := d.enter(ctx, conv)
 	if err != nil {
@@ -240,13 +242,21 @@ func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) er
 	if err != nil {
 		return err
 	}
-	if members = slices.DeleteFunc(members, r.isMember); len(members) > 0 {
-		add := r.device.record(typeAdd, d.ts(), r.room.addition(conv.String(), r.device.principal, members))
+	seen := r.show()
+	seen.admitted = append(seen.admitted, members...)
+	removals, _ := seen.plan(conv.String(), d.overdue(r.view))
+	if err := d.apply(ctx, r, d.signRemovals(r.device, removals...)); err != nil {
+		return err
+	}
+	d.noteAdmission(conv, shown{seen.additions, members}.vouchedFor(), members)
+	if members = slices.DeleteFunc(members, r.isSure); len(members) > 0 {
+		via := cmp.Or(r.sure[r.device.principal], r.room.members[r.device.principal])
+		add := r.device.record(typeAdd, d.ts(), r.room.addition(conv.String(), via, members))
 		// The receipt lets another device keep the addition when it revokes this one.
 		if err := d.publish(ctx, r.device.record(typeReceipt, d.ts(), record{IDs: []string{add.id}})); err != nil {
 			return err
 		}
-		d.noteAdmission(conv, add)
+		d.noteAdmission(conv, []*record{add}, nil)
 		if err := d.publish(ctx, add); err != nil {
 			return err
 		}

@@ -50,7 +50,7 @@ func isSealed(e *event.Event) bool {
 
 // unseal decrypts an event, and checks that it is what some key has signed. referenced is the message that e.Ref names,
 // or zero if that isn't known. The caller must check whose key it is.
-func unseal(e *event.Event, keys keyring, referenced target) (*content, error) {
+func unseal(e *event.Event, keys []age.Identity, referenced target) (*content, error) {
 	if e.Text != "" || len(e.Data) == 0 {
 		return nil, fail(CodePlainText)
 	}
@@ -97,6 +97,9 @@ type view struct {
 	conv     event.Conv
 	accounts map[string]account // of this user, the signers of the room's records, and others as needed
 	room     *room              // nil in a direct conversation
+	// Only a survey has the rest.
+	listed []string              // the users whom the server lists, sorted
+	sure   map[principal]*record // the room's members who aren't in doubt, with the addition that says so
 }
 
 // isParty reports whether a user is one of the two in a direct conversation. Its ID says who they are.
@@ -130,7 +133,7 @@ func (v *view) stateOf(user string) MemberState {
 		return MemberNoKeys
 	case a.hasChanged() && user != v.self:
 		return MemberKeyChanged
-	case !v.isMember(current.principal):
+	case !v.isSure(current.principal):
 		return MemberPending
 	case current.best == nil:
 		return MemberNoGeneration
@@ -138,26 +141,11 @@ func (v *view) stateOf(user string) MemberState {
 	return MemberAdmitted
 }
 
-// adder returns who has signed the addition of a user under their current root key, or "".
-func (v *view) adder(user string) string {
-	current := v.accounts[user].current()
-	if v.room == nil || current == nil || !v.isMember(current.principal) {
-		return ""
+// describe returns a user whom the server lists.
+func (v *view) describe(user string) Member {
+	m := Member{User: user, State: v.stateOf(user)}
+	if current := v.accounts[user].current(); v.room != nil && current != nil && v.isMember(current.principal) {
+		m.AddedBy = cmp.Or(v.sure[current.principal], v.room.members[current.principal]).User
 	}
-	return v.room.members[current.principal].User
-}
-
-// show returns what a user sees of a room in which the server lists some users.
-func (v *view) show(listed []string) (seen shown) {
-	if v.room == nil {
-		return seen
-	}
-	seen.additions = v.room.additions
-	for _, user := range listed {
-		// Any other root key may be made up, even the current one.
-		if r := v.accounts[user].last(func(r *root) bool { return r.isPinned }); r != nil && v.isMember(r.principal) {
-			seen.admitted = append(seen.admitted, r.principal)
-		}
-	}
-	return seen
+	return m
 }

@@ -3,7 +3,10 @@ package e2e
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
+
+	"filippo.io/age"
 
 	"github.com/parley-chat/parley/region/event"
 )
@@ -75,7 +78,7 @@ func (d *Device) open(ctx context.Context, when freshness, e *event.Event, isSum
 		return nil, err
 	}
 	referenced := d.referenced(e)
-	c, err := unseal(e, d.unwrap(self{keys, v.accounts[d.user]}).keyring, referenced)
+	c, err := unseal(e, d.candidates(self{keys, v.accounts[d.user]}), referenced)
 	if err != nil {
 		return nil, err
 	}
@@ -102,6 +105,34 @@ func (d *Device) open(ctx context.Context, when freshness, e *event.Event, isSum
 		return nil, failure
 	}
 	return m, nil
+}
+
+// candidates returns the identities to try on a message. Neighbors in a history mostly have the same one.
+func (d *Device) candidates(s self) (all []age.Identity) {
+	last := d.lastUsed.Load()
+	for _, id := range d.unwrap(s).keyring {
+		if id == last {
+			all = slices.Insert(all, 0, age.Identity(candidate{id, d}))
+		} else {
+			all = append(all, candidate{id, d})
+		}
+	}
+	return all
+}
+
+// candidate is an identity that tells its device when it has decrypted a message.
+type candidate struct {
+	id     identity
+	device *Device
+}
+
+// Unwrap implements age.Identity.
+func (c candidate) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
+	key, err := c.id.Unwrap(stanzas)
+	if err == nil {
+		c.device.lastUsed.Store(c.id)
+	}
+	return key, err
 }
 
 // message returns e with the content c. It applies the limits that the server enforces for plain events.

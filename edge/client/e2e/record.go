@@ -23,6 +23,7 @@ const (
 	typeRequest    = "request"
 	typeApprove    = "approve"
 	typeRevoke     = "revoke"
+	typeRetire     = "retire"
 	typeGeneration = "generation"
 	typeReceipt    = "receipt"
 	typeCreate     = "create"
@@ -34,7 +35,7 @@ const (
 
 const (
 	maxDeviceName = 128 // in bytes
-	maxKeeps      = 900 // IDs in a record, so that a removal always fits
+	maxKeeps      = 900 // IDs and devices in a record, so that a removal always fits
 )
 
 // principal is a user under one of their root keys.
@@ -67,6 +68,7 @@ type record struct {
 	Recipient string      `json:"recipient,omitempty"`
 	Name      string      `json:"name,omitempty"`
 	Device    string      `json:"device,omitempty"`
+	Also      []string    `json:"also,omitempty"`
 	Keeps     []string    `json:"keeps,omitempty"`
 	Receipts  int64       `json:"receipts,omitempty"`
 	After     []string    `json:"after,omitempty"`
@@ -97,10 +99,11 @@ func parseRecord(jws string) *record {
 	case typeRequest:
 		ok = isRecipient(r.Recipient) && len(r.Name) <= maxDeviceName
 	case typeApprove, typeRevoke:
-		ok = publicKey(r.Device) != nil && r.Device != r.Root
+		isNoDevice := func(id string) bool { return publicKey(id) == nil || id == r.Root }
+		ok = !isNoDevice(r.Device) && (r.Type == typeApprove || !slices.ContainsFunc(r.Also, isNoDevice))
 	case typeGeneration:
 		ok = isRecipient(r.Recipient)
-	case typeReceipt:
+	case typeReceipt, typeRetire:
 	case typeCreate, typeAdd:
 		ok = !slices.ContainsFunc(r.Members, func(p principal) bool { return !p.isValid() })
 	case typeRemove:

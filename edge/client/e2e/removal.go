@@ -1,88 +1,80 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Remove removes a user from a room, if the server lets this user do that. They get no later message.
-//
-// The members whom they have added stay if the latest result of Members had them, under the key that this device had
-// accepted. Without such a result, the list is fetched first. The others become pending.
-func (d *Device) Remove(ctx context.Context, conv event.Conv, user string) error {
-	if user == d.user {
-		return d.Leave(ctx, conv)
+// Removal is a plan to take a user out of a room. Show Stays, and call Remove or Ban once the user has confirmed it.
+// Nothing that has happened since the plan was made lets anyone else stay.
+type Removal struct {
+	// Stays are those who are members through the user, and remain members. Anyone else whom the user has added becomes
+	// pending.
+	Stays []Member
+
+	device   *Device
+	conv     event.Conv
+	user     string
+	seen     shown
+	removals []record // unsigned
+}
+
+// PlanRemoval prepares the removal of a user from a room, and changes nothing.
+func (d *Device) PlanRemoval(ctx context.Context, conv event.Conv, user string) (*Removal, error) {
+	v, err := d.survey(ctx, conv)
+	if err != nil {
+		return nil, err
 	}
-	return d.expel(ctx, conv, user, func() error { return d.server.Remove(ctx, conv, user) })
+	plan, stays := d.planRemoval(conv, user, v.show())
+	for _, p := range stays {
+		plan.Stays = append(plan.Stays, v.describe(p.User))
+	}
+	return plan, nil
+}
+
+func (d *Device) planRemoval(conv event.Conv, user string, seen shown) (plan *Removal, stays []principal) {
+	var out []principal
+	for _, addition := range seen.additions {
+		out = append(out, addition.added()...)
+	}
+	out = slices.DeleteFunc(out, func(p principal) bool { return p.User != user })
+	plan = &Removal{device: d, conv: conv, user: user, seen: seen}
+	plan.removals, stays = seen.plan(conv.String(), out)
+	return plan, stays
+}
+
+// Remove removes the user, if the server lets this user do that. For the device's own user, it leaves the room.
+func (p *Removal) Remove(ctx context.Context) error {
+	if p.user == p.device.user { // only members can upload records
+		if err := p.sign(ctx); err != nil {
+			return err
+		}
+		return p.device.server.Remove(ctx, p.conv, p.user)
+	}
+	if err := p.device.server.Remove(ctx, p.conv, p.user); err != nil {
+		return err
+	}
+	return p.sign(ctx)
 }
 
 // Ban is Remove, and also keeps the user from returning.
-func (d *Device) Ban(ctx context.Context, conv event.Conv, user string) error {
-	return d.expel(ctx, conv, user, func() error { return d.server.Ban(ctx, conv, user) })
-}
-
-// expel signs the removal of a user once the server has agreed to it. The request tells the server what is coming, so
-// nothing that appears afterward is kept.
-func (d *Device) expel(ctx context.Context, conv event.Conv, user string, request func() error) error {
-	seen, err := d.membersShown(ctx, conv)
-	if err != nil {
+func (p *Removal) Ban(ctx context.Context) error {
+	if err := p.device.server.Ban(ctx, p.conv, p.user); err != nil {
 		return err
 	}
-	if err := request(); err != nil {
-		return err
-	}
-	return d.signRemoval(ctx, conv, user, seen)
+	return p.sign(ctx)
 }
 
-// Leave leaves a room, or closes a direct conversation.
-func (d *Device) Leave(ctx context.Context, conv event.Conv) error {
-	seen, err := d.membersShown(ctx, conv)
-	if err != nil {
-		return err
-	}
-	if err := d.signRemoval(ctx, conv, d.user, seen); err != nil {
-		return err
-	}
-	return d.server.Remove(ctx, conv, d.user)
-}
-
-// membersShown returns what Members last returned for a room, or else what it would return now.
-func (d *Device) membersShown(ctx context.Context, conv event.Conv) (shown, error) {
-	d.mu.Lock()
-	seen, ok := d.shownMembers[conv]
-	d.mu.Unlock()
-	if ok || conv.IsEncryptedDirect() {
-		return seen, nil
-	}
-	v, listed, err := d.survey(ctx, conv)
-	switch {
-	case errors.Is(err, &wire.Error{Code: wire.CodeNotFound}): // this user isn't in the room
-		return shown{}, nil
-	case err != nil:
-		return shown{}, err
-	}
-	return v.show(listed), nil
-}
-
-// noteAdmission counts an addition that the user has asked for as shown.
-func (d *Device) noteAdmission(conv event.Conv, add *record) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if seen, ok := d.shownMembers[conv]; ok {
-		seen.additions = append(slices.Clip(seen.additions), add)
-		seen.admitted = slices.Concat(seen.admitted, add.Members)
-		d.shownMembers[conv] = seen
-	}
-}
-
-// signRemoval publishes the removal of a user, even if they have signed it themselves. If this device can't sign it,
-// the next member to send does.
-func (d *Device) signRemoval(ctx context.Context, conv event.Conv, user string, seen shown) error {
-	v, err := d.load(ctx, always, conv)
+// sign publishes the plan, even if the user has signed their own removal. If this device can't sign, the user is gone.
+func (p *Removal) sign(ctx context.Context) error {
+	d := p.device
+	v, err := d.load(ctx, always, p.conv)
 	if err != nil {
 		return err
 	}
@@ -91,24 +83,125 @@ func (d *Device) signRemoval(ctx context.Context, conv event.Conv, user string, 
 	if err != nil || s.state() != Ready || v.room == nil || !v.room.ever[s.principal] {
 		return err
 	}
-	return d.signRemovals(ctx, v, s.signer, seen, func(p principal) bool { return p.User == user })
+	// Since the plan was made, the user may have got another root key in, and an accomplice may have left.
+	hasLeft := func(other principal) bool { return other != s.principal && !v.isMember(other) }
+	more, _ := p.seen.without(hasLeft).plan(p.conv.String(), v.room.principalsOf(p.user))
+	more = slices.DeleteFunc(more, func(r record) bool {
+		return slices.ContainsFunc(p.removals, func(planned record) bool { return planned.Member == r.Member })
+	})
+	return d.publish(ctx, d.signRemovals(s.signer, slices.Concat(p.removals, more)...)...)
 }
 
-// signRemovals publishes the removal of the present and former members of a room for whom isGone is true.
-func (d *Device) signRemovals(ctx context.Context, v *view, by signer, seen shown, isGone func(principal) bool) error {
+// Remove removes a user from a room, if the server lets this user do that. They get no later message.
+//
+// The members whom they have added stay if the latest result of Members had them as admitted, under the key that this
+// device had accepted. Without such a result, the list is fetched first. The others become pending. To ask the user
+// first, call PlanRemoval instead.
+func (d *Device) Remove(ctx context.Context, conv event.Conv, user string) error {
+	plan, err := d.planAsShown(ctx, conv, user)
+	if err != nil {
+		return err
+	}
+	return plan.Remove(ctx)
+}
+
+// Ban is Remove, and also keeps the user from returning.
+func (d *Device) Ban(ctx context.Context, conv event.Conv, user string) error {
+	plan, err := d.planAsShown(ctx, conv, user)
+	if err != nil {
+		return err
+	}
+	return plan.Ban(ctx)
+}
+
+// Leave leaves a room, or closes a direct conversation.
+func (d *Device) Leave(ctx context.Context, conv event.Conv) error {
+	return d.Remove(ctx, conv, d.user)
+}
+
+// planAsShown plans a removal from what Members last returned for a room, or else from what it would return now.
+func (d *Device) planAsShown(ctx context.Context, conv event.Conv, user string) (*Removal, error) {
+	d.mu.Lock()
+	seen, ok := d.shownMembers[conv]
+	d.mu.Unlock()
+	if !ok && !conv.IsEncryptedDirect() {
+		v, err := d.survey(ctx, conv)
+		if err == nil {
+			seen = v.show()
+		} else if !errors.Is(err, &wire.Error{Code: wire.CodeNotFound}) { // unless this user isn't in the room
+			return nil, err
+		}
+	}
+	plan, _ := d.planRemoval(conv, user, seen)
+	return plan, nil
+}
+
+// noteAdmission counts the members whom the user has admitted as shown, with the additions that may lead to them.
+func (d *Device) noteAdmission(conv event.Conv, additions []*record, members []principal) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if seen, ok := d.shownMembers[conv]; ok {
+		d.shownMembers[conv] = shown{
+			additions: sortedSet(slices.Concat(seen.additions, additions)),
+			admitted:  slices.Concat(seen.admitted, members),
+		}
+	}
+}
+
+func (d *Device) signRemovals(by signer, removals ...record) (signed []*record) {
+	for _, fields := range removals {
+		fields.Nonce = encode(randomBytes(16)) // or an addition could predict the ID, and name it in After
+		signed = append(signed, by.record(typeRemove, d.ts(), fields))
+	}
+	return signed
+}
+
+// overdue returns the gone members whose removal may be signed. It leaves out those whom the server may be about to
+// list, and those whose new key hasn't been accepted.
+func (d *Device) overdue(v *view) (gone []principal) {
 	if v.room == nil {
 		return nil
 	}
-	var gone []principal
-	for p := range v.room.ever {
-		if isGone(p) {
+	for p, addition := range v.room.members {
+		isDue := d.now().Sub(time.UnixMilli(addition.TS)).Abs() > replicationGrace
+		if slices.Contains(v.listed, p.User) {
+			isDue = v.accounts[p.User].current() != nil && !v.accounts[p.User].hasChanged()
+		}
+		if isDue && v.isGone(p) {
 			gone = append(gone, p)
 		}
 	}
+	slices.SortFunc(gone, func(a, b principal) int { return cmp.Compare(a.User+" "+a.Root, b.User+" "+b.Root) })
+	return gone
+}
+
+// tidy signs the removals of gone members that need no decision, because they keep nothing and take nobody else out.
+// Then those members can't return without being admitted. The other removals wait for Admit.
+func (d *Device) tidy(ctx context.Context, r *roster) error {
+	gone := d.overdue(r.view)
 	var removals []*record
-	for _, fields := range v.room.removalsOf(v.conv.String(), gone, seen) {
-		fields.Nonce = encode(randomBytes(16)) // or an addition could predict the ID, and name it in After
-		removals = append(removals, by.record(typeRemove, d.ts(), fields))
+	for _, p := range gone {
+		more := append(d.signRemovals(r.device, record{Conv: r.conv.String(), Member: p}), removals...)
+		after, isHarmless := r.room.with(more...), true
+		for member := range r.room.members {
+			isHarmless = isHarmless && (after.members[member] != nil || slices.Contains(gone, member))
+		}
+		if isHarmless {
+			removals = more
+		}
 	}
+	return d.apply(ctx, r, removals)
+}
+
+// apply publishes removals, and brings a roster up to date with them.
+func (d *Device) apply(ctx context.Context, r *roster, removals []*record) error {
+	if len(removals) == 0 {
+		return nil
+	}
+	r.room = r.room.with(removals...)
+	if !r.isMember(r.device.principal) { // its addition is beyond what a removal can keep
+		return fail(CodeNotAdmitted)
+	}
+	r.weigh()
 	return d.publish(ctx, removals...)
 }

@@ -11,13 +11,22 @@ type room struct {
 	removals  []*record             // those that count
 	additions []*record             // the create and the adds that count, sorted by ID
 	members   map[principal]*record // with the first addition that no removal ends
+	// with returns the evaluation after some more records.
+	with func(...*record) *room
 }
 
 // evaluateRoom evaluates the records of one room, which are sorted by ID. accounts has those of their signers.
 func evaluateRoom(records []*record, accounts map[string]account) *room {
-	rootOf := func(r *record) *root { return accounts[r.User].find(r.Root) }
+	roots := map[principal]*root{}
+	rootOf := func(r *record) *root {
+		if _, ok := roots[r.principal]; !ok {
+			roots[r.principal] = accounts[r.User].find(r.Root)
+		}
+		return roots[r.principal]
+	}
 	records = filter(records, func(r *record) bool { return rootOf(r) != nil && rootOf(r).known[r.By] })
-	m := &room{ever: map[principal]bool{}, members: map[principal]*record{}}
+	m := &room{ever: map[principal]bool{}}
+	m.with = func(more ...*record) *room { return evaluateRoom(sortedSet(slices.Concat(records, more)), accounts) }
 	for _, addition := range followAdditions(records, func(_, _ *record) bool { return true }) {
 		for _, p := range addition.added() {
 			m.ever[p] = true
@@ -31,14 +40,21 @@ func evaluateRoom(records []*record, accounts map[string]account) *room {
 		}
 		return rootOf(add).valid[add.By] && rootOf(add).keeps(add) && !slices.ContainsFunc(m.removals, isDropped)
 	})
-	for _, addition := range m.additions {
+	m.members = m.admittedBy(m.additions)
+	return m
+}
+
+// admittedBy returns whom some additions name, each with the first one that no removal ends.
+func (m *room) admittedBy(additions []*record) map[principal]*record {
+	members := map[principal]*record{}
+	for _, addition := range additions {
 		for _, p := range addition.added() {
 			if !slices.ContainsFunc(m.removals, func(removal *record) bool { return removal.ends(addition, p) }) {
-				m.members[p] = cmp.Or(m.members[p], addition)
+				members[p] = cmp.Or(members[p], addition)
 			}
 		}
 	}
-	return m
+	return members
 }
 
 // followAdditions returns the create, and the adds that it leads to by steps for which counts is true.
@@ -69,26 +85,50 @@ func (r *record) ends(addition *record, p principal) bool {
 	return r.Member == p && !slices.Contains(addition.After, r.id)
 }
 
-// addition returns the fields of an add by a member.
-func (m *room) addition(conv string, by principal, members []principal) record {
+// addition returns the fields of an add by the member whom via names.
+func (m *room) addition(conv string, via *record, members []principal) record {
 	earlier := filter(m.removals, func(r *record) bool { return slices.Contains(members, r.Member) })
-	return record{Conv: conv, Via: m.members[by].id, Members: members, After: idsOf(earlier)}
+	return record{Conv: conv, Via: via.id, Members: members, After: idsOf(earlier)}
+}
+
+// principalsOf returns the root keys under which a user was ever a member.
+func (m *room) principalsOf(user string) (all []principal) {
+	for p := range m.ever {
+		if p.User == user {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// hasOthers reports whether anyone but a user is a member.
+func (m *room) hasOthers(user string) bool {
+	for p := range m.members {
+		if p.User != user {
+			return true
+		}
+	}
+	return false
 }
 
 // shown is what a user has seen of a room.
 type shown struct {
 	additions []*record   // those that counted
-	admitted  []principal // the members who were listed, under the root keys that were accepted last
+	admitted  []principal // the members who were listed and not in doubt, under the root keys that were accepted last
 }
 
-// vouchedFor returns the adds that counted for the user and still do, and that lead to a member whom the user has seen.
-func (m *room) vouchedFor(seen shown) []*record {
-	counted := idsOf(seen.additions)
-	adds := filter(m.additions, func(r *record) bool { return r.Type == typeAdd && slices.Contains(counted, r.id) })
-	isAdmitted := func(p principal) bool { return slices.Contains(seen.admitted, p) }
-	needed := map[string]bool{}
+// without returns what was shown, less the members for whom isOut is true.
+func (s shown) without(isOut func(principal) bool) shown {
+	return shown{s.additions, slices.DeleteFunc(slices.Clone(s.admitted), isOut)}
+}
+
+func (s shown) isAdmitted(p principal) bool { return slices.Contains(s.admitted, p) }
+
+// vouchedFor returns the adds that lead to an admitted member.
+func (s shown) vouchedFor() []*record {
+	adds, needed := ofType(s.additions, typeAdd), map[string]bool{}
 	settle(adds, func(r *record) bool {
-		ok := needed[r.id] || slices.ContainsFunc(r.Members, isAdmitted)
+		ok := needed[r.id] || slices.ContainsFunc(r.Members, s.isAdmitted)
 		if ok {
 			needed[r.id], needed[r.Via] = true, true
 		}
@@ -97,21 +137,31 @@ func (m *room) vouchedFor(seen shown) []*record {
 	return filter(adds, func(r *record) bool { return needed[r.id] })
 }
 
-// removalsOf returns the fields of the removes that take some members out. Each keeps those of its member's additions
-// that the user vouches for. Whoever else such an addition names is removed too. That includes former members, because
-// their first removal may be their own, and keep anything.
-func (m *room) removalsOf(conv string, gone []principal, seen shown) (removals []record) {
-	stays := func(p principal) bool { return m.members[p] != nil && slices.Contains(seen.admitted, p) }
-	vouched := m.vouchedFor(seen)
-	traverse(gone, func(p principal) (named []principal) {
-		keeps := filter(vouched, func(r *record) bool { return r.principal == p })
+// plan returns the fields of the removes that take some principals out, and the admitted members who came in through
+// them and stay. Each remove keeps the additions that lead to those. Whoever else its member has named is removed too.
+// That includes former members, because their first removal may be their own, and keep anything.
+func (s shown) plan(conv string, out []principal) (removals []record, stays []principal) {
+	s = s.without(func(p principal) bool { return slices.Contains(out, p) })
+	vouched, isRemoved := s.vouchedFor(), map[principal]bool{}
+	traverse(out, func(p principal) (named []principal) {
+		isOwn := func(r *record) bool { return r.principal == p }
+		keeps := filter(vouched, isOwn)
 		slices.SortFunc(keeps, byTime)
-		keeps = keeps[:min(len(keeps), maxKeeps)]
-		removals = append(removals, record{Conv: conv, Member: p, Keeps: idsOf(keeps)})
-		for _, addition := range keeps {
+		removals = append(removals, record{Conv: conv, Member: p, Keeps: idsOf(keeps[:min(len(keeps), maxKeeps)])})
+		isRemoved[p] = true
+		for _, addition := range filter(s.additions, isOwn) {
 			named = append(named, addition.Members...)
 		}
-		return slices.DeleteFunc(named, stays)
+		return slices.DeleteFunc(named, s.isAdmitted)
 	})
-	return removals
+	isThrough, isNamed := map[string]bool{}, map[principal]bool{}
+	settle(s.additions, func(r *record) bool {
+		if isThrough[r.id] = isRemoved[r.principal] || isThrough[r.Via]; isThrough[r.id] {
+			for _, p := range r.Members {
+				isNamed[p] = true
+			}
+		}
+		return isThrough[r.id]
+	})
+	return removals, s.without(func(p principal) bool { return !isNamed[p] }).admitted
 }

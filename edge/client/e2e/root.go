@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync"
 )
 
 // root is the evaluation of the records under one root key.
@@ -17,6 +18,10 @@ type root struct {
 	known     map[string]bool // devices that were ever approved, even by a revoked one
 	valid     map[string]bool // devices with an approval that counts; they may be revoked
 	revokes   []*record       // those that count
+	// retired are the devices that say they have signed out. A thief can say so too, so it only stops new generations.
+	retired map[string]bool
+	// undisputed returns the evaluation without the revokes that only a revoked or invalid device vouches for.
+	undisputed func() *root
 	// generations are those of known devices, the highest first. best is the one that senders use, or nil.
 	generations []*record
 	best        *record
@@ -27,7 +32,14 @@ type receipt struct{ device, id string }
 
 func evaluateRoot(key *record, records []*record, isAccepted bool) *root {
 	r := &root{record: key, records: records, requests: map[string]*record{}, receipted: map[receipt]bool{}}
-	r.isAccepted = isAccepted
+	r.isAccepted, r.retired = isAccepted, map[string]bool{}
+	r.undisputed = sync.OnceValue(func() *root {
+		isUndisputed := func(signed *record) bool { return signed.Type != typeRevoke || r.isActive(signed.By) }
+		return evaluateRoot(key, filter(records, isUndisputed), isAccepted)
+	})
+	for _, retire := range ofType(records, typeRetire) {
+		r.retired[retire.By] = true
+	}
 	for _, request := range ofType(records, typeRequest) {
 		r.requests[request.By] = cmp.Or(r.requests[request.By], request)
 	}
@@ -75,7 +87,7 @@ func (r *root) approved() map[string]bool {
 func (r *root) keeps(signed *record) bool {
 	return !slices.ContainsFunc(r.revokes, func(revoke *record) bool {
 		switch {
-		case revoke.Device != signed.By:
+		case !revoke.appliesTo(signed.By):
 			return false
 		case signed.Type != typeApprove:
 			return !slices.Contains(revoke.Keeps, signed.id)
@@ -100,8 +112,13 @@ func (r *root) approver(device string) (by string) {
 	return by
 }
 
+// appliesTo reports whether the revoke r removes a device.
+func (r *record) appliesTo(device string) bool {
+	return r.Device == device || slices.Contains(r.Also, device)
+}
+
 func (r *root) isRevoked(device string) bool {
-	return slices.ContainsFunc(r.revokes, func(revoke *record) bool { return revoke.Device == device })
+	return slices.ContainsFunc(r.revokes, func(revoke *record) bool { return revoke.appliesTo(device) })
 }
 
 func (r *root) isActive(device string) bool { return r.valid[device] && !r.isRevoked(device) }
@@ -123,6 +140,22 @@ func (r *root) devices(state State) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.requests)), func(d string) bool { return r.stateOf(d) != state })
 }
 
+// signedIn returns the active devices that haven't signed out, sorted.
+func (r *root) signedIn() []string {
+	return slices.DeleteFunc(r.devices(Ready), func(device string) bool { return r.retired[device] })
+}
+
+// signOnce signs a record, unless the signer has already signed the same fields. So an action that is repeated because
+// the set is full takes no more room than its first attempt.
+func (r *root) signOnce(by signer, typ string, ts int64, fields record) *record {
+	for _, signed := range ofType(r.records, typ) {
+		if fields.header = signed.header; signed.By == by.id() && hash(marshal(&fields)) == signed.id {
+			return signed
+		}
+	}
+	return by.record(typ, ts, fields)
+}
+
 // with returns the evaluation after some more records.
 func (r *root) with(records ...*record) *root {
 	next := evaluateRoot(r.record, sortedSet(slices.Concat(r.records, records)), r.isAccepted)
@@ -130,18 +163,12 @@ func (r *root) with(records ...*record) *root {
 	return next
 }
 
-// undisputed returns the evaluation without the revokes that only a revoked or invalid device vouches for.
-func (r *root) undisputed() *root {
-	isUndisputed := func(signed *record) bool { return signed.Type != typeRevoke || r.isActive(signed.By) }
-	return evaluateRoot(r.record, filter(r.records, isUndisputed), r.isAccepted)
-}
-
 // refusal returns the code that says why a device couldn't sign at a time, or "" if it could.
 func (r *root) refusal(device string, at int64) string {
 	switch {
 	case !r.valid[device]:
 		return CodeUnknownDevice
-	case slices.ContainsFunc(r.revokes, func(v *record) bool { return v.Device == device && v.TS < at }):
+	case slices.ContainsFunc(r.revokes, func(v *record) bool { return v.appliesTo(device) && v.TS < at }):
 		return CodeRevokedDevice
 	}
 	return ""
@@ -152,32 +179,52 @@ func (r *root) settled() map[string]bool {
 	devices := maps.Clone(r.valid)
 	for _, revoke := range r.revokes {
 		devices[revoke.Device] = true
+		for _, device := range revoke.Also {
+			devices[device] = true
+		}
 	}
 	return devices
 }
 
 // revocations returns the fields of the revokes that remove a device. They keep its approvals of the devices that the
-// user was shown, and its additions. If it has approved a device that is revoked already, that one is revoked again,
-// because the first revoke may be its own, and keep anything.
+// user was shown, and its additions. A device whose approval is kept loses its authority too if it only seems harmless:
+// one that has signed out joins the revoke, and a revoked one is revoked again, because the first revoke may be its
+// own, and keep anything.
 func (r *root) revocations(device string, isShown func(device string) bool) (revokes []record) {
-	traverse([]string{device}, func(device string) (revoked []string) {
-		signed := filter(r.records, func(signed *record) bool { return signed.By == device })
-		slices.SortFunc(signed, byTime)
-		var keeps []string
-		for _, approve := range ofType(signed, typeApprove) {
-			if isShown(approve.Device) && len(keeps) < maxKeeps {
-				keeps = append(keeps, approve.id)
-				revoked = append(revoked, approve.Device)
+	hasJoined := map[string]bool{device: true}
+	joins := func(other string) bool {
+		hasOwnRevoke := slices.ContainsFunc(r.revokes, func(v *record) bool { return v.Device == other })
+		return r.retired[other] && !hasJoined[other] && !hasOwnRevoke
+	}
+	traverse([]string{device}, func(device string) (again []string) {
+		revoke := record{Device: device}
+		room := func() int { return maxKeeps - len(revoke.Keeps) - len(revoke.Also) }
+		var additions []string
+		traverse([]string{device}, func(device string) (joined []string) {
+			signed := filter(r.records, func(signed *record) bool { return signed.By == device })
+			slices.SortFunc(signed, byTime)
+			for _, approve := range ofType(signed, typeApprove) {
+				other := approve.Device
+				switch {
+				case !isShown(other) || room() == 0 || room() == 1 && joins(other):
+					continue
+				case joins(other):
+					hasJoined[other], joined, revoke.Also = true, append(joined, other), append(revoke.Also, other)
+				case r.isRevoked(other) && !hasJoined[other]:
+					again = append(again, other)
+				}
+				revoke.Keeps = append(revoke.Keeps, approve.id)
 			}
-		}
-		approvals := len(keeps)
-		for _, receipt := range ofType(signed, typeReceipt) {
-			keeps = append(keeps, receipt.IDs...)
-		}
-		keeps = slices.DeleteFunc(keeps, func(id string) bool { return len(id) != len(r.id) })
-		keeps = keeps[:min(len(keeps), maxKeeps)]
-		revokes = append(revokes, record{Device: device, Keeps: keeps, Receipts: int64(len(keeps) - approvals)})
-		return slices.DeleteFunc(revoked, func(other string) bool { return !r.isRevoked(other) })
+			for _, receipt := range ofType(signed, typeReceipt) {
+				additions = append(additions, receipt.IDs...)
+			}
+			return joined
+		})
+		additions = slices.DeleteFunc(additions, func(id string) bool { return len(id) != len(r.id) })
+		additions = additions[:min(len(additions), room())]
+		revoke.Keeps, revoke.Receipts = append(revoke.Keeps, additions...), int64(len(additions))
+		revokes = append(revokes, revoke)
+		return again
 	})
 	return revokes
 }

@@ -140,6 +140,9 @@ func (d *Device) seal(ctx context.Context, conv event.Conv, c *content) (data []
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := d.tidy(ctx, r); err != nil {
+		return nil, nil, err
+	}
 	var recipients, changed []string
 	for _, user := range r.listed {
 		switch r.stateOf(user) {

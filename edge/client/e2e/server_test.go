@@ -352,6 +352,17 @@ func (s fakeServer) Create(ctx context.Context, f wire.Create) (*wire.Conversati
 	return &wire.Conversation{ID: conv, Encrypted: true}, s.Add(ctx, conv, append(f.Members, s.as)...)
 }
 
+func (s fakeServer) List(context.Context, wire.List) (*wire.Conversations, error) {
+	var all []*wire.Conversation
+	for conv, members := range s.region.members {
+		if members[s.as].isListed {
+			all = append(all, &wire.Conversation{ID: conv, Encrypted: true})
+		}
+	}
+	slices.SortFunc(all, func(a, b *wire.Conversation) int { return strings.Compare(a.ID.String(), b.ID.String()) })
+	return &wire.Conversations{Conversations: all}, nil
+}
+
 func (s fakeServer) Info(ctx context.Context, conv event.Conv) (*wire.Conversation, error) {
 	reply, err := s.Members(ctx, wire.Members{Conv: conv})
 	if err != nil {

@@ -16,6 +16,8 @@ let requests = 0;
 const devices = new Map();
 /** @type {Map<number, (frame: any) => void>} */
 const waiting = new Map();
+/** @type {WeakMap<Encryption, () => Promise<unknown>>} what carries out a device's latest plan */
+const plans = new WeakMap();
 
 /** @param {object} line */
 const write = (line) => process.stdout.write(`${JSON.stringify({ ...line, clock })}\n`);
@@ -44,7 +46,7 @@ const methods = {
   },
   async devices(e, user) {
     await e.person(user);
-    return e.devices().map(({ id, revoked }) => ({ id, state: revoked ? 'revoked' : 'ready' }));
+    return e.devices().map(({ id, revoked, signedOut }) => ({ id, signedOut, state: revoked ? 'revoked' : 'ready' }));
   },
   setUp: (e) => e.setUp(),
   reset: (e) => e.reset(),
@@ -55,6 +57,19 @@ const methods = {
     await e.approve(e.requests().find((device) => device.code === code)?.id ?? '');
   },
   revoke: (e, id) => e.revoke(id),
+  retire: (e) => e.retire(),
+  wouldLoseKeys: (e) => e.wouldLoseKeys(),
+  async planRevocation(e, id) {
+    const { stays, revoke } = await e.planRevocation(id);
+    plans.set(e, revoke);
+    return stays.map((device) => device.id);
+  },
+  async planRemoval(e, conv, user) {
+    const { stays, remove } = await e.planRemoval(conv, user);
+    plans.set(e, remove);
+    return stays.map((member) => member.user);
+  },
+  confirm: (e) => plans.get(e)?.(),
   person: (e, user) => e.person(user),
   acceptKey: (e, user, key) => e.acceptKey(user, key),
   createRoom: async (e, name, members) => (await e.createRoom({ name, members: members ?? [] })).id,
