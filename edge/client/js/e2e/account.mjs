@@ -4,10 +4,10 @@ import { newRecoveryCode, passphraseOf, verificationCode } from './codes.mjs';
 import { truncate } from './content.mjs';
 import { Devices } from './devices.mjs';
 import { codeOf, EncryptionError, UNCONFIRMED_CODE } from './errors.mjs';
-import { needsGeneration, nextGenerations, recorded, rewrappable, unwrap } from './generations.mjs';
+import { follow, needsGeneration, nextGenerations, recorded, rewrappable, unwrap } from './generations.mjs';
 import { Keychain } from './keychain.mjs';
 import { base64url, bytesOf, jwkOf, lock, newIdentity, newSigningKey, recipientOf, unlock } from './primitives.mjs';
-import { MAX_NAME_BYTES, signRecord } from './records.mjs';
+import { MAX_KEEPS, MAX_NAME_BYTES, signRecord } from './records.mjs';
 import { nextRoot, replaces } from './roots.mjs';
 
 /** @import { Directory } from './directory.mjs' */
@@ -96,6 +96,7 @@ export class Account {
     if (!set.root) return 'none';
     if (this.mustAsk) return 'revoked';
     if (!device || !set.devices(device.root).requests.has(device.id)) return 'unapproved';
+    if (set.devices(device.root).isSignedOut(device.id)) return 'unapproved';
     const devices = set.devices();
     if (device.root !== set.root || devices.isRevoked(device.id)) return 'revoked';
     return devices.isActive(device.id) ? 'ready' : 'waiting';
@@ -103,8 +104,12 @@ export class Account {
 
   /** Returns the approved and the revoked devices, and notes that the user has seen them. */
   show() {
+    this.#shown = new Set(this.set.devices().valid.keys());
+    return this.#list();
+  }
+
+  #list() {
     const devices = this.set.devices();
-    this.#shown = new Set(devices.valid.keys());
     return [...devices.valid].map(([id, approval]) => ({
       id,
       name: devices.requests.get(id)?.name ?? '',
@@ -112,6 +117,7 @@ export class Account {
       approvedBy: approval.by === devices.root ? '' : approval.by,
       current: id === this.device?.id,
       revoked: devices.isRevoked(id),
+      signedOut: devices.isSignedOut(id),
     })).sort((a, b) => a.ts - b.ts);
   }
 
@@ -130,7 +136,7 @@ export class Account {
   }
 
   /**
-   * Returns all of the user's identities that this device can read with.
+   * Returns all of the user's identities that this device can read with, the likeliest first.
    * @returns {Promise<Identities>}
    */
   async identities() {
@@ -138,10 +144,35 @@ export class Account {
     if (this.keychain.readers.length === 0) return new Map();
     const readers = this.keychain.readers.map(({ recipient }) => recipient).join();
     if (this.#unwrapped?.records !== records || this.#unwrapped.readers !== readers) {
-      const identities = unwrap(this.set.generations, this.keychain.readers.map(({ identity }) => identity));
-      this.#unwrapped = { records, readers, identities };
+      this.#unwrapped = { records, readers, identities: this.#readable() };
     }
     return this.#unwrapped.identities;
+  }
+
+  /** Only roots that this device has been under matter: anyone with the user's token can add others. */
+  async #readable() {
+    const { set, keychain: { readers } } = this;
+    const entered = set.roots.filter(({ root }) => readers.some((reader) => reader.root === root)).reverse();
+    const generations = entered.flatMap(({ root }) => set.devices(root).generations);
+    const found = await unwrap(generations, readers.map(({ identity }) => identity));
+    const ofActive = generations.filter(({ root, by }) => set.devices(root).isActive(by));
+    return recorded(found, [...ofActive, ...generations, ...set.generations]);
+  }
+
+  /** Reports whether this is the user's last device, or reads history that the current keys don't lead to. */
+  async wouldLoseKeys() {
+    await Promise.all([this.load(), this.set.load()]);
+    const { present, generations } = this.set.devices();
+    if (present.length === 1 && present[0] === this.device?.id) return true;
+    const identities = await this.identities();
+    const uploaded = generations.filter(({ id }) => !this.set.saved.unsent?.includes(id));
+    const passedOn = await follow(uploaded, recorded(identities, uploaded));
+    return [...identities.keys()].some((recipient) => !passedOn.has(recipient));
+  }
+
+  /** Tells the user's other devices that this one is about to delete its keys. */
+  async retire() {
+    if (this.status === 'ready') await this.#directory.publish(this.set.owner, [await this.sign({ t: 'retire' })]);
   }
 
   /**
@@ -201,7 +232,7 @@ export class Account {
   async #publish(device, records, more = []) {
     const devices = new Devices(device.root, [...this.set.records, ...records]);
     const held = await this.#held(devices, more);
-    const isDue = devices.isActive(device.id) && await needsGeneration(devices, held);
+    const isDue = devices.present.includes(device.id) && await needsGeneration(devices, held);
     const generations = isDue ? await this.#signGenerations(device, devices, held) : [];
     await this.#directory.publish(this.set.owner, [...records, ...generations]);
   }
@@ -220,11 +251,12 @@ export class Account {
   /**
    * Starts a new root key, and returns its recovery code.
    * @param {string} name
-   * @param {boolean} isReset
+   * @param {(device: Device, root: string) => Promise<SignedRecord[]>} [handOver] for a reset: stores and returns the
+   *   old device's additions of the new root to rooms
    */
-  setUp(name, isReset) {
+  setUp(name, handOver) {
     return this.#exclusive(async () => {
-      if (this.set.root && !isReset) throw new EncryptionError('already_set_up');
+      if (this.set.root && !handOver) throw new EncryptionError('already_set_up');
       const code = newRecoveryCode();
       const [{ id, key, seed }, { identity, recipient }] = await Promise.all([newSigningKey(true), newIdentity()]);
       const signer = { user: this.#user, root: id, id, key };
@@ -235,9 +267,14 @@ export class Account {
         recovery: recipient,
         vault: base64url(await lock(JSON.stringify({ seed, identity }), passphraseOf(code))),
       });
+      const old = this.device;
+      const isApproved = old && this.set.devices(old.root).present.includes(old.id);
+      const additions = isApproved && handOver ? await handOver(old, id) : [];
+      const ids = additions.slice(0, MAX_KEEPS).map((record) => record.id);
+      const receipts = old && ids.length > 0 ? [await signRecord(old, { t: 'receipt', ts: this.#now(), ids })] : [];
       const { device, request } = await this.#newDevice(id, name);
       const approval = await signRecord(signer, { t: 'approve', ts: this.#now(), device: device.id });
-      await this.set.addOwn([root, request, approval]);
+      await this.set.addOwn([root, request, approval, ...receipts]);
       // The new root has no revoked device to hide anything from. One generation always fits; healing adds others.
       const devices = this.set.devices(id);
       const history = await this.#held(devices, [], ({ generations }) => generations);
@@ -247,6 +284,8 @@ export class Account {
         if (codeOf(error) === 'set_full') throw Object.assign(error, { recoveryCode: code });
         if (this.set.root !== id || !codeOf(error)) throw error;
       });
+      // The next read of a room uploads what fails here.
+      await Promise.allSettled(additions.map((record) => this.#directory.publish({ conv: record.conv }, [record])));
       return code;
     });
   }
@@ -337,21 +376,34 @@ export class Account {
   }
 
   /**
-   * Revokes a device, even one that is revoked already: it may have done that itself, to choose what is kept.
+   * Plans to revoke a device, even one that is revoked already: it may have done that itself, to choose what is kept.
    * @param {string} id
+   * @param {Iterable<string>} shown
    */
+  #plan(id, shown) {
+    const device = this.signer();
+    const devices = this.set.devices();
+    const exists = devices.known.has(id) || devices.requests.has(id) || devices.isRevoked(id);
+    if (id === device.id || !exists) throw new EncryptionError('no_such_device');
+    // This device may have been approved since the list was shown.
+    const { revocations, stays } = devices.planRevocation(id, new Set([...shown, device.id]));
+    const publish = async () => {
+      if (this.signer().id !== device.id) throw new EncryptionError('not_ready');
+      await this.#publish(device, await Promise.all(revocations.map((r) => this.sign({ t: 'revoke', ...r }))));
+    };
+    return { stays: this.#list().filter((listed) => stays.includes(listed.id)), publish };
+  }
+
+  /** @param {string} id */
+  async planRevocation(id) {
+    const { stays, publish } = await this.#exclusive(async () => this.#plan(id, this.set.devices().valid.keys()));
+    return { stays, revoke: () => this.#exclusive(publish) };
+  }
+
+  /** @param {string} id */
   revoke(id) {
     const shown = this.#shown ?? new Set(this.set.devices().valid.keys());
-    return this.#exclusive(async () => {
-      const device = this.signer();
-      const devices = this.set.devices();
-      const exists = devices.known.has(id) || devices.requests.has(id) || devices.isRevoked(id);
-      if (id === device.id || !exists) throw new EncryptionError('no_such_device');
-      // This device may have been approved since the list was shown.
-      const revocations = devices.revocations(id, new Set([...shown, device.id]));
-      const revokes = revocations.map((fields) => this.sign({ t: 'revoke', ...fields }));
-      await this.#publish(device, await Promise.all(revokes));
-    });
+    return this.#exclusive(() => this.#plan(id, shown).publish());
   }
 
   async #needsHealing() {

@@ -1,18 +1,25 @@
 // Who reads a conversation: those whom members have signed in and whom the server lists. The server can only shrink
 // that set.
 
-import { EncryptionError } from './errors.mjs';
+import { EncryptionError, NOBODY_ADMITS } from './errors.mjs';
 import { directID, isDirect, isEncrypted, roomID } from './ids.mjs';
 import { Membership, nameOf } from './membership.mjs';
 import { base64url, randomBytes } from './primitives.mjs';
-import { parseRecord } from './records.mjs';
+import { parseRecord, signRecord } from './records.mjs';
 
 /** @import { Account } from './account.mjs' */
 /** @import { Directory } from './directory.mjs' */
 /** @import { MemberState, NewRoom, Request } from './index.js' */
 /** @import { Shown } from './membership.mjs' */
 /** @import { Retries } from './retries.mjs' */
-/** @import { Member, SignedRecord } from './records.mjs' */
+/** @import { Member, SignedRecord, Signer } from './records.mjs' */
+
+/**
+ * @typedef {object} View A conversation as this device judges it.
+ * @property {string[]} listed the users whom the server lists
+ * @property {(Member & {via: SignedRecord})[]} gone the signed members who aren't listed, or whose root key was replaced
+ * @property {Set<string>} [trusted] in a room, the names of the members who don't depend on one who is gone
+ */
 
 /** How long the server may take to list a member whose addition has arrived from another region. */
 export const REPLICATION_GRACE_MS = 60_000;
@@ -122,7 +129,7 @@ export class Conversations {
   }
 
   /**
-   * Gets the records of a conversation and of its users, and returns those whom the server lists.
+   * Gets the records of a conversation and of its users, and the server's list.
    * @param {string} conv
    */
   async #survey(conv) {
@@ -130,7 +137,27 @@ export class Conversations {
     await this.fetch(conv, []);
     const listed = await this.#listed(conv);
     await this.#directory.sync(setsOf(listed));
-    return listed;
+    return this.#view(conv, listed);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string[]} listed
+   * @returns {View}
+   */
+  #view(conv, listed) {
+    if (isDirect(conv)) return { listed, gone: [] };
+    const membership = this.membership(conv);
+    const users = new Set(listed);
+    const gone = [...membership.members.values()].filter(({ user, root }) => {
+      if (!users.has(user)) return true;
+      const set = this.#directory.get({ user });
+      return root !== set.root && set.hasRoot(root);
+    });
+    const trusted = new Set(membership.without(gone).members.keys());
+    // Nobody doubts their own membership.
+    if (membership.members.has(this.#nameOf(this.#user))) trusted.add(this.#nameOf(this.#user));
+    return { listed, gone, trusted };
   }
 
   /**
@@ -138,11 +165,19 @@ export class Conversations {
    * @param {string} conv
    */
   async members(conv) {
-    const listed = await this.#survey(conv);
+    const view = await this.#survey(conv);
+    if (view.trusted) this.#shown.set(conv, this.#snapshot(conv, view));
+    return this.#describe(conv, view);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {View} view
+   */
+  #describe(conv, view) {
     const members = isDirect(conv) ? undefined : this.membership(conv).members;
-    if (members) this.#shown.set(conv, this.#snapshot(conv, listed));
-    return listed.map((user) => (
-      { user, state: this.#stateOf(conv, user), addedBy: members?.get(this.#nameOf(user))?.via.user ?? '' }));
+    return view.listed.map((user) => (
+      { user, state: this.#stateOf(view, user), addedBy: members?.get(this.#nameOf(user))?.via.user ?? '' }));
   }
 
   /**
@@ -165,48 +200,82 @@ export class Conversations {
 
   /**
    * @param {string} conv a room
-   * @param {string[]} listed
+   * @param {View} view
    * @returns {Shown}
    */
-  #snapshot(conv, listed) {
-    const { additions, members } = this.membership(conv);
+  #snapshot(conv, { listed, trusted }) {
     // Any other root key may be made up, even the current one.
     const names = listed.map((user) => nameOf({ user, root: this.#directory.get({ user }).pinned }));
-    return { additions, admitted: new Set(names.filter((name) => members.has(name))) };
+    const admitted = new Set(names.filter((name) => trusted?.has(name)));
+    return { additions: this.membership(conv).additions, admitted };
   }
 
   /**
-   * @param {string} conv
+   * @param {View} view
    * @param {string} user
    * @returns {MemberState}
    */
-  #stateOf(conv, user) {
+  #stateOf({ trusted }, user) {
     const set = this.#directory.get({ user });
     if (!set.root) return 'no_keys';
     if (set.hasKeyChanged && user !== this.#user) return 'key_changed';
-    if (!isDirect(conv) && !this.membership(conv).members.has(this.#nameOf(user))) return 'pending';
+    if (trusted && !trusted.has(this.#nameOf(user))) return 'pending';
     return set.devices().best ? 'member' : 'no_generation';
   }
 
   /**
-   * Returns the listed users of a conversation in which this device may write. It signs the removal of members whom the
-   * server has removed, and of keys that were reset, so that neither can add readers or return without being admitted.
+   * Surveys a conversation in which this device may write.
    * @param {string} conv
    */
   async #enter(conv) {
-    let listed = await this.#survey(conv);
+    const view = await this.#survey(conv);
     if (!this.#account.set.devices().best) await this.#account.heal();
     const signer = this.#account.signer();
-    if (isDirect(conv)) return listed;
-    if (!this.membership(conv).members.has(nameOf(signer))) throw new EncryptionError('not_admitted');
-    const suspects = this.#departed(conv, listed).map(nameOf);
-    if (suspects.length === 0) return listed;
+    if (isDirect(conv) || this.membership(conv).members.has(nameOf(signer))) return view;
+    const { members } = this.membership(conv);
+    const canAsk = members.size === 0 || view.listed.some((user) => members.has(this.#nameOf(user)));
+    throw new EncryptionError('not_admitted', [], canAsk && view.listed.length > 1 ? undefined : NOBODY_ADMITS);
+  }
+
+  /**
+   * Signs the removal of members who are gone, so that they can't return without being admitted.
+   * @param {string} conv
+   * @param {View} view
+   * @param {(view: View) => ReturnType<Membership['planRemoval']>['removals']} plan
+   * @returns {Promise<View>} the conversation afterward
+   */
+  async #removeGone(conv, view, plan) {
+    if (plan(view).length === 0) return view;
     // A user is listed before their addition is signed, so only a list that is newer than the records proves anything.
+    const suspects = new Set(view.gone.map(nameOf));
     this.invalidate(conv);
-    listed = await this.#survey(conv);
-    const departed = this.#departed(conv, listed).filter((member) => suspects.includes(nameOf(member)));
-    await this.#signRemovals(conv, departed, this.#snapshot(conv, listed));
-    return listed;
+    const latest = await this.#survey(conv);
+    await this.#signRemovals(conv, plan({ ...latest, gone: latest.gone.filter((m) => suspects.has(nameOf(m))) }));
+    return this.#view(conv, latest.listed);
+  }
+
+  /**
+   * Returns the members who are gone, except those whose new root key has yet to be accepted: it may be made up.
+   * @param {View} view
+   */
+  #removable({ listed, gone }) {
+    return gone.filter(({ user }) => !listed.includes(user) || !this.#directory.get({ user }).hasKeyChanged);
+  }
+
+  /**
+   * Returns the removals that need no person, because they vouch for nobody and take nobody else out.
+   * @param {string} conv
+   * @param {View} view
+   */
+  #harmless(conv, view) {
+    return this.#removable(view).flatMap((gone) => {
+      if (!view.listed.includes(gone.user) && Math.abs(this.#now() - gone.via.ts) <= REPLICATION_GRACE_MS) return [];
+      const membership = this.membership(conv);
+      const { removals } = membership.planRemoval([gone], this.#snapshot(conv, view));
+      if (removals.some(({ keeps }) => keeps.length > 0)) return [];
+      const { members } = membership.without(removals.map(({ member }) => member));
+      return members.size === membership.members.size - 1 ? removals : [];
+    });
   }
 
   /**
@@ -214,28 +283,16 @@ export class Conversations {
    * @param {string} conv
    */
   async recipients(conv) {
-    const listed = await this.#enter(conv);
-    const changed = listed.filter((user) => this.#stateOf(conv, user) === 'key_changed');
+    const view = await this.#removeGone(conv, await this.#enter(conv), (latest) => this.#harmless(conv, latest));
+    const { listed } = view;
+    const changed = listed.filter((user) => this.#stateOf(view, user) === 'key_changed');
     if (changed.length > 0) throw new EncryptionError('key_changed', changed);
-    const skipped = listed.filter((user) => this.#stateOf(conv, user) !== 'member');
+    const skipped = listed.filter((user) => this.#stateOf(view, user) !== 'member');
     if (skipped.includes(this.#user)) throw new EncryptionError('not_ready');
     if (isDirect(conv) && skipped.length > 0) throw new EncryptionError('no_keys', skipped);
     const readers = listed.filter((user) => !skipped.includes(user));
     const recipients = readers.flatMap((user) => this.#directory.get({ user }).devices().best?.recipient ?? []);
     return { recipients, skipped };
-  }
-
-  /**
-   * Returns the signed members whom the server doesn't list, or whose key was replaced by an accepted one.
-   * @param {string} conv
-   * @param {string[]} listed
-   */
-  #departed(conv, listed) {
-    return [...this.membership(conv).members.values()].filter(({ user, root, via }) => {
-      if (!listed.includes(user)) return Math.abs(this.#now() - via.ts) > REPLICATION_GRACE_MS;
-      const set = this.#directory.get({ user });
-      return root !== set.root && set.hasRoot(root) && set.isTrusted(set.root);
-    });
   }
 
   /**
@@ -302,22 +359,25 @@ export class Conversations {
    */
   async admit(conv, users) {
     this.invalidate(conv);
-    const listed = await this.#enter(conv);
-    const strangers = users.filter((user) => !listed.includes(user));
+    const entered = await this.#enter(conv);
+    const strangers = users.filter((user) => !entered.listed.includes(user));
     if (strangers.length > 0) throw new EncryptionError('not_listed', strangers);
     const all = await this.#withKeys(users);
-    const membership = this.membership(conv);
-    const members = isDirect(conv) ? [] : all.filter((member) => !membership.members.has(nameOf(member)));
+    const { trusted } = await this.#removeGone(conv, entered, (view) => {
+      if (view.gone.length === 0) return [];
+      const shown = this.#snapshot(conv, view);
+      for (const member of all) shown.admitted.add(nameOf(member));
+      return this.membership(conv).planRemoval(this.#removable(view), shown).removals;
+    });
+    const members = trusted ? all.filter((member) => !trusted.has(nameOf(member))) : [];
+    // The user has chosen these members, so leaving the room must not undo that.
+    for (const member of all) this.#shown.get(conv)?.admitted.add(nameOf(member));
     if (members.length > 0) {
-      const via = membership.members.get(nameOf(this.#account.signer()))?.via.id;
-      const after = members.flatMap((member) => membership.removalsOf(member)).map(({ id }) => id).sort();
-      const record = await this.#account.sign({ t: 'add', conv, via, members, after });
+      const record = await this.#signAddition(conv, this.#account.signer(), members);
       // Whoever revokes this device later keeps the additions in its receipts.
       const receipt = await this.#account.sign({ t: 'receipt', ids: [record.id] });
       await this.#directory.publish({ user: this.#user }, [receipt]);
-      // The user has chosen these members, so leaving the room must not undo that.
       this.#shown.get(conv)?.additions.add(record.id);
-      for (const member of members) this.#shown.get(conv)?.admitted.add(nameOf(member));
       await this.#directory.publish({ conv }, [record]);
     }
     const keyless = users.filter((user) => !all.some((member) => member.user === user));
@@ -326,15 +386,78 @@ export class Conversations {
 
   /**
    * @param {string} conv
+   * @param {Signer} signer
    * @param {Member[]} members
-   * @param {Shown} shown
    */
-  async #signRemovals(conv, members, shown) {
-    const removals = this.membership(conv).removals(members, shown);
+  #signAddition(conv, signer, members) {
+    const membership = this.membership(conv);
+    const via = membership.members.get(nameOf(signer))?.via.id;
+    const after = members.flatMap((member) => membership.removalsOf(member)).map(({ id }) => id).sort();
+    return signRecord(signer, { t: 'add', ts: this.#now(), conv, via, members, after });
+  }
+
+  /**
+   * Stores and returns additions of the user's new root key to the rooms where nobody else could admit it.
+   * @param {Signer} signer a device under the old root key
+   * @param {string} root
+   * @param {string[]} stored the rooms whose records this device has
+   */
+  async handOver(signer, root, stored) {
+    const rooms = new Set([...stored, ...await this.#rooms().catch(() => [])]);
+    const additions = await Promise.all([...rooms].map(async (conv) => {
+      await this.fetch(conv, []).catch(() => this.fetch(conv, [], 'load'));
+      const { members } = this.membership(conv);
+      if (!members.has(nameOf(signer)) || [...members.values()].some(({ user }) => user !== this.#user)) return [];
+      const record = await this.#signAddition(conv, signer, [{ user: this.#user, root }]);
+      await this.#directory.get({ conv }).add([record]);
+      return [record];
+    }));
+    return additions.flat();
+  }
+
+  /** Returns the encrypted rooms that the server lists for the user. */
+  async #rooms() {
+    /** @type {{conversations?: {id: string}[]}} */
+    const { conversations = [] } = await this.#request({ t: 'list' });
+    return conversations.map(({ id }) => id).filter((id) => isEncrypted(id) && !isDirect(id));
+  }
+
+  /**
+   * @param {string} conv
+   * @param {{member: Member, keeps: string[]}[]} removals
+   */
+  async #signRemovals(conv, removals) {
     // Without the nonce, an addition could predict a removal's ID, and survive it by naming it in `after`.
     const records = await Promise.all(removals.map(
       (fields) => this.#account.sign({ t: 'remove', conv, nonce: newNonce(), ...fields })));
     await this.#directory.publish({ conv }, records);
+  }
+
+  /**
+   * Plans the removal of a user under each root key, even if they are removed already: they may have done that
+   * themselves, to choose what is kept.
+   * @param {string} conv
+   * @param {string} user
+   * @param {Shown} shown
+   */
+  #plan(conv, user, shown) {
+    const membership = this.membership(conv);
+    return membership.planRemoval([...membership.ever.values()].filter((member) => member.user === user), shown);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} user
+   */
+  async planRemoval(conv, user) {
+    const view = await this.#survey(conv);
+    const shown = view.trusted && this.#snapshot(conv, view);
+    const stays = shown && this.#plan(conv, user, shown).stays;
+    return {
+      stays: this.#describe(conv, view).filter((member) => stays?.has(this.#nameOf(member.user))),
+      remove: () => this.#remove(conv, user, false, shown),
+      ban: () => this.#remove(conv, user, true, shown),
+    };
   }
 
   /**
@@ -345,6 +468,16 @@ export class Conversations {
   async remove(conv, user, isBan) {
     // This comes before the frame, which tells the server when to slip in an addition.
     const shown = isDirect(conv) ? undefined : this.#shown.get(conv) ?? this.#snapshot(conv, await this.#survey(conv));
+    await this.#remove(conv, user, isBan, shown);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} user
+   * @param {boolean} isBan
+   * @param {Shown} [shown]
+   */
+  async #remove(conv, user, isBan, shown) {
     // Only a member can upload a record, and a removal that the server would refuse must not be signed.
     if (shown && user === this.#user) await this.#signRemoval(conv, user, shown);
     await this.#request(isBan ? { t: 'ban', conv, user } : { t: 'remove', conv, users: [user] });
@@ -353,8 +486,8 @@ export class Conversations {
   }
 
   /**
-   * Publishes the removal of a user, even one who is removed already: they may have done that themselves, to choose
-   * what is kept. If this device can't sign it, the next member to send does.
+   * Publishes the removal of a user. Records that have arrived since `shown` can only take more members out. If this
+   * device can't sign it, the user is gone for the others.
    * @param {string} conv
    * @param {string} user
    * @param {Shown} shown
@@ -365,6 +498,6 @@ export class Conversations {
     const { ever } = this.membership(conv);
     // A former member's removal counts too, and the user to remove may have removed this one first.
     if (this.#account.status !== 'ready' || !ever.has(nameOf(this.#account.signer()))) return;
-    await this.#signRemovals(conv, [...ever.values()].filter((member) => member.user === user), shown);
+    await this.#signRemovals(conv, this.#plan(conv, user, shown).removals);
   }
 }

@@ -7,7 +7,9 @@ import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 /** The devices of one user under one root key. */
 export class Devices {
   #byType;
-  #revokesByDevice;
+  /** @type {Map<string, SignedRecord[]>} */
+  #revokesByDevice = new Map();
+  #signedOut;
   #receipts;
   /** @type {Devices | undefined} */
   #undisputed;
@@ -26,10 +28,15 @@ export class Devices {
     this.known = new Set(this.#chained(approvals).keys());
     /** Any known device can revoke, so two devices that revoke each other are both out. */
     this.revokes = this.#all('revoke').filter(({ by }) => this.known.has(by));
-    this.#revokesByDevice = groupBy(this.revokes, ({ device }) => device);
+    for (const revoke of this.revokes) {
+      for (const id of [revoke.device, ...revoke.also]) this.#revokesByDevice.set(id, [...this.revokesOf(id), revoke]);
+    }
+    this.#signedOut = new Set(this.#all('retire').map(({ by }) => by));
     /** The approval of each device whose chain to the root stands. The device itself may be revoked. */
     this.valid = this.#chained(approvals.filter((record) => this.isKept(record)));
     this.active = [...this.valid.keys()].filter((device) => this.isActive(device)).sort();
+    /** The active devices that haven't signed out. New generations are for them. */
+    this.present = this.active.filter((device) => !this.isSignedOut(device));
     /** What each device says about itself. Of several requests, the lowest ID stands. */
     this.requests = new Map(this.#all('request').toReversed().map((record) => [record.by, record]));
     this.waiting = [...this.requests.keys()].filter((id) => !this.valid.has(id) && !this.isRevoked(id)).sort();
@@ -81,6 +88,14 @@ export class Devices {
   }
 
   /**
+   * Reports whether a device says that it has deleted its keys. A thief can say so too, so it keeps its authority.
+   * @param {string} device
+   */
+  isSignedOut(device) {
+    return this.#signedOut.has(device);
+  }
+
+  /**
    * Reports whether a record outlives each revocation of the device that signed it. The device chose what its receipts
    * name, so they never keep an approval.
    * @param {SignedRecord} record
@@ -93,24 +108,51 @@ export class Devices {
   }
 
   /**
-   * Returns the fields of the revocations that remove a device. Each keeps the approvals of the devices that the user
-   * was shown, and the additions to rooms that were announced. Such a device that is already revoked is revoked again,
-   * because a thief may have signed the first revocation, and kept an approval that nobody has seen.
+   * Returns the fields of the revocations that remove a device, and the devices approved through it that stay. Each
+   * keeps the approvals of the devices that the user was shown, and the additions to rooms that were announced. Such a
+   * device that is already revoked is revoked again, because a thief may have signed the first revocation, and kept an
+   * approval that nobody has seen.
    * @param {string} first
    * @param {Set<string>} shown
    */
-  revocations(first, shown) {
+  planRevocation(first, shown) {
+    const approvals = this.#all('approve').filter((r) => shown.has(r.device) && this.isKept(r));
+    const bySigner = groupBy(approvals.sort((a, b) => a.ts - b.ts), ({ by }) => by);
     const revocations = [];
     const devices = new Set([first]);
     for (const device of devices) { // also visits what the loop adds
-      /** @param {string} type */
-      const signed = (type) => this.#all(type).filter(({ by }) => by === device).sort((a, b) => a.ts - b.ts);
-      const approvals = signed('approve').filter((r) => shown.has(r.device) && this.isKept(r)).slice(0, MAX_KEEPS);
-      const announced = signed('receipt').flatMap(({ ids }) => ids).filter((id) => id.length === device.length);
-      const keeps = [...approvals.map(({ id }) => id), ...announced].slice(0, MAX_KEEPS);
-      revocations.push({ device, keeps, receipts: keeps.length - approvals.length });
-      for (const approval of approvals) if (this.isRevoked(approval.device)) devices.add(approval.device);
+      const { covered, kept } = this.#cover(device, bySigner);
+      const announced = this.#all('receipt').filter(({ by }) => covered.has(by)).sort((a, b) => a.ts - b.ts)
+        .flatMap(({ ids }) => ids).filter((id) => id.length === device.length);
+      const also = [...covered].slice(1);
+      const keeps = [...kept.map(({ id }) => id), ...announced].slice(0, MAX_KEEPS - also.length);
+      revocations.push({ device, also, keeps, receipts: keeps.length - kept.length });
+      for (const approval of kept) if (this.isRevoked(approval.device)) devices.add(approval.device);
     }
-    return revocations;
+    const leaving = new Map(revocations.flatMap((r) => [r.device, ...r.also].map((id) => [id, r.keeps])));
+    const standing = approvals.filter(({ by, id }) => leaving.get(by)?.includes(id) ?? true);
+    const through = closure(standing, ({ by }) => by, ({ device }) => [device], [first]).map(({ device }) => device);
+    return { revocations, stays: this.present.filter((id) => through.includes(id) && !leaving.has(id)) };
+  }
+
+  /**
+   * Returns the devices that one revocation applies to, and their approvals that it keeps. It includes each signed-out
+   * device whose approval it keeps, or an accomplice could stay by posing as signed out.
+   * @param {string} device
+   * @param {Map<string, SignedRecord[]>} bySigner the approvals that may be kept
+   */
+  #cover(device, bySigner) {
+    const covered = new Set([device]);
+    const kept = [];
+    for (const signer of covered) { // also visits what the loop adds
+      for (const approval of bySigner.get(signer) ?? []) {
+        const id = approval.device;
+        const joins = this.isSignedOut(id) && !this.isRevoked(id) && !covered.has(id);
+        if (kept.length + covered.size + Number(joins) > MAX_KEEPS) continue;
+        kept.push(approval);
+        if (joins) covered.add(id);
+      }
+    }
+    return { covered, kept };
   }
 }

@@ -23,6 +23,9 @@ const MAX_REPEATS = 10;
 /** How long to wait before reading records again, after a failure or if the server announces no changes. */
 const POLL_MS = 10_000;
 
+/** How long signing out waits for the server. */
+const RETIRE_MS = 3000;
+
 /** Devices wait a random time before healing a fork. If they all did at once, each round would be a new fork. */
 const HEAL_MS = { least: 500, spread: 2500 };
 
@@ -229,11 +232,14 @@ export class Encryption {
   }
 
   setUp({ name = '' } = {}) {
-    return this.#account.setUp(name, false);
+    return this.#account.setUp(name);
   }
 
   reset({ name = '' } = {}) {
-    return this.#account.setUp(name, true);
+    return this.#account.setUp(name, async (device, root) => {
+      const stored = (await this.#store.keys('room/')).map((key) => key.slice('room/'.length));
+      return this.#conversations.handOver(device, root, stored);
+    });
   }
 
   requestApproval({ name = '' } = {}) {
@@ -253,6 +259,22 @@ export class Encryption {
   /** @param {string} id */
   revoke(id) {
     return this.#account.revoke(id);
+  }
+
+  /** @param {string} id */
+  planRevocation(id) {
+    return this.#account.planRevocation(id);
+  }
+
+  async retire() {
+    let timer;
+    const deadline = new Promise((resolve) => { timer = setTimeout(resolve, RETIRE_MS); });
+    await Promise.race([this.#account.retire().catch(() => {}), deadline]);
+    clearTimeout(timer);
+  }
+
+  wouldLoseKeys() {
+    return this.#account.wouldLoseKeys();
   }
 
   // ---- other users
@@ -351,6 +373,14 @@ export class Encryption {
    */
   remove(conv, user, { ban = false } = {}) {
     return this.#conversations.remove(conv, user, ban);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} user
+   */
+  planRemoval(conv, user) {
+    return this.#conversations.planRemoval(conv, user);
   }
 
   /** @param {string} conv */

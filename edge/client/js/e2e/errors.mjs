@@ -11,7 +11,7 @@ const SENTENCES = {
   wrong_recovery_code: "That recovery code isn't correct. Check it and try again.",
   former_recovery_code: 'That code belongs to your earlier keys. It has unlocked your older messages on this device. '
     + 'Approve the device, or enter your new code, to send.',
-  set_full: 'Your key storage is full, so someone else may be using your account. Sign out everywhere, and try again.',
+  set_full: 'Your key storage is full. Sign out everywhere to make room, and try again.',
   no_such_device: "That isn't one of your other devices. To remove this device, use another one.",
   not_listed: 'Add NAMES to this room first.',
   conflict: 'A different message was already sent with this key. Send it as a new message.',
@@ -39,6 +39,9 @@ const SENTENCES = {
 /** The sentence of `key_changed` for the recovery code of a current root that the device has left. */
 export const UNCONFIRMED_CODE = 'That code belongs to other keys than this device last used. '
   + "Compare your fingerprint with the device where you set them up, confirm that they're yours, and enter it again.";
+
+/** The sentence of `not_admitted` in a room without a member who could admit the user. */
+export const NOBODY_ADMITS = 'Nobody is left in this encrypted room who can admit you. Create a new room instead.';
 
 /** @typedef {keyof typeof SENTENCES} Code */
 

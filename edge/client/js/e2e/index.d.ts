@@ -61,6 +61,15 @@ export interface Device {
   /** It is this device. */
   current: boolean;
   revoked: boolean;
+  /** It has called `retire`, and gets no new keys. A thief can do that too, so it can still be revoked. */
+  signedOut: boolean;
+}
+
+/** A revocation that awaits the user's confirmation. */
+export interface Revocation {
+  /** The devices that were approved through the revoked one, and stay approved. Show them. */
+  stays: Device[];
+  revoke(): Promise<void>;
 }
 
 /** A device that asks for approval. The server can make one up, so have the user compare `code` on both screens. */
@@ -90,7 +99,8 @@ export interface Person {
 
 /**
  * - `member`: reads new messages.
- * - `pending`: joined by invitation, reset their key or set up late. A member must `admit` them.
+ * - `pending`: joined by invitation, reset their key, set up late, or was admitted by someone who has since been
+ *   removed by the server or reset their key. A member must `admit` them.
  * - `no_keys`: hasn't set up encryption.
  * - `key_changed`: see `Person`.
  * - `no_generation`: has no usable key until one of their devices is online.
@@ -102,6 +112,15 @@ export interface Member {
   state: MemberState;
   /** Who admitted them: the creator, for the first members. Empty if nobody has, and in a direct conversation. */
   addedBy: string;
+}
+
+/** A removal that awaits the user's confirmation. */
+export interface Removal {
+  /** Those who are members through the removed user, and stay. Show them. */
+  stays: Member[];
+  /** For this device's own user, it leaves the room. */
+  remove(): Promise<void>;
+  ban(): Promise<void>;
 }
 
 export interface NewRoom {
@@ -229,6 +248,10 @@ export class Encryption {
   /** Calls a function after each change of keys or members. Returns how to stop. */
   onChange(listener: (change: Change) => void): () => void;
   close(): void;
+  /** Reports whether `forget` would delete the user's last approved device, or keys that it hasn't passed on. */
+  wouldLoseKeys(): Promise<boolean>;
+  /** Marks this device as signed out. Call it before `forget`, while signed in. It never rejects, and waits up to 3 s. */
+  retire(): Promise<void>;
   /** Destroys this device's keys and everything else in the store, and closes. */
   forget(): Promise<void>;
 
@@ -257,7 +280,8 @@ export class Encryption {
   recover(code: string, device?: { name?: string }): Promise<void>;
   /**
    * Replaces the user's keys, and resolves with the new recovery code. Only the history that this device can read
-   * remains. Other users are warned, and must admit the user to rooms again.
+   * remains. Other users are warned, and must admit the user to rooms again. On an approved device, rooms without
+   * other members stay usable.
    */
   reset(device?: { name?: string }): Promise<string>;
   requests(): DeviceRequest[];
@@ -267,6 +291,8 @@ export class Encryption {
   approve(id: string): Promise<void>;
   /** Removes another device, or rejects its request. Of the devices that it approved, those in `devices` remain. */
   revoke(id: string): Promise<void>;
+  /** Prepares `revoke` for a confirmation dialog. */
+  planRevocation(id: string): Promise<Revocation>;
 
   person(user: string): Promise<Person>;
   /** Trusts the `key` that `person` returned. It fails if that has changed again. */
@@ -293,6 +319,8 @@ export class Encryption {
   /** Of those whom the user admitted, the ones that `members` returned as `member` remain. Others become `pending`. */
   remove(conv: string, user: string, options?: { ban?: boolean }): Promise<void>;
   leave(conv: string): Promise<void>;
+  /** Prepares `remove` or `leave` for a confirmation dialog. */
+  planRemoval(conv: string, user: string): Promise<Removal>;
 
   /** Signs and encrypts a message, an edit or a reaction. It doesn't send it. */
   seal(draft: Draft): Promise<Sealed>;

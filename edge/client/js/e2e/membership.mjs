@@ -8,7 +8,7 @@ import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 /**
  * @typedef {object} Shown What the user has seen of a room. A removal vouches for nothing else.
  * @property {Set<string>} additions the IDs of those that counted
- * @property {Set<string>} admitted the names of the members who were listed, under the root keys accepted last
+ * @property {Set<string>} admitted the names of the members who were listed and not in doubt, under their pinned keys
  */
 
 /**
@@ -39,12 +39,17 @@ function follow(create, additions) {
 export class Membership {
   #removals;
   #counting;
+  #records;
+  #devicesOf;
 
   /**
    * @param {SignedRecord[]} records the room's. The room's ID must match the create
    * @param {(member: Member) => Devices | undefined} devicesOf nothing for a root key that the user doesn't have
+   * @param {Set<string>} out the names of those to treat as removed, with nothing kept
    */
-  constructor(records, devicesOf) {
+  constructor(records, devicesOf, out = new Set()) {
+    this.#records = records;
+    this.#devicesOf = devicesOf;
     const signed = groupBy(records.filter((r) => devicesOf(r)?.known.has(r.by)), ({ t }) => t);
     const create = signed.get('create')?.[0];
     const all = follow(create, signed.get('add') ?? []);
@@ -60,7 +65,7 @@ export class Membership {
     this.#counting = follow(create, all.slice(1).filter((record) => {
       const devices = devicesOf(record);
       const via = /** @type {SignedRecord} */ (byID.get(record.via));
-      return devices?.valid.has(record.by) && devices.isKept(record)
+      return devices?.valid.has(record.by) && devices.isKept(record) && !out.has(nameOf(record))
         && this.#ending(via, record).every(({ keeps }) => keeps.includes(record.id));
     }));
 
@@ -72,6 +77,16 @@ export class Membership {
         if (this.#ending(record, member).length === 0) this.members.set(nameOf(member), member);
       }
     }
+    for (const name of out) this.members.delete(name);
+  }
+
+  /**
+   * Evaluates the room as if some members had been removed, and nothing of theirs kept.
+   * @param {Member[]} members
+   * @returns {Membership}
+   */
+  without(members) {
+    return members.length > 0 ? new Membership(this.#records, this.#devicesOf, new Set(members.map(nameOf))) : this;
   }
 
   /**
@@ -108,24 +123,32 @@ export class Membership {
   }
 
   /**
-   * Returns the fields of the removals that take members out. Each keeps the additions that the user vouches for.
-   * Whoever else one of those names is removed too. That includes former members, because an accomplice may have signed
-   * the first removal, and kept an addition that nobody has seen.
+   * Returns the fields of the removals that take members out, and the names of those who are members through them and
+   * stay. Each removal keeps the additions that lead to a member who was shown. Whoever else a removed member has named
+   * is removed too: a second root key of a user, which no list shows, and a former member, because an accomplice may
+   * have signed the first removal, and kept an addition that nobody has seen.
    * @param {Member[]} first
    * @param {Shown} shown
    */
-  removals(first, shown) {
-    const stays = (/** @type {string} */ name) => this.members.has(name) && shown.admitted.has(name);
-    const bySigner = groupBy(this.#vouchedFor(shown).sort((a, b) => a.ts - b.ts), nameOf);
-    const removals = [];
+  planRemoval(first, { additions, admitted }) {
     const leaving = new Map(first.map((member) => [nameOf(member), member]));
+    const staying = new Set([...admitted].filter((name) => this.members.has(name) && !leaving.has(name)));
+    const vouched = this.#vouchedFor({ additions, admitted: staying });
+    const keptBy = groupBy(vouched.sort((a, b) => a.ts - b.ts), nameOf);
+    const signedBy = groupBy(this.#counting, nameOf);
+    const removals = [];
+    /** @type {Set<string>} */
+    const stays = new Set();
     for (const [name, { user, root }] of leaving) { // also visits what the loop adds
-      const kept = bySigner.get(name)?.slice(0, MAX_KEEPS) ?? [];
+      const kept = keptBy.get(name)?.slice(0, MAX_KEEPS) ?? [];
       removals.push({ member: { user, root }, keeps: kept.map(({ id }) => id) });
-      for (const member of kept.flatMap(namedBy)) {
-        if (!stays(nameOf(member))) leaving.set(nameOf(member), member);
+      for (const record of signedBy.get(name) ?? []) {
+        for (const member of namedBy(record)) {
+          if (!staying.has(nameOf(member))) leaving.set(nameOf(member), member);
+          else if (record.t === 'create' || kept.includes(record)) stays.add(nameOf(member));
+        }
       }
     }
-    return removals;
+    return { removals, stays };
   }
 }

@@ -13,7 +13,6 @@ import { objectionTo, warningOf, warningText } from './warnings.mjs';
 /** @import { Account } from './account.mjs' */
 /** @import { Conversations } from './conversations.mjs' */
 /** @import { Directory } from './directory.mjs' */
-/** @import { Identities } from './generations.mjs' */
 /** @import { Opened, OpenOptions, Unreadable } from './index.js' */
 /** @import { RecordSet } from './record_set.mjs' */
 /** @import { SignedMessage } from './records.mjs' */
@@ -67,8 +66,8 @@ export class Opener {
   #conversations;
   #replays;
   #now;
-  /** @type {WeakMap<Identities, ReturnType<typeof decrypterWith>>} */
-  #decrypters = new WeakMap();
+  /** The recipient of the identity that decrypted the last message. */
+  #lastUsed = '';
 
   /**
    * @param {string} user
@@ -170,18 +169,28 @@ export class Opener {
   }
 
   /** @param {string} data */
-  async #decrypt(data) {
+  async #plaintext(data) {
     const identities = await this.#account.identities();
     if (identities.size === 0) throw new EncryptionError('no_device');
-    const decrypter = this.#decrypters.get(identities) ?? decrypterWith([...identities.values()]);
-    this.#decrypters.set(identities, decrypter);
-    let jws;
-    try {
-      jws = await decrypter.decrypt(bytesOf(data), 'text');
-    } catch (error) {
-      throw new EncryptionError(isForOthers(error) ? 'not_recipient' : 'malformed');
+    let ciphertext;
+    for (const recipient of new Set([this.#lastUsed, ...identities.keys()])) {
+      const identity = identities.get(recipient);
+      if (!identity) continue;
+      try {
+        ciphertext ??= bytesOf(data);
+        const text = await decrypterWith([identity]).decrypt(ciphertext, 'text');
+        this.#lastUsed = recipient;
+        return text;
+      } catch (error) {
+        if (!isForOthers(error)) throw new EncryptionError('malformed');
+      }
     }
-    const message = await parseMessage(jws, 'message');
+    throw new EncryptionError('not_recipient');
+  }
+
+  /** @param {string} data */
+  async #decrypt(data) {
+    const message = await parseMessage(await this.#plaintext(data), 'message');
     if (!message || problemOf(message)) throw new EncryptionError('malformed');
     return message;
   }

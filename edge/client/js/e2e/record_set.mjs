@@ -2,7 +2,7 @@
 
 import { Devices } from './devices.mjs';
 import { roomID } from './ids.mjs';
-import { parseRecord } from './records.mjs';
+import { groupBy, parseRecord } from './records.mjs';
 import { countedOf, rootsOf } from './roots.mjs';
 
 /** @import { Store } from './index.js' */
@@ -21,7 +21,7 @@ import { countedOf, rootsOf } from './roots.mjs';
  * @property {string} digest the server's, when it last had all of `records`
  */
 
-const USER_TYPES = new Set(['root', 'request', 'approve', 'revoke', 'generation', 'receipt']);
+const USER_TYPES = new Set(['root', 'request', 'approve', 'revoke', 'retire', 'generation', 'receipt']);
 
 /** @param {Owner} owner */
 export const storeKeyOf = ({ user, conv }) => (conv ? `room/${conv}` : `user/${user}`);
@@ -66,6 +66,10 @@ export class RecordSet {
   #onChange;
   /** @type {Map<string, SignedRecord>} By JWS. */
   #parsed = new Map();
+  /** @type {Map<string, SignedRecord[]>} */
+  #byRoot = new Map();
+  /** @type {Set<string>} */
+  #rootKeys = new Set();
   /** @type {Map<string, Devices>} By root key. */
   #devices = new Map();
   /** @type {Promise<unknown>} */
@@ -112,7 +116,7 @@ export class RecordSet {
 
   /** @param {string} key */
   hasRoot(key) {
-    return this.roots.some(({ root }) => root === key);
+    return this.#rootKeys.has(key);
   }
 
   /** The generations under all roots. */
@@ -121,7 +125,7 @@ export class RecordSet {
   }
 
   devices(root = this.root) {
-    const devices = this.#devices.get(root) ?? new Devices(root, this.records);
+    const devices = this.#devices.get(root) ?? new Devices(root, this.#byRoot.get(root) ?? []);
     this.#devices.set(root, devices);
     return devices;
   }
@@ -222,6 +226,8 @@ export class RecordSet {
         this.records = records;
         this.roots = rootsOf(records);
         this.current = countedOf(this.roots).at(-1);
+        this.#rootKeys = new Set(this.roots.map(({ root }) => root));
+        this.#byRoot = groupBy(records, ({ root }) => root);
         this.#devices.clear();
       }
       if (hasChanged && !isQuiet) this.#onChange(this.owner);

@@ -8,7 +8,7 @@ import { base64url, hash, isRecipient, sign, textOf, unverifiedPayload, utf8, ve
 /** @typedef {{user: string, root: string}} Member A user under one root key. */
 /** @typedef {Member & {id: string, key: SigningKey}} Signer */
 
-/** The most IDs in `keeps`, so that a record always fits. */
+/** The most entries in `keeps` and `also` together, so that a record always fits. */
 export const MAX_KEEPS = 900;
 
 export const MAX_NAME_BYTES = 128;
@@ -60,6 +60,7 @@ const recordPayload = object({
   recipient: string,
   name: string,
   device: string,
+  also: strings,
   keeps: strings,
   receipts: number,
   after: strings,
@@ -110,11 +111,12 @@ async function isValid(r) {
   switch (r.t) {
     case 'root': return r.by === r.root && isRecipient(r.recovery);
     case 'request': return utf8(r.name).length <= MAX_NAME_BYTES && isRecipient(r.recipient);
-    case 'approve': case 'revoke': return isKey(r.device) && r.device !== r.root;
+    case 'approve': return isKey(r.device) && r.device !== r.root;
+    case 'revoke': return [r.device, ...r.also].every((device) => isKey(device) && device !== r.root);
     case 'generation': return isRecipient(r.recipient);
     case 'create': case 'add': return r.members.every(isMember);
     case 'remove': return isMember(r.member);
-    default: return r.t === 'receipt';
+    default: return r.t === 'receipt' || r.t === 'retire';
   }
 }
 
