@@ -119,6 +119,10 @@ export class Server {
       case 'records': return { sets: frame.sets.map((query) => this.#read(user, query)) };
       case 'add_records': return this.#add(conv ? { conv } : { user }, frame);
       case 'create': return this.#create(user, frame);
+      case 'list': {
+        const joined = [...this.members].filter(([, users]) => users.has(user));
+        return { conversations: joined.map(([id]) => ({ id })), more: false };
+      }
       case 'info': case 'members': return { members: [...this.members.get(conv)].map((name) => ({ user: name })) };
       case 'add': return frame.users.forEach((name) => this.join(conv, name));
       case 'remove': case 'ban': {

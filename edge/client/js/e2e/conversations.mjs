@@ -17,7 +17,7 @@ import { parseRecord, signRecord } from './records.mjs';
 /**
  * @typedef {object} View A conversation as this device judges it.
  * @property {string[]} listed the users whom the server lists
- * @property {(Member & {via: SignedRecord})[]} gone the signed members who aren't listed, or whose root key was replaced
+ * @property {(Member & {via: SignedRecord})[]} gone the signed members who aren't listed, or have a new root key
  * @property {Set<string>} [trusted] in a room, the names of the members who don't depend on one who is gone
  */
 
@@ -417,8 +417,13 @@ export class Conversations {
 
   /** Returns the encrypted rooms that the server lists for the user. */
   async #rooms() {
-    /** @type {{conversations?: {id: string}[]}} */
-    const { conversations = [] } = await this.#request({ t: 'list' });
+    /** @type {{id: string}[]} */
+    const conversations = [];
+    for (let more = true; more;) {
+      const page = await this.#request({ t: 'list', after: conversations.at(-1)?.id, limit: 200, partial: true });
+      conversations.push(...page.conversations);
+      more = page.more && page.conversations.length > 0;
+    }
     return conversations.map(({ id }) => id).filter((id) => isEncrypted(id) && !isDirect(id));
   }
 

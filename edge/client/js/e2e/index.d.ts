@@ -250,7 +250,7 @@ export class Encryption {
   close(): void;
   /** Reports whether `forget` would delete the user's last approved device, or keys that it hasn't passed on. */
   wouldLoseKeys(): Promise<boolean>;
-  /** Marks this device as signed out. Call it before `forget`, while signed in. It never rejects, and waits up to 3 s. */
+  /** Marks this device as signed out. Call it before `forget`, while signed in. It never rejects or takes over 3 s. */
   retire(): Promise<void>;
   /** Destroys this device's keys and everything else in the store, and closes. */
   forget(): Promise<void>;
