@@ -76,6 +76,18 @@ test('a revocation includes the signed-out devices whose approvals it keeps', as
   assert.deepEqual([await read(tablet, late), await read(browser, late)], ['late', '(not_recipient)']);
 });
 
+test('attempts that found the set full do not use up the renewed reserve', async (t) => {
+  const { server, alice } = await pair(t);
+  const stolen = await server.approved(alice);
+  await (await server.approved(stolen)).retire();
+  await alice.refresh();
+  Object.assign(server, { maxRecords: 0, reserve: 0 });
+  for (let i = 0; i < 3; i++) await assert.rejects(alice.revoke(stolen.id), { code: 'set_full' });
+  server.reserve = 2;
+  await alice.revoke(stolen.id);
+  assert.equal((await recordsOf(server, 'alice', 'revoke')).length, 1);
+});
+
 test('a revocation cannot include the root key', async (t) => {
   const { server, alice } = await pair(t);
   const keys = await keysOf(alice);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { roomID } from '../../client/js/e2e/ids.mjs';
-import { addition, forgeAddition, keysOf, newKeys, recordsOf, upload, withheld } from './e2e_forgery.mjs';
+import { addition, forgeAddition, keysOf, newKeys, plant, recordsOf, upload, withheld } from './e2e_forgery.mjs';
 import { read, serveWithoutTimers, states } from './e2e_server.mjs';
 
 const usersOf = (members) => members.map(({ user }) => user);
@@ -29,6 +29,28 @@ test('a member whom a replaced key admitted is pending until a person admits the
   assert.deepEqual(texts, ['secret', 'secret', '(not_recipient)']);
 });
 
+for (const wasRemoved of [false, true]) {
+  test(`a replaced key cannot vouch by removing itself${wasRemoved ? ', after an earlier removal' : ''}`, async (t) => {
+    const server = serveWithoutTimers(t);
+    const [alice, bob, eve] = await server.users('alice', 'bob', 'eve');
+    const { id: conv } = await bob.createRoom({ members: ['alice'] });
+    if (wasRemoved) {
+      await bob.remove(conv, 'alice');
+      await bob.add(conv, ['alice']);
+    }
+    const old = await keysOf(alice);
+    await alice.reset();
+    await bob.acceptKey('alice', (await bob.person('alice')).key);
+    const added = await addition(server, old, conv, [eve], (await recordsOf(server, conv, 'add'))[0]);
+    upload(server, added);
+    server.join(conv, 'eve');
+    await plant(server, old, { t: 'remove', conv, member: { user: 'alice', root: old.root }, keeps: [added.id] });
+    assert.equal(await read(eve, await bob.send(conv, 'secret')), '(not_recipient)');
+    await bob.admit(conv, ['eve']);
+    assert.equal(await read(eve, await bob.send(conv, 'welcome')), 'welcome');
+  });
+}
+
 test('a removal takes out a second root key that the create names', async (t) => {
   const server = serveWithoutTimers(t);
   const [mallory, bob, carol] = await server.users('mallory', 'bob', 'carol');
@@ -38,6 +60,11 @@ test('a removal takes out a second root key that the create names', async (t) =>
   const conv = await roomID('mallory', create.id);
   server.members.set(conv, new Set(['bob', 'carol', 'mallory']));
   server.upload({ conv }, [create.jws]);
+
+  server.time += 61_000;
+  server.leave(conv, 'mallory');
+  await bob.send(conv, 'mallory is gone');
+  assert.deepEqual(await recordsOf(server, conv, 'remove'), [], 'sending removes neither one without the other');
 
   const plan = await bob.planRemoval(conv, 'mallory');
   assert.deepEqual(usersOf(plan.stays), ['bob', 'carol']);

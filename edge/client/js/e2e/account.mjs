@@ -14,7 +14,7 @@ import { nextRoot, replaces } from './roots.mjs';
 /** @import { Identities } from './generations.mjs' */
 /** @import { Status, Store } from './index.js' */
 /** @import { Device } from './keychain.mjs' */
-/** @import { SignedRecord } from './records.mjs' */
+/** @import { SignedRecord, Signer } from './records.mjs' */
 
 /**
  * Returns the root key and the recovery identity in a root record.
@@ -96,9 +96,9 @@ export class Account {
     if (!set.root) return 'none';
     if (this.mustAsk) return 'revoked';
     if (!device || !set.devices(device.root).requests.has(device.id)) return 'unapproved';
-    if (set.devices(device.root).isSignedOut(device.id)) return 'unapproved';
     const devices = set.devices();
     if (device.root !== set.root || devices.isRevoked(device.id)) return 'revoked';
+    if (devices.isSignedOut(device.id)) return 'unapproved'; // its keys should have been deleted
     return devices.isActive(device.id) ? 'ready' : 'waiting';
   }
 
@@ -117,7 +117,7 @@ export class Account {
       approvedBy: approval.by === devices.root ? '' : approval.by,
       current: id === this.device?.id,
       revoked: devices.isRevoked(id),
-      signedOut: devices.isSignedOut(id),
+      signedOut: devices.isSignedOut(id) && !devices.isRevoked(id),
     })).sort((a, b) => a.ts - b.ts);
   }
 
@@ -133,6 +133,19 @@ export class Account {
    */
   sign(fields) {
     return signRecord(this.signer(), { ...fields, ts: this.#now() });
+  }
+
+  /**
+   * Signs a record of the user, unless the signer has already signed the same. So an action that is repeated because
+   * the set is full takes no more room than its first attempt.
+   * @param {Signer} signer
+   * @param {{t: string} & Partial<SignedRecord>} fields
+   */
+  async #signOnce(signer, fields) {
+    const names = /** @type {(keyof SignedRecord)[]} */ (Object.keys(fields));
+    const same = this.set.records.find((record) => record.by === signer.id && record.root === signer.root
+      && names.every((name) => JSON.stringify(record[name]) === JSON.stringify(fields[name])));
+    return same ?? signRecord(signer, { ...fields, ts: this.#now() });
   }
 
   /**
@@ -331,7 +344,7 @@ export class Account {
       const isEnrolled = this.status === 'waiting' || this.status === 'ready';
       const records = isEnrolled ? [] : [(await this.#newDevice(signer.root, name)).request];
       const device = /** @type {Device} */ (this.device);
-      records.push(await signRecord(signer, { t: 'approve', ts: this.#now(), device: device.id }));
+      records.push(await this.#signOnce(signer, { t: 'approve', device: device.id }));
       return this.#publish(device, records, [identity]);
     });
   }
@@ -389,7 +402,8 @@ export class Account {
     const { revocations, stays } = devices.planRevocation(id, new Set([...shown, device.id]));
     const publish = async () => {
       if (this.signer().id !== device.id) throw new EncryptionError('not_ready');
-      await this.#publish(device, await Promise.all(revocations.map((r) => this.sign({ t: 'revoke', ...r }))));
+      const revokes = revocations.map((fields) => this.#signOnce(device, { t: 'revoke', ...fields }));
+      await this.#publish(device, await Promise.all(revokes));
     };
     return { stays: this.#list().filter((listed) => stays.includes(listed.id)), publish };
   }

@@ -10,15 +10,15 @@ import { parseRecord, signRecord } from './records.mjs';
 /** @import { Account } from './account.mjs' */
 /** @import { Directory } from './directory.mjs' */
 /** @import { MemberState, NewRoom, Request } from './index.js' */
-/** @import { Shown } from './membership.mjs' */
+/** @import { Admitted, Shown } from './membership.mjs' */
 /** @import { Retries } from './retries.mjs' */
 /** @import { Member, SignedRecord, Signer } from './records.mjs' */
 
 /**
  * @typedef {object} View A conversation as this device judges it.
  * @property {string[]} listed the users whom the server lists
- * @property {(Member & {via: SignedRecord})[]} gone the signed members who aren't listed, or have a new root key
- * @property {Set<string>} [trusted] in a room, the names of the members who don't depend on one who is gone
+ * @property {Admitted[]} gone the signed members who aren't listed, or have a new root key
+ * @property {Map<string, Admitted>} [trusted] in a room, the members who aren't in doubt
  */
 
 /** How long the server may take to list a member whose addition has arrived from another region. */
@@ -154,9 +154,15 @@ export class Conversations {
       const set = this.#directory.get({ user });
       return root !== set.root && set.hasRoot(root);
     });
-    const trusted = new Set(membership.without(gone).members.keys());
+    /** @param {Member} member */
+    const isCurrent = ({ user, root }) => this.#directory.get({ user }).isTrusted(root);
+    const replaced = [...membership.ever.values()].filter((member) => !membership.members.has(nameOf(member))
+      && !isCurrent(member) && this.#directory.get({ user: member.user }).saved.accepted.includes(member.root));
+    const own = this.#nameOf(this.#user);
+    const trusted = membership.sure(new Set([...gone, ...replaced].map(nameOf)), own, isCurrent);
     // Nobody doubts their own membership.
-    if (membership.members.has(this.#nameOf(this.#user))) trusted.add(this.#nameOf(this.#user));
+    const self = trusted.get(own) ?? membership.members.get(own);
+    if (self) trusted.set(own, self);
     return { listed, gone, trusted };
   }
 
@@ -176,8 +182,10 @@ export class Conversations {
    */
   #describe(conv, view) {
     const members = isDirect(conv) ? undefined : this.membership(conv).members;
-    return view.listed.map((user) => (
-      { user, state: this.#stateOf(view, user), addedBy: members?.get(this.#nameOf(user))?.via.user ?? '' }));
+    return view.listed.map((user) => {
+      const member = view.trusted?.get(this.#nameOf(user)) ?? members?.get(this.#nameOf(user));
+      return { user, state: this.#stateOf(view, user), addedBy: member?.via.user ?? '' };
+    });
   }
 
   /**
@@ -232,9 +240,9 @@ export class Conversations {
     if (!this.#account.set.devices().best) await this.#account.heal();
     const signer = this.#account.signer();
     if (isDirect(conv) || this.membership(conv).members.has(nameOf(signer))) return view;
-    const { members } = this.membership(conv);
-    const canAsk = members.size === 0 || view.listed.some((user) => members.has(this.#nameOf(user)));
-    throw new EncryptionError('not_admitted', [], canAsk && view.listed.length > 1 ? undefined : NOBODY_ADMITS);
+    const { additions, members } = this.membership(conv);
+    const canAsk = additions.size === 0 || view.listed.some((user) => members.has(this.#nameOf(user)));
+    throw new EncryptionError('not_admitted', [], canAsk ? undefined : NOBODY_ADMITS);
   }
 
   /**
@@ -255,11 +263,15 @@ export class Conversations {
   }
 
   /**
-   * Returns the members who are gone, except those whose new root key has yet to be accepted: it may be made up.
+   * Returns the members who are gone, except those whom the server may be about to list, and those whose new root key
+   * has yet to be accepted.
    * @param {View} view
    */
   #removable({ listed, gone }) {
-    return gone.filter(({ user }) => !listed.includes(user) || !this.#directory.get({ user }).hasKeyChanged);
+    return gone.filter(({ user, via }) => {
+      const set = this.#directory.get({ user });
+      return listed.includes(user) ? set.isTrusted(set.root) : Math.abs(this.#now() - via.ts) > REPLICATION_GRACE_MS;
+    });
   }
 
   /**
@@ -268,14 +280,16 @@ export class Conversations {
    * @param {View} view
    */
   #harmless(conv, view) {
-    return this.#removable(view).flatMap((gone) => {
-      if (!view.listed.includes(gone.user) && Math.abs(this.#now() - gone.via.ts) <= REPLICATION_GRACE_MS) return [];
+    const removable = this.#removable(view);
+    const names = new Set(removable.map(nameOf));
+    const all = removable.flatMap((gone) => {
       const membership = this.membership(conv);
       const { removals } = membership.planRemoval([gone], this.#snapshot(conv, view));
       if (removals.some(({ keeps }) => keeps.length > 0)) return [];
       const { members } = membership.without(removals.map(({ member }) => member));
-      return members.size === membership.members.size - 1 ? removals : [];
+      return [...membership.members.keys()].every((name) => members.has(name) || names.has(name)) ? removals : [];
     });
+    return [...new Map(all.map((removal) => [nameOf(removal.member), removal])).values()];
   }
 
   /**
@@ -373,7 +387,7 @@ export class Conversations {
     // The user has chosen these members, so leaving the room must not undo that.
     for (const member of all) this.#shown.get(conv)?.admitted.add(nameOf(member));
     if (members.length > 0) {
-      const record = await this.#signAddition(conv, this.#account.signer(), members);
+      const record = await this.#signAddition(conv, this.#account.signer(), members, trusted);
       // Whoever revokes this device later keeps the additions in its receipts.
       const receipt = await this.#account.sign({ t: 'receipt', ids: [record.id] });
       await this.#directory.publish({ user: this.#user }, [receipt]);
@@ -388,10 +402,12 @@ export class Conversations {
    * @param {string} conv
    * @param {Signer} signer
    * @param {Member[]} members
+   * @param {View['trusted']} [trusted]
    */
-  #signAddition(conv, signer, members) {
+  #signAddition(conv, signer, members, trusted) {
     const membership = this.membership(conv);
-    const via = membership.members.get(nameOf(signer))?.via.id;
+    const via = (trusted ?? membership.members).get(nameOf(signer))?.via.id;
+    if (!via) throw new EncryptionError('not_admitted');
     const after = members.flatMap((member) => membership.removalsOf(member)).map(({ id }) => id).sort();
     return signRecord(signer, { t: 'add', ts: this.#now(), conv, via, members, after });
   }

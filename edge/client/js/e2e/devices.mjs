@@ -127,7 +127,7 @@ export class Devices {
       const also = [...covered].slice(1);
       const keeps = [...kept.map(({ id }) => id), ...announced].slice(0, MAX_KEEPS - also.length);
       revocations.push({ device, also, keeps, receipts: keeps.length - kept.length });
-      for (const approval of kept) if (this.isRevoked(approval.device)) devices.add(approval.device);
+      for (const { device: id } of kept) if (this.isRevoked(id) && !covered.has(id)) devices.add(id);
     }
     const leaving = new Map(revocations.flatMap((r) => [r.device, ...r.also].map((id) => [id, r.keeps])));
     const standing = approvals.filter(({ by, id }) => leaving.get(by)?.includes(id) ?? true);
@@ -147,7 +147,7 @@ export class Devices {
     for (const signer of covered) { // also visits what the loop adds
       for (const approval of bySigner.get(signer) ?? []) {
         const id = approval.device;
-        const joins = this.isSignedOut(id) && !this.isRevoked(id) && !covered.has(id);
+        const joins = this.isSignedOut(id) && !covered.has(id) && !this.revokesOf(id).some((r) => r.device === id);
         if (kept.length + covered.size + Number(joins) > MAX_KEEPS) continue;
         kept.push(approval);
         if (joins) covered.add(id);

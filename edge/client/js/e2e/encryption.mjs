@@ -24,7 +24,7 @@ const MAX_REPEATS = 10;
 const POLL_MS = 10_000;
 
 /** How long signing out waits for the server. */
-const RETIRE_MS = 3000;
+const SIGN_OUT_MS = 3000;
 
 /** Devices wait a random time before healing a fork. If they all did at once, each round would be a new fork. */
 const HEAL_MS = { least: 500, spread: 2500 };
@@ -46,6 +46,16 @@ const patient = (request) => async (frame) => {
     }
   }
 };
+
+/**
+ * Waits for a step that must not keep the user from signing out, and ignores its failure.
+ * @param {Promise<unknown>} step
+ */
+async function briefly(step) {
+  let timer;
+  await Promise.race([step.catch(() => {}), new Promise((resolve) => { timer = setTimeout(resolve, SIGN_OUT_MS); })]);
+  clearTimeout(timer);
+}
 
 export class Encryption {
   #user;
@@ -266,14 +276,13 @@ export class Encryption {
     return this.#account.planRevocation(id);
   }
 
-  async retire() {
-    let timer;
-    const deadline = new Promise((resolve) => { timer = setTimeout(resolve, RETIRE_MS); });
-    await Promise.race([this.#account.retire().catch(() => {}), deadline]);
-    clearTimeout(timer);
+  retire() {
+    return briefly(this.#account.retire());
   }
 
-  wouldLoseKeys() {
+  async wouldLoseKeys() {
+    this.#directory.invalidate({ user: this.#user });
+    await briefly(this.#directory.sync([{ user: this.#user }]));
     return this.#account.wouldLoseKeys();
   }
 

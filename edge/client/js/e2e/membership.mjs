@@ -5,6 +5,8 @@ import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 /** @import { Devices } from './devices.mjs' */
 /** @import { Member, SignedRecord } from './records.mjs' */
 
+/** @typedef {Member & {via: SignedRecord}} Admitted A member, with the record that lets them in. */
+
 /**
  * @typedef {object} Shown What the user has seen of a room. A removal vouches for nothing else.
  * @property {Set<string>} additions the IDs of those that counted
@@ -69,15 +71,51 @@ export class Membership {
         && this.#ending(via, record).every(({ keeps }) => keeps.includes(record.id));
     }));
 
-    /** @type {Map<string, Member & {via: SignedRecord}>} By name, with the lowest record that lets each in. */
-    this.members = new Map();
-    for (const record of this.#counting.toSorted((a, b) => compare(b.id, a.id))) {
+    this.members = this.#admittedBy(this.#counting);
+    for (const name of out) this.members.delete(name);
+  }
+
+  /**
+   * Returns whom some records let in, by name, each with the lowest record that no removal ends.
+   * @param {SignedRecord[]} additions
+   */
+  #admittedBy(additions) {
+    /** @type {Map<string, Admitted>} */
+    const members = new Map();
+    for (const record of additions.toSorted((a, b) => compare(b.id, a.id))) {
       for (const { user, root } of namedBy(record)) {
         const member = { user, root, via: record };
-        if (this.#ending(record, member).length === 0) this.members.set(nameOf(member), member);
+        if (this.#ending(record, member).length === 0) members.set(nameOf(member), member);
       }
     }
-    for (const name of out) this.members.delete(name);
+    return members;
+  }
+
+  /**
+   * Returns the members who aren't in doubt: additions lead to them from the create, or from one by this device's user.
+   * An addition by a suspect only leads on if a trusted removal keeps it. Otherwise a thief would add an accomplice,
+   * and sign that removal too.
+   * @param {Set<string>} suspects
+   * @param {string} own the name of this device's user
+   * @param {(member: Member) => boolean} isCurrent whether a root key is current and pinned
+   */
+  sure(suspects, own, isCurrent) {
+    const byID = new Map(this.#counting.map((record) => [record.id, record]));
+    const starts = this.#counting.filter((record) => record.t === 'create' || nameOf(record) === own);
+    /** @type {Map<string, Admitted>} */
+    let sure = new Map();
+    /** @param {SignedRecord} r a removal */
+    const isTrusted = (r) => sure.has(nameOf(r)) || nameOf(r) === own || (r.user === r.member.user && isCurrent(r));
+    /** @param {SignedRecord} r */
+    const leadsOn = (r) => r.t === 'add'
+      && (!suspects.has(nameOf(r)) || this.#ending(/** @type {SignedRecord} */ (byID.get(r.via)), r).some(isTrusted));
+    for (let size = -1; size !== sure.size;) {
+      ({ size } = sure);
+      const reached = closure(this.#counting.filter(leadsOn), (r) => r.via, (r) => [r.id], starts.map((r) => r.id));
+      sure = this.#admittedBy([...starts, ...reached]);
+      for (const name of suspects) sure.delete(name);
+    }
+    return sure;
   }
 
   /**
@@ -137,18 +175,16 @@ export class Membership {
     const keptBy = groupBy(vouched.sort((a, b) => a.ts - b.ts), nameOf);
     const signedBy = groupBy(this.#counting, nameOf);
     const removals = [];
-    /** @type {Set<string>} */
-    const stays = new Set();
     for (const [name, { user, root }] of leaving) { // also visits what the loop adds
       const kept = keptBy.get(name)?.slice(0, MAX_KEEPS) ?? [];
       removals.push({ member: { user, root }, keeps: kept.map(({ id }) => id) });
-      for (const record of signedBy.get(name) ?? []) {
-        for (const member of namedBy(record)) {
-          if (!staying.has(nameOf(member))) leaving.set(nameOf(member), member);
-          else if (record.t === 'create' || kept.includes(record)) stays.add(nameOf(member));
-        }
+      for (const member of signedBy.get(name)?.flatMap(namedBy) ?? []) {
+        if (!staying.has(nameOf(member))) leaving.set(nameOf(member), member);
       }
     }
-    return { removals, stays };
+    const direct = this.#counting.filter((record) => leaving.has(nameOf(record)));
+    const indirect = closure(vouched, ({ via }) => via, ({ id }) => [id], direct.map(({ id }) => id));
+    const named = [...direct, ...indirect].flatMap(namedBy).map(nameOf);
+    return { removals, stays: new Set(named.filter((name) => staying.has(name))) };
   }
 }
