@@ -1,14 +1,15 @@
 package e2e
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // isGone reports whether the server has removed p's user, or another root key has replaced p's. Until somebody signs
 // p's removal, the records still let it add readers.
-func (v *view) isGone(p principal) bool { return !slices.Contains(v.listed, p.User) || v.isReplaced(p) }
-
-func (v *view) isReplaced(p principal) bool {
+func (v *view) isGone(p principal) bool {
 	r := v.accounts[p.User].find(p.Root)
-	return r != nil && r != v.accounts[p.User].current()
+	return !slices.Contains(v.listed, p.User) || r != nil && r != v.accounts[p.User].current()
 }
 
 // isOwn reports whether p is this device's user, under their current root key.
@@ -21,43 +22,46 @@ func (v *view) isSure(p principal) bool {
 	return v.isMember(p) && (v.room == nil || v.sure[p] != nil || p.User == v.self)
 }
 
-// weigh finds the members who aren't in doubt: those to whom additions lead without one by a suspect, from the create
-// or from one by this user.
-//
-// A gone member is a suspect. So is a former member's replaced root key that this device once accepted, until someone
-// who isn't in doubt has signed its removal. Otherwise a thief would add an accomplice, and sign that removal too.
+// isSuspect reports whether p's additions need someone else's word: p is a gone member, or a former member under a root
+// key that this device has moved on from. A thief of that key would add an accomplice, and sign its removal too.
+func (v *view) isSuspect(p principal) bool {
+	if v.isMember(p) {
+		return v.isGone(p)
+	}
+	r := v.accounts[p.User].find(p.Root)
+	return r != nil && r.isAccepted && !v.accounts[p.User].isLatest(p.Root)
+}
+
+// weigh finds the members who aren't in doubt: those to whom additions lead from the create, or from one by this user.
+// A suspect's addition leads on only if it is kept by a removal that was signed by this user, by a member who isn't in
+// doubt, or with the suspect's new root key.
 func (v *view) weigh() {
 	if v.room == nil {
 		return
 	}
-	isSuspect := map[principal]bool{}
+	v.sure = nil
+	isSuspect, reached := map[principal]bool{}, map[string]*record{}
 	for p := range v.room.ever {
-		if v.isMember(p) {
-			isSuspect[p] = v.isGone(p)
-		} else {
-			isSuspect[p] = v.isReplaced(p) && v.accounts[p.User].find(p.Root).isAccepted
-		}
+		isSuspect[p] = v.isSuspect(p)
 	}
-	for isSettled := false; !isSettled; {
-		reached := map[string]bool{}
-		settle(v.room.additions, func(r *record) bool {
-			reached[r.id] = r.Type == typeCreate || v.isOwn(r.principal) || reached[r.Via] && !isSuspect[r.principal]
-			return reached[r.id]
+	isConfirmed := func(add, via *record) bool {
+		return slices.ContainsFunc(v.room.removals, func(r *record) bool {
+			return r.ends(via, add.principal) && (v.sure[r.principal] != nil || v.isOwn(r.principal) ||
+				r.User == add.User && v.accounts[r.User].isLatest(r.Root))
 		})
-		v.sure = v.room.admittedBy(filter(v.room.additions, func(r *record) bool { return reached[r.id] }))
-		for p := range v.sure {
-			if isSuspect[p] {
-				delete(v.sure, p)
+	}
+	for before := -1; len(reached) > before; {
+		before = len(reached)
+		settle(v.room.additions, func(r *record) bool {
+			via := reached[r.Via]
+			if r.Type == typeCreate || v.isOwn(r.principal) ||
+				via != nil && (!isSuspect[r.principal] || isConfirmed(r, via)) {
+				reached[r.id] = r
 			}
-		}
-		isSettled = true
-		for _, r := range v.room.removals {
-			isSuccessor := r.User == r.Member.User && v.accounts[r.User].isLatest(r.Root)
-			isTrusted := v.sure[r.principal] != nil || v.isOwn(r.principal) || isSuccessor
-			if isTrusted && isSuspect[r.Member] && !v.isMember(r.Member) {
-				isSuspect[r.Member], isSettled = false, false
-			}
-		}
+			return reached[r.id] != nil
+		})
+		v.sure = v.room.admittedBy(filter(v.room.additions, func(r *record) bool { return reached[r.id] != nil }))
+		maps.DeleteFunc(v.sure, func(p principal, _ *record) bool { return isSuspect[p] })
 	}
 }
 

@@ -87,8 +87,8 @@ var sentences = map[string]string{
 		"Ask them to set up encryption, or to go online if they already have.",
 	CodeFormerRecoveryCode: "That code belongs to your earlier keys. " +
 		"It has unlocked your older messages on this device. Approve the device, or enter your new code, to send.",
-	CodeSetFull: "Your key storage is full. This can happen after many sign-ins, or if someone else uses your account. " +
-		"Sign out everywhere, and try again.",
+	CodeSetFull: "Your key storage is full. This can happen after many sign-ins, " +
+		"or if someone else uses your account. Sign out everywhere, and try again.",
 	CodeNotSetUp:              "You haven't set up encryption yet. Set it up on this device first.",
 	CodeNotAdmitted:           "You haven't been admitted to this encrypted room yet. Ask a member to admit you.",
 	CodeNotEncrypted:          "This conversation isn't end-to-end encrypted. Start an encrypted one instead.",

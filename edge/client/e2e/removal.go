@@ -181,7 +181,11 @@ func (d *Device) tidy(ctx context.Context, r *roster) error {
 	gone := d.overdue(r.view)
 	var removals []*record
 	for _, p := range gone {
-		more := append(d.signRemovals(r.device, record{Conv: r.conv.String(), Member: p}), removals...)
+		planned, _ := r.show().plan(r.conv.String(), []principal{p})
+		if slices.ContainsFunc(planned, func(fields record) bool { return len(fields.Keeps) > 0 }) {
+			continue
+		}
+		more := append(d.signRemovals(r.device, planned...), removals...)
 		after, isHarmless := r.room.with(more...), true
 		for member := range r.room.members {
 			isHarmless = isHarmless && (after.members[member] != nil || slices.Contains(gone, member))
