@@ -124,7 +124,8 @@ func (s *siege) revokeStrangers() {
 		return
 	}
 	for _, d := range must(s.bob.Devices(s.t.Context())) {
-		if !s.adversary.holds(d.ID) || d.State != Ready && d.State != Revoked {
+		isOverlooked := d.SignedOut && d.ID != s.adversary.keys[0].id()
+		if !s.adversary.holds(d.ID) || isOverlooked || d.State != Ready && d.State != Revoked {
 			continue
 		}
 		s.interfere()

@@ -154,7 +154,9 @@ func TestAdditionOutlivesItsSignerWhateverBecomesOfOneMember(t *testing.T) {
 		for _, user := range users {
 			s.home.setMember(s.room, user, membership{false, s.now().UnixMilli()})
 		}
-		s.bob.say(s.room, "this signs the removals")
+		s.bob.say(s.room, "this vouches for nobody")
+		require.Equal(s.t, []string{"bob"}, s.bob.admitted())
+		require.NoError(s.t, s.bob.Add(s.t.Context(), s.room, "erin"))
 	}
 	for name, run := range map[string]func(s *stage, dave *actor){
 		"reset": func(s *stage, dave *actor) {

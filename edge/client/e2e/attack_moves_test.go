@@ -85,6 +85,21 @@ func (s *siege) addRoot() {
 	s.offer(made.records[0])
 }
 
+// found lets mallory create the room, and name some users again under root keys that no list shows.
+func (s *siege) found() {
+	var named []principal
+	for _, user := range []string{"bob", "mallory", "eve"} {
+		if rapid.Bool().Draw(s.t, "twin of "+user) {
+			twin := s.adversary.newRoot(user, 1, record{})
+			s.twins, named = append(s.twins, twin.device), append(named, twin.device.principal)
+			s.deliver(twin.records[1:]...)
+			s.withheld = append(s.withheld, twin.records[0])
+		}
+	}
+	s.adversary.foundRoom(s.mallory, named...)
+	s.alice.admitted()
+}
+
 func (s *siege) addDevice() {
 	by := s.drawSigner()
 	device, request := s.adversary.newDevice(by.principal)
@@ -108,6 +123,9 @@ func (s *siege) plot() {
 		device, request := s.adversary.newDevice(by.principal)
 		s.deliver(request)
 		vouching = s.adversary.sign(by, typeApprove, record{Device: device.id()})
+		if rapid.Bool().Draw(s.t, "poses as signed out") {
+			s.deliver(s.adversary.sign(device, typeRetire, record{}))
+		}
 		ids := []string{vouching.id}
 		typ := pick(s.t, "type", []string{typeReceipt, typeRevoke})
 		naming = s.adversary.sign(by, typ, record{IDs: ids, Device: by.id(), Keeps: ids})
@@ -126,7 +144,9 @@ func (s *siege) signAnything() {
 	all := slices.Concat(s.ledger, s.withheld)
 	signed := filter(all, func(r *record) bool { return r.By == by.id() })
 	own := filter(all, func(r *record) bool { return r.User == by.User })
-	types := []string{typeRevoke, typeGeneration, typeReceipt, typeAdd, typeRemove, typeApprove, typeRequest}
+	types := []string{
+		typeRevoke, typeGeneration, typeReceipt, typeAdd, typeRemove, typeApprove, typeRequest, typeRetire,
+	}
 	if s.loot == lootMembership {
 		types = append([]string{typeAdd, typeRemove, typeAdd}, types...)
 	}
@@ -137,6 +157,9 @@ func (s *siege) signAnything() {
 	case typeApprove, typeRevoke:
 		r.Device, r.Keeps = pick(s.t, "device", ofType(own, typeRequest)).By, idsOf(s.drawSome("keeps", signed))
 		r.Receipts = pick(s.t, "receipts", []int64{0, 1, event.MaxSeq})
+		if typ == typeRevoke && rapid.Bool().Draw(s.t, "also") {
+			r.Also = []string{pick(s.t, "device", ofType(own, typeRequest)).By}
+		}
 	case typeReceipt:
 		r.IDs = idsOf(s.drawSome("ids", signed))
 	case typeGeneration:
@@ -163,6 +186,9 @@ func (s *siege) drawGeneration(records []*record) record {
 	if rapid.Bool().Draw(s.t, "copied") {
 		source := generations[len(generations)-1-rapid.IntRange(0, len(generations)-1).Draw(s.t, "age")]
 		g.Recipient, g.Wrapped, g.After = source.Recipient, source.Wrapped, source.After
+		if rapid.Bool().Draw(s.t, "shared") {
+			g.N = source.N
+		}
 		if rapid.Bool().Draw(s.t, "with its revokes") {
 			return g
 		}

@@ -97,8 +97,9 @@ type siege struct {
 	codes    []string // all of bob's recovery codes
 	root     string   // the latest root key that bob has made, whose fingerprint he tells others
 
-	withheld    []*record // signed by the adversary, and not uploaded yet
-	mallory     *keyPair  // her device, if she is a member
+	withheld    []*record  // signed by the adversary, and not uploaded yet
+	mallory     *keyPair   // her device, if she is a member
+	twins       []*keyPair // devices under made-up root keys that her create names
 	isSignedOut bool
 
 	isWithdrawn bool
@@ -124,6 +125,9 @@ func newSiege(t *rapid.T, lib library, row threat) *siege {
 	switch s.loot {
 	case lootMembership:
 		s.mallory = s.conspire().mallory
+		if rapid.Bool().Draw(t, "mallory creates the room") {
+			s.found()
+		}
 	case lootDevice:
 		s.adversary.steal(s.bob)
 	case lootCode:
@@ -144,6 +148,7 @@ func (s *siege) run(steps int) {
 		"catch up":  func() { s.catchUp(pick(s.t, "device", s.devices())) },
 		"heal":      func() { s.try(pick(s.t, "device", s.devices()).refresh) },
 		"enroll":    func() { s.enroll(pick(s.t, "sibling", s.siblings)) },
+		"retire":    func() { s.try(pick(s.t, "sibling", s.siblings).Retire) },
 		"admit":     s.admit,
 		"regain":    s.regain,
 		"reset":     s.reset,
@@ -152,7 +157,7 @@ func (s *siege) run(steps int) {
 	}
 	names := []string{
 		"interfere", "send", "interfere", "forge", "interfere", "heal", "catch up", "interfere", "send", "regain",
-		"interfere", "enroll", "admit", "reset", "interfere",
+		"interfere", "enroll", "admit", "reset", "interfere", "retire",
 	}
 	for range steps {
 		actions[pick(s.t, "action", names)]()
@@ -213,6 +218,9 @@ func (s *siege) forgeWith(keys *keyPair, reader *actor) {
 // one more root key.
 func (s *siege) strike() {
 	s.deliver(s.withheld...)
+	for _, twin := range s.twins {
+		s.deliver(s.adversary.addition(twin, s.mallory.principal))
+	}
 	if s.hasServer {
 		s.list(s.room, conspirators...)
 	}

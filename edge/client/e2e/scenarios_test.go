@@ -23,7 +23,7 @@ func TestUpdateVectors(t *testing.T) {
 	if v.Digits == nil {
 		v.addCodes()
 	}
-	v.Users = merged(v.Users, slices.Concat(userScenarios(t), receiptScenarios(t), gapScenarios(t)),
+	v.Users = merged(v.Users, slices.Concat(userScenarios(t), receiptScenarios(t), gapScenarios(t), signOutScenarios(t)),
 		func(c userVector) string { return c.Name })
 	v.Rooms = merged(v.Rooms, roomScenarios(t), func(c roomVector) string { return c.Name })
 	if v.Messages.Cases == nil {
@@ -87,7 +87,8 @@ func userScenarios(t *testing.T) (all []userVector) {
 		all = append(all, userVector{name, "alice", records, want, append([]unwrapVector{}, unwrap...)})
 	}
 	opens := func(keys *keyPair, generations ...string) unwrapVector {
-		return unwrapVector{keys.identity.String(), sorted(generations...), sorted(generations...)}
+		recipients := slices.Compact(sorted(generations...))
+		return unwrapVector{keys.identity.String(), recipients, recipients}
 	}
 
 	start()
@@ -147,7 +148,7 @@ func userScenarios(t *testing.T) (all []userVector) {
 	w.home.inject(phone.sign(typeGeneration, record{N: 1, Recipient: best.Recipient, Wrapped: best.Wrapped}))
 	expect("the generation after a withheld revoke isn't passed on, even from a copy",
 		userResult{Active: deviceIDs(laptop, phone), Generation: best.Recipient},
-		unwrapVector{laptop.pair().identity.String(), sorted(g1, g2, best.Recipient), sorted(g1, g2)})
+		unwrapVector{laptop.pair().identity.String(), sorted(g1, best.Recipient), sorted(g1)})
 
 	start()
 	must(laptop.Reset(t.Context()))
@@ -221,6 +222,15 @@ func roomScenarios(t *testing.T) (all []roomVector) {
 	bob.revoke(phone)
 	w.home.inject(phone.addition(conv, create, dave.pair().principal))
 	expect("a revoke keeps the additions that have a receipt", []*testDevice{alice, bob, carol}, dave)
+
+	start("")
+	phone = bob.sibling()
+	browser := phone.sibling()
+	require.NoError(t, browser.Add(t.Context(), conv, "carol"))
+	require.NoError(t, browser.Retire(t.Context()))
+	bob.revoke(phone)
+	w.home.inject(browser.addition(conv, create, dave.pair().principal))
+	expect("a revoke covers the additions of the devices in also", []*testDevice{alice, bob, carol}, dave)
 
 	start("")
 	fake, records := w.impostor("bob", 2)

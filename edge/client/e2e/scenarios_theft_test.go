@@ -51,6 +51,28 @@ func receiptScenarios(t *testing.T) (all []userVector) {
 	return all
 }
 
+func signOutScenarios(t *testing.T) (all []userVector) {
+	w := newWorld(t)
+	laptop := w.user("alice")
+	first, phone := laptop.generation(), laptop.sibling()
+	browser := phone.sibling()
+	tablet := browser.sibling()
+	w.home.inject(browser.sign(typeRetire, record{}))
+	everyone := deviceIDs(laptop, phone, browser, tablet)
+	shared := laptop.vector("devices share a generation, and one that retires stays active", everyone, nil, nil, first)
+	shared.Unwrap = []unwrapVector{{tablet.pair().identity.String(), list{first}, list{first}}}
+
+	w.home.inject(phone.sign(typeRevoke, record{Device: tablet.pair().id(), Also: []string{laptop.pair().Root}}))
+	all = append(all, shared, laptop.vector("a revoke with the root key in also is invalid", everyone, nil, nil, first))
+
+	laptop.revoke(phone)
+	late := w.device("alice")
+	must(late.RequestApproval(t.Context()))
+	w.home.inject(browser.sign(typeApprove, record{Device: late.pair().id()}))
+	return append(all, laptop.vector("a revoke applies to the devices in also, and keeps their approvals",
+		deviceIDs(laptop, tablet), deviceIDs(late), deviceIDs(phone, browser), laptop.generation()))
+}
+
 // plant gives alice a root key without devices.
 func (w *world) plant(fields record) string {
 	_, key, _ := newRootAt(fields, "alice", 1)

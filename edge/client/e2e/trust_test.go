@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -75,23 +76,25 @@ func TestLongHistoryIsSpreadOverGenerations(t *testing.T) {
 	w := newWorld(t)
 	laptop := w.user("alice")
 	conv := laptop.direct("alice")
-	history := wrapping{}
+	var secrets []string
 	for range 2*maxWrapped + 1 {
 		id := newIdentity()
-		history.Identities = append(history.Identities, id.String())
+		secrets = append(secrets, id.String())
 		w.home.inject(laptop.sign(typeGeneration, record{Recipient: recipientOf(id)}))
 	}
-	history.Identities = append(history.Identities, newIdentity().String()) // of no generation
-	w.home.inject(laptop.sign(typeGeneration, record{
-		Recipient: recipientOf(newIdentity()), Wrapped: encrypt(marshal(history), laptop.pair().recipient()),
-	}))
+	secrets = append(secrets, newIdentity().String()) // of no generation
+	for part := range slices.Chunk(secrets, maxWrapped) {
+		wrapped := encrypt(marshal(wrapping{Identities: part}), laptop.pair().recipient())
+		w.home.inject(laptop.sign(typeGeneration, record{Recipient: recipientOf(newIdentity()), Wrapped: wrapped}))
+	}
 	must(laptop.Reset(t.Context()))
 	phone := laptop.sibling()
 	phone.read(laptop.say(conv, "hi"))
 	generations := phone.own().generations
 	require.Len(t, generations, 4, "one for the reset, two for the rest of the history, and one for the phone")
-	const first = 1
-	require.Len(t, keyring(nil).unwrap(generations, phone.pair().identity), first+2*maxWrapped+1+len(generations))
+	const first, shared = 1, 1
+	reached := keyring(nil).unwrap(generations, phone.pair().identity)
+	require.Len(t, reached, first+2*maxWrapped+1+len(generations)-shared)
 }
 
 func TestHighestGenerationNumberStopsNobody(t *testing.T) {
