@@ -52,7 +52,8 @@ for (const { name, user, records, want, unwrap: keys } of vectors.users) {
     assert.equal(devices.root, want.root ?? '');
     assert.deepEqual(devices.active, sorted(want.active));
     assert.deepEqual(devices.waiting, sorted(want.waiting));
-    assert.deepEqual(sorted(new Set(devices.revokes.map(({ device }) => device))), sorted(want.revoked));
+    const revoked = devices.revokes.flatMap(({ device, also }) => [device, ...also]);
+    assert.deepEqual(sorted(new Set(revoked)), sorted(want.revoked));
     assert.equal(devices.best?.recipient ?? '', want.generation ?? '');
     for (const { identity, recipients, held } of keys ?? []) {
       assert.deepEqual(sorted((await unwrap(devices.generations, [identity])).keys()), sorted(recipients));
