@@ -177,19 +177,7 @@ func (l *uplink) Records(ctx context.Context, f wire.GetRecords) (*wire.Records,
 		id := setID{q.User, q.Conv}
 		view.sets[id] = slices.DeleteFunc(slices.Clone(l.region.sets[id]), isHidden)
 	}
-	server := fakeServer{&session{w: l.w, region: view, as: l.as}}
-	reply, err := server.Records(ctx, f)
-	if err != nil {
-		return nil, err
-	}
-	for i, q := range f.Sets {
-		for set := &reply.Sets[i]; set.More; {
-			q.After = set.After
-			page := must(server.Records(ctx, wire.GetRecords{Sets: []wire.RecordQuery{q}})).Sets[0]
-			set.Records, set.More, set.After = slices.Concat(set.Records, page.Records), page.More, page.After
-		}
-	}
-	return reply, nil
+	return fakeServer{&session{w: l.w, region: view, as: l.as, isUnpaged: true}}.Records(ctx, f)
 }
 
 func (l *uplink) AddRecords(ctx context.Context, f wire.AddRecords) error {

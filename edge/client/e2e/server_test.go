@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -42,6 +43,7 @@ type region struct {
 	members map[event.Conv]map[string]membership
 	quota   int            // records in a user's set; 0 for any number
 	spent   map[string]int // of each user's reserve
+	meter   *meter         // limits bytes too; may be nil
 	events  []*event.Event
 }
 
@@ -283,6 +285,7 @@ type session struct {
 	refusal   error // of all writes
 	isPlain   bool  // it creates plain conversations
 	isWatched bool  // it claims to announce changes
+	isUnpaged bool  // it returns each set as one page
 }
 
 type fakeServer struct{ *session }
@@ -303,7 +306,7 @@ func (s fakeServer) Records(_ context.Context, f wire.GetRecords) (*wire.Records
 			set.Digest = hash([]byte(strings.Join(all, " ")))
 		}
 		if set.Digest != q.Digest {
-			if set.Records = all[slices.Index(all, q.After)+1:]; len(set.Records) > fakePageSize {
+			if set.Records = all[slices.Index(all, q.After)+1:]; len(set.Records) > fakePageSize && !s.isUnpaged {
 				set.Records, set.More, set.After = set.Records[:fakePageSize], true, set.Records[fakePageSize-1]
 			}
 		}
@@ -312,8 +315,15 @@ func (s fakeServer) Records(_ context.Context, f wire.GetRecords) (*wire.Records
 	return reply, nil
 }
 
+// requestsByJWS caches isRequest, which would otherwise take most of the time of tests with large sets.
+var requestsByJWS sync.Map
+
 // isRequest reports whether a record claims to be a request. The server checks no signatures.
-func isRequest(jws string) bool {
+func isRequest(jws string) (is bool) {
+	if known, ok := requestsByJWS.Load(jws); ok {
+		return known == true
+	}
+	defer func() { requestsByJWS.Store(jws, is) }()
 	_, rest, _ := strings.Cut(jws, ".")
 	payload, _, _ := strings.Cut(rest, ".")
 	var text binary
@@ -336,6 +346,9 @@ func (s fakeServer) AddRecords(_ context.Context, f wire.AddRecords) error {
 			return &wire.Error{Code: wire.CodeTooLarge}
 		}
 		s.region.spent[s.as] += fresh
+	}
+	if s.region.meter != nil && id.user != "" && !s.region.meter.admit(id.user, has, f) {
+		return &wire.Error{Code: wire.CodeTooLarge}
 	}
 	s.region.add(id, f.Records...)
 	return nil

@@ -10,6 +10,14 @@ import { Encryption, memoryStore } from '../../js/e2e/index.mjs';
 // The tests decide when a device goes online, so its background work never starts.
 Object.assign(globalThis, { setTimeout: () => 0 });
 
+// Counts X25519 operations, which are most of the work of opening a message.
+let exchanges = 0;
+const deriveBits = crypto.subtle.deriveBits.bind(crypto.subtle);
+crypto.subtle.deriveBits = (algorithm, key, length) => {
+  exchanges++;
+  return deriveBits(algorithm, key, length);
+};
+
 let clock = 0;
 let requests = 0;
 /** @type {Map<number, Encryption>} */
@@ -39,6 +47,7 @@ function request(device, frame) {
  * @type {Record<string, (encryption: Encryption, ...args: any[]) => unknown>}
  */
 const methods = {
+  exchanges: () => exchanges,
   refresh: (e) => e.refresh(),
   async status(e, user) {
     await e.person(user); // reads the user's records, and publishes nothing
