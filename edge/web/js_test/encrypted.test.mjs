@@ -5,14 +5,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { adviceFor } from '../static/js/e2e/advice.mjs';
 import { shownFile } from '../static/js/e2e/files.mjs';
 import { Keyring } from '../static/js/e2e/keyring.mjs';
-import { descendants, inListOrder } from '../static/js/e2e/removal.mjs';
+import { inListOrder } from '../static/js/e2e/removal.mjs';
 import { Vault } from '../static/js/e2e/vault.mjs';
 import { open, seal } from '../static/js/peer/payloads.mjs';
 import { peerOf } from '../static/js/state/calls.mjs';
-import { itemsOf, lastWords } from '../static/js/state/items.mjs';
+import { arrange, itemsOf, lastWords } from '../static/js/state/items.mjs';
 import { idOf } from '../static/js/state/log.mjs';
 import { Store } from '../static/js/state/store.mjs';
-import { refusal, serve, states } from './e2e_server.mjs';
+import { refusal, serve } from './e2e_server.mjs';
 import { CONV, conversation, event, Tab, US } from './fake.mjs';
 
 async function until(f) {
@@ -245,7 +245,7 @@ test('a conversation names the most urgent problem, and blocks writing if nobody
   assert.deepEqual(advise('key_changed', { bob: 'member' }), [true, 'device']);
   assert.deepEqual(advise('ready', { bob: 'pending', carol: 'key_changed' }), [true, 'person']);
   assert.deepEqual(advise('ready', { alice: 'pending', bob: 'pending' }), [true, undefined]);
-  assert.deepEqual(advise('ready', { bob: 'no_keys', carol: 'pending' }), [false, 'members']);
+  assert.deepEqual(advise('ready', { bob: 'no_keys', carol: 'pending' }), [false, 'admission']);
   assert.deepEqual(advise('ready', { bob: 'no_keys' }), [false, undefined]);
   assert.deepEqual(advise('ready', { bob: 'no_keys' }, true), [true, undefined]);
 });
@@ -392,7 +392,7 @@ test('an encrypted room never passes for a direct conversation, and shows all of
   const { client, c } = await start();
   client.directory.take(conversation({ id, name: 'Plans', direct: true }));
   assert.deepEqual([c.direct, c.other('alice'), c.people], [false, null, []]);
-  const shown = await client.encrypted.keyring.roster.showing(c, async (members) => members.map(({ state }) => state));
+  const shown = (await client.encrypted.keyring.roster.list(c)).map(({ state }) => state);
   assert.deepEqual(shown, ['member', 'member', 'unlisted']);
   client.directory.take(conversation({ id }));
   assert.deepEqual([c.people.map(({ user }) => user), c.count], [['alice', 'bob', 'mallory'], 3]);
@@ -403,7 +403,7 @@ test('an encrypted room knows who added each member, except its creator', async 
   await server.users('carol');
   await alice.add(id, ['carol']);
   const { client, c } = await start();
-  await client.encrypted.keyring.roster.showing(c, async () => {});
+  await client.encrypted.keyring.roster.list(c);
   assert.deepEqual(Object.fromEntries(c.addedBy), { alice: 'bob', carol: 'alice' });
 });
 
@@ -415,26 +415,22 @@ test('removed devices are listed after the others', async (t) => {
   assert.deepEqual(listed, [true, kept.id, removed.id]);
 });
 
-test('a removal doesn’t keep someone who was added while its dialog was open', async (t) => {
-  const { server, alice, bob, start } = await room(t);
-  await server.users('carol', 'eve');
-  const { id } = await alice.createRoom({ members: ['bob'] });
-  await bob.add(id, ['carol']);
-  const tab = await start({ others: [conversation({ id, kind: 'room', members: undefined })] });
-  const { client } = tab;
-  const { roster } = client.encrypted.keyring;
-  const spy = t.mock.method(alice, 'members');
-  client.open = id;
-  await roster.showing(client.get(id), async (members) => {
-    const added = descendants('bob', members, ({ user, addedBy }) => [user, addedBy]);
-    assert.deepEqual(added.map(({ user }) => user), ['carol']);
-    await bob.add(id, ['eve']);
-    roster.invalidate();
-    roster.update();
-    await client.remove(id, ['bob']);
-    assert.equal(spy.mock.callCount(), 1);
-  });
-  assert.deepEqual(await states(alice, id), { alice: 'member', carol: 'member', eve: 'pending' });
+test('a user is told to wait for admission only if someone can admit them', () => {
+  const advise = (...members) => adviceFor('ready',
+    members.map(([user, addedBy]) => ({ user, addedBy, state: 'pending' })),
+    { me: 'alice', isDirect: false, nameOf: (user) => user }).text;
+  assert.match(advise(['alice', ''], ['bob', '']), /Create a new room/);
+  assert.match(advise(['alice', ''], ['bob', 'alice']), /once a member admits you/);
+  assert.match(advise(['alice', 'bob'], ['bob', '']), /^bob is waiting/);
+});
+
+test('an earlier key is noted once for each run of a sender’s messages, and other warnings every time', () => {
+  const [calm, loud] = [{ isCalm: true }, { isCalm: false }];
+  const sent = [['bob', calm], ['carol'], ['bob', calm], ['carol', calm], ['bob'], ['bob', calm], ['bob', loud],
+    ['bob', loud]];
+  const events = sent.map(([from, warning], i) => event(US, i + 1, i + 1, { from, key: `k${i}`, text: 'hi', warning }));
+  const items = arrange(itemsOf(events), 'alice', null).filter(({ type }) => type === 'message');
+  assert.deepEqual(items.flatMap(({ repeatsWarning }, i) => (repeatsWarning ? [i] : [])), [2]);
 });
 
 test('drafts and unsent messages outlast a reload in order, and are stored only as ciphertext', async (t) => {

@@ -155,10 +155,9 @@ step('the first encrypted room sets up keys, and a member without keys is admitt
   await sees(bob, 'once a member admits you');
   await sees(alice, /is waiting to be admitted/);
   await click(alice, 'Review');
-  await sees(alice, /^Waiting to be admitted$/);
+  await alice.page.getByRole('list', { name: 'Waiting to be admitted' }).getByText(/^bob/).waitFor();
   await inspect(alice, 'admit');
-  await alice.page.getByRole('button', { name: /^Admit/ }).click();
-  await alice.closeDetails();
+  await alice.answer('Admit');
   await bob.send('secret hello');
   await alice.receives('secret hello');
   await sees(bob, /sent before you were admitted/);
@@ -333,6 +332,12 @@ step('signing out destroys the keys, and the recovery code restores the history'
   await alice.page.getByRole('textbox', { name: 'Recovery code' }).fill(recoveryCode.toLowerCase());
   await click(alice, 'Continue');
   await alice.receives('secret after the removal');
+  await alice.settings('Account');
+  await click(alice, 'Manage encryption');
+  await alice.page.getByText('1 signed-out device').click();
+  await alice.page.getByRole('list', { name: 'Signed-out devices' }).getByRole('button', { name: /^Remove/ }).waitFor();
+  await inspect(alice, 'signed-out-devices');
+  await alice.page.reload();
 });
 
 step('both see the same safety number, and a reset stops messages until it is accepted', async () => {
@@ -368,11 +373,14 @@ step('both see the same safety number, and a reset stops messages until it is ac
   await bob.receives('secret for the new key');
 });
 
-step('messages under an earlier key have a warning wherever they appear', async () => {
-  const warning = '.remark.warned';
+step('messages under an earlier key have a calm note, once in the timeline', async () => {
+  const warning = '.remark:not(.warned)';
   await alice.page.reload();
   await alice.message('secret greeting').locator(warning).waitFor();
-  assert.equal(await alice.message('secret for the new key').locator(warning).count(), 0);
+  await alice.receives('secret unsent');
+  for (const text of ['secret unsent', 'secret for the new key']) {
+    assert.equal(await alice.message(text).locator('.remark').count(), 0);
+  }
   await alice.details('Pins');
   await alice.panel.locator(warning).waitFor();
   await click(alice, 'Search this conversation');
@@ -516,6 +524,24 @@ step('a user takes back keys that a thief has reset, and keeps the history', asy
   await chooseDirect(bob, 'alice');
   await bob.receives('secret direct');
   assert.equal(await bob.page.getByText('Was that you?').isVisible(), false);
+});
+
+step('signing out asks before the only keys are lost, also on a device that isn’t approved', async () => {
+  const newPhone = await open('carol');
+  await newPhone.settings('Account');
+  await click(newPhone, 'Manage encryption');
+  await click(newPhone, 'Reset your keys');
+  await click(newPhone, 'Reset keys');
+  await saveCode(newPhone);
+  await sees(carol, 'Was that you?');
+  await click(carol, 'Review');
+  await click(carol, 'Yes');
+  await sees(carol, 'Your keys are on your other devices');
+  await carol.page.reload();
+  await carol.settings('Account');
+  await click(carol, 'Sign out');
+  await sees(carol, 'approve this device first');
+  await inspect(carol, 'sign-out-unapproved');
 });
 
 step('the server saw no text, until a report includes some', async () => {

@@ -101,6 +101,7 @@ export class AccountLink {
     const { signedOut, tab, token, tokens } = this.#session;
     const keyring = client.encrypted.hasKeys ? await client.encrypted.load() : client.encrypted.keyring;
     if (keyring && !await keyring.screens.confirmSignOut(isEverywhere)) return false;
+    await keyring?.retire();
     await this.#end(isEverywhere);
     if (isEverywhere) tab.set('review', client.me);
     await keyring?.forget();

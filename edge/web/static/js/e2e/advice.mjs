@@ -9,7 +9,7 @@ import { listed } from '../state/items.mjs';
  * @property {string} text
  * @property {boolean} isBlocking whether it takes the place of the composer
  * @property {string} [action] the label of a button
- * @property {'device' | 'person' | 'members' | 'code'} [opens] what the button leads to
+ * @property {'device' | 'person' | 'admission' | 'code'} [opens] what the button leads to
  * @property {string} [user]
  */
 
@@ -46,6 +46,13 @@ export const MISMATCH = {
 };
 
 /**
+ * Reports whether a room's records admit a member, who can then write and admit others. That includes a member who is
+ * pending only because whoever added them is gone.
+ * @param {Member} member
+ */
+export const canAdmit = ({ state, addedBy }) => Boolean(addedBy) || !['pending', 'no_keys', 'unlisted'].includes(state);
+
+/**
  * @param {string} status of this device
  * @param {Member[]} members
  * @param {{me: string, isDirect: boolean, nameOf: (user: string) => string}} context
@@ -62,12 +69,14 @@ export function adviceFor(status, members, { me, isDirect, nameOf }) {
     const text = `Your safety number with ${nameOf(changed)} changed. Review it before you send more messages.`;
     return { text, action: 'Review', opens: 'person', user: changed, isBlocking: true };
   }
-  if (members.some(({ user, state }) => user === me && state === 'pending')) {
-    return { text: 'You can read and send messages once a member admits you.', isBlocking: true };
+  if (members.some((member) => member.user === me && member.state === 'pending' && !canAdmit(member))) {
+    const text = members.some(canAdmit) ? 'You can read and send messages once a member admits you.'
+      : 'Nobody is left in this encrypted room who can admit you. Create a new room instead.';
+    return { text, isBlocking: true };
   }
   if (pending.length > 0) {
     const text = `${subject(pending, 'is', 'are')} waiting to be admitted, and can’t read messages until then.`;
-    return { text, action: 'Review', opens: 'members', isBlocking: false };
+    return { text, action: 'Review', opens: 'admission', isBlocking: false };
   }
   const outcome = isDirect ? 'You can send messages' : 'They can read only what’s sent';
   if (keyless.length > 0) {

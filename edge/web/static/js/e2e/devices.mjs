@@ -1,7 +1,7 @@
 // The user's devices: their list, approving and removing one, and signing out of this one.
 
-import { h, Rows } from '../shared/dom.mjs';
-import { when } from '../shared/format.mjs';
+import { h, Rows, setText } from '../shared/dom.mjs';
+import { count, when } from '../shared/format.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { betaNote, button, codeBlock, confirmed } from './parts.mjs';
 import { inListOrder, removeDevice } from './removal.mjs';
@@ -18,7 +18,7 @@ import { enterEarlierCode } from './rescue.mjs';
  * @property {number} ts
  * @property {boolean} [current]
  * @property {boolean} [revoked]
- * @property {string} [approvedBy]
+ * @property {boolean} [signedOut]
  * @property {string} [code] while it waits for approval
  */
 
@@ -30,17 +30,9 @@ import { enterEarlierCode } from './rescue.mjs';
  */
 export function manageDevices(client, keyring, onReset) {
   const { e2e } = keyring;
-  /** @type {Device[]} */
-  let devices = [];
-  let isRemoving = false; // a removal keeps the approvals in the library's latest list, so the user must have seen that
-  const remove = async (/** @type {Device} */ device) => {
-    isRemoving = true;
-    await removeDevice(keyring, device, devices);
-    isRemoving = false;
-    update();
-  };
-  const list = h('ul', { class: 'members', 'aria-label': 'Devices' });
-  const rows = new Rows(list, {
+  const remove = (/** @type {Device} */ device) => removeDevice(keyring, device)
+    .catch((error) => client.on.notice(error.message));
+  const row = {
     face: (/** @type {Device} */ device) => ({ key: device.id, device }),
     make: (/** @type {{device: Device}} */ { device }) => {
       const { name, ts, current, revoked, code } = device;
@@ -52,8 +44,15 @@ export function manageDevices(client, keyring, onReset) {
           h('span', { class: 'meta' }, code ? 'Waiting for approval' : `Added ${when(ts)}`)),
         current || revoked ? h('span', { class: 'hint' }, revoked ? 'Removed' : 'This device') : action);
     },
-  });
-  const advice = h('p', { class: 'hint' }, 'If you didn’t remove or sign out of a removed device, reset your keys.');
+  };
+  const [list, pastList] = ['Devices', 'Signed-out devices']
+    .map((label) => h('ul', { class: 'members', 'aria-label': label }));
+  const [rows, pastRows] = [new Rows(list, row), new Rows(pastList, row)];
+  const summary = h('summary', {});
+  const past = h('details', { class: 'e2e-past' }, summary,
+    h('p', { class: 'hint' }, 'These devices said that they deleted their keys. Remove any that you don’t recognize.'),
+    pastList);
+  const advice = h('p', { class: 'hint' }, 'If a device was removed and you didn’t do it, reset your keys.');
   const reset = () => {
     box.close();
     onReset();
@@ -62,6 +61,7 @@ export function manageDevices(client, keyring, onReset) {
     h('p', {}, 'These devices can read your encrypted conversations until you remove them. ',
       'Remove any that you no longer use.'),
     list,
+    past,
     advice,
     h('p', { class: 'hint' }, 'To add a device, sign in on it and open an encrypted conversation.'),
     ownFingerprint(client, e2e),
@@ -72,9 +72,12 @@ export function manageDevices(client, keyring, onReset) {
     betaNote());
   const update = () => {
     if (e2e.status !== 'ready') box.close();
-    if (isRemoving) return;
-    devices = e2e.devices();
-    rows.update([...e2e.requests(), ...inListOrder(devices)]);
+    const devices = inListOrder(e2e.devices());
+    const signedOut = devices.filter((device) => device.signedOut && !device.revoked);
+    rows.update([...e2e.requests(), ...devices.filter((device) => !signedOut.includes(device))]);
+    pastRows.update(signedOut);
+    past.hidden = signedOut.length === 0;
+    setText(summary, count(signedOut.length, 'signed-out device'));
     advice.hidden = !devices.some(({ revoked }) => revoked);
   };
   update();
@@ -135,15 +138,19 @@ export function reviewRequest(client, keyring, { id, name, code = '' }) {
  * @param {boolean} isEverywhere
  */
 export async function confirmSignOut(e2e, isEverywhere) {
-  if (e2e.keyChanged) {
+  const wouldLose = await e2e.wouldLoseKeys().catch(() => true);
+  const isReady = e2e.status === 'ready';
+  const isLast = isReady
+    && !e2e.devices().some(({ current, revoked, signedOut }) => !current && !revoked && !signedOut);
+  if (e2e.keyChanged || (wouldLose && !isLast)) {
+    const remedy = isReady ? 'To keep them, close this and stay online for a minute.'
+      : 'To keep them, close this and approve this device first.';
     return confirmed('Sign out and delete your keys?', [
-      'Your keys were reset, so this device may have the only keys to your earlier messages. Signing out here '
-        + 'deletes them.',
-      'If someone else reset them, close this and select Review at the top of the page instead.',
+      'This device may have the only keys to your earlier messages. Signing out here deletes them.',
+      e2e.keyChanged ? 'To keep them, close this and select Review at the top of the page.' : remedy,
     ], 'Delete keys and sign out');
   }
-  if (e2e.status !== 'ready') return true;
-  const isLast = !e2e.devices().some(({ current, revoked }) => !current && !revoked);
+  if (!isReady) return true;
   return confirmed(isLast ? 'Sign out of your only device?' : 'Sign out and delete your keys?', [
     'Signing out deletes the encryption keys on this device.',
     isLast ? 'You’ll need your recovery code to read your encrypted messages again. Without it, they’re lost for good.'

@@ -87,7 +87,9 @@ export class Keyring {
 
   /** @param {string} [user] whose keys or devices have changed */
   #changed(user) {
-    this.#client.encrypted.hasKeys = ['waiting', 'ready', 'revoked'].includes(this.e2e.status);
+    const [{ encrypted }, { status }] = [this.#client, this.e2e];
+    // A device that has lost its approval still has the keys to its history.
+    if (status !== 'unapproved') encrypted.hasKeys = status !== 'none';
     this.roster.invalidate();
     this.reader.retry();
     if (user) this.reader.recheck(user);
@@ -142,6 +144,11 @@ export class Keyring {
   async changeMembers({ t, conv, user = '', users = [user] }) {
     if (t === 'add') await this.noting(this.e2e.add(conv, users));
     else for (const member of users) await this.e2e.remove(conv, member, { ban: t === 'ban' });
+  }
+
+  /** Tries to tell the user's other devices that this one signs out. If that fails, it only stays in their list. */
+  async retire() {
+    if (this.#client.connection.state === 'online') await this.e2e.retire();
   }
 
   /** Destroys this device's keys, and all that it has stored. */

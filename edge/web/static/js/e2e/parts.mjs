@@ -3,6 +3,9 @@
 import { h } from '../shared/dom.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Conversation } from '../state/conversation.mjs' */
+
 /** @returns {HTMLElement} */
 export const betaNote = () => h('p', { class: 'hint' },
   'End-to-end encryption is in beta. It hasn’t had an independent security audit yet.');
@@ -26,6 +29,24 @@ export function codeBlock(code, label) {
  * @returns {HTMLElement}
  */
 export const button = (label, onclick, style = 'link') => h('button', { class: style, type: 'button', onclick }, label);
+
+/**
+ * @param {string} label
+ * @param {[string, string][]} entries each a name and a detail
+ * @returns {HTMLElement}
+ */
+export const listOf = (label, entries) => h('ul', { class: 'e2e-kept', 'aria-label': label },
+  entries.map(([name, detail]) => h('li', {}, h('strong', {}, h('bdi', {}, name)), h('bdi', {}, detail))));
+
+/**
+ * Returns the members for whom the user is about to vouch, each with who added them.
+ * @param {string} label
+ * @param {Client} client
+ * @param {Conversation} c
+ * @param {{user: string, addedBy?: string}[]} members
+ */
+export const memberList = (label, { profiles }, c, members) => listOf(label, members.map(({ user, addedBy }) => (
+  [profiles.name(user, c.id), addedBy ? `Added by ${addedBy}` : 'No member has added their current key'])));
 
 /**
  * Asks before something that can't be undone, and resolves with whether it was done. If the dialog is closed during

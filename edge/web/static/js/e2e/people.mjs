@@ -3,8 +3,8 @@
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { toggle } from '../dialogs/controls.mjs';
-import { ACCESS } from './advice.mjs';
-import { betaNote, button, codeBlock } from './parts.mjs';
+import { ACCESS, canAdmit } from './advice.mjs';
+import { betaNote, button, codeBlock, memberList } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -41,20 +41,21 @@ export function fillTab(client, keyring, el, c) {
     verified = new Set(people.flatMap((person) => (person?.verified ? [person.user] : [])));
     client.on.changed();
   };
-  const faceOf = (/** @type {Member} */ { user, state }) => ({
+  const faceOf = (/** @type {Member} */ { user, state, addedBy }) => ({
     key: user,
     state,
+    addedBy: state === 'pending' && addedBy,
     name: client.profiles.name(user, c.id),
     picture: client.profiles.of(user).picture,
     isVerified: verified.has(user),
     canCompare: user !== client.me && state !== 'no_keys' && e2e.status === 'ready',
-    canAdmit: state === 'pending' && c.isActive && e2e.status === 'ready'
-      && Boolean(checked?.some((member) => member.user === client.me && member.state === 'member')),
+    canAdmit: state === 'pending' && user !== client.me && c.isActive && e2e.status === 'ready'
+      && Boolean(checked?.some((member) => member.user === client.me && canAdmit(member))),
   });
   const list = h('ul', { class: 'members', 'aria-label': 'Who can read' });
   const rows = new Rows(list, {
     face: faceOf,
-    make: (/** @type {ReturnType<typeof faceOf>} */ { key: user, state, name, picture, ...can }) => {
+    make: (/** @type {ReturnType<typeof faceOf>} */ { key: user, state, addedBy, name, picture, ...can }) => {
       const compare = () => compareSafetyNumber(client, keyring, c, user, () => check(checked ?? []));
       const label = state === 'key_changed' ? 'Review' : can.isVerified ? 'Verified' : 'Verify';
       return h('li', { 'data-user': user },
@@ -62,7 +63,8 @@ export function fillTab(client, keyring, el, c) {
         h('span', { class: 'member' },
           h('strong', {}, h('bdi', {}, name), user === client.me && ' (you)'),
           h('span', { class: 'meta' },
-            h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? 'Can read messages'))),
+            h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? 'Can read messages'),
+            addedBy && h('span', {}, 'Added by ', h('bdi', {}, addedBy)))),
         can.canCompare && action(label, name, compare),
         can.canAdmit && action('Admit', name, () => keyring.noting(e2e.admit(c.id, [user])), 'secondary'));
     },
@@ -84,6 +86,42 @@ export function fillTab(client, keyring, el, c) {
 }
 
 /**
+ * Returns the pending members whom the user can admit.
+ * @param {Client} client
+ * @param {Keyring} keyring
+ * @param {Conversation} c
+ */
+async function waitingIn({ me }, { roster }, c) {
+  const members = await roster.list(c);
+  if (!members.some((member) => member.user === me && canAdmit(member))) return [];
+  return members.filter(({ user, state }) => state === 'pending' && user !== me);
+}
+
+/**
+ * Asks whether to admit all pending members of a room. It admits only those whom it has listed.
+ * @param {Client} client
+ * @param {Keyring} keyring
+ * @param {Conversation} c
+ */
+export async function reviewPending(client, keyring, c) {
+  const waiting = await waitingIn(client, keyring, c);
+  if (waiting.length === 0) return;
+  const admit = async () => {
+    await keyring.noting(keyring.e2e.admit(c.id, waiting.map(({ user }) => user)));
+    box.close();
+  };
+  const choose = () => {
+    box.close();
+    keyring.screens.showMembers();
+  };
+  const isOne = waiting.length === 1;
+  const box = dialog(isOne ? 'Admit this member?' : 'Admit these members?', form(isOne ? 'Admit' : 'Admit all', admit,
+    h('p', {}, 'They can’t read new messages until a member admits them. Admit only people whom you expect.'),
+    memberList('Waiting to be admitted', client, c, waiting),
+    !isOne && h('p', { class: 'hint' }, 'Don’t expect all of them? ', button('Choose whom to admit', choose))));
+}
+
+/**
  * Shows the safety number with a user. If it has changed, the user can accept the new one.
  * @param {Client} client
  * @param {Keyring} keyring
@@ -99,10 +137,10 @@ export async function compareSafetyNumber(client, keyring, c, user, onVerified =
   if (keyChanged) {
     const accept = async () => {
       await e2e.acceptKey(user, key);
-      const members = await e2e.members(c.id);
-      const has = (/** @type {string} */ member, /** @type {string} */ state) => (
-        members.some((other) => other.user === member && other.state === state));
-      if (has(user, 'pending') && has(client.me, 'member')) await keyring.noting(e2e.admit(c.id, [user]));
+      const waiting = await waitingIn(client, keyring, c);
+      const hasOthers = waiting.some((member) => member.user !== user); // this dialog hasn't shown them
+      if (waiting.length > 0 && !hasOthers) await keyring.noting(e2e.admit(c.id, [user]));
+      if (hasOthers) await reviewPending(client, keyring, c);
       box.close();
     };
     const box = dialog('Safety number changed',

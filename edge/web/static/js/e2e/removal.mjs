@@ -1,8 +1,8 @@
 // The questions before a member or a device is removed. A removal keeps what they have let in, so they list that.
+// The library's plan has both the list and what is signed.
 
-import { h } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
-import { confirmed } from './parts.mjs';
+import { confirmed, listOf, memberList } from './parts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -10,49 +10,32 @@ import { confirmed } from './parts.mjs';
 /** @import { Keyring } from './keyring.mjs' */
 
 /**
- * Returns those whom someone has let in, directly or through others.
- * @template T
- * @param {string} first
- * @param {T[]} all
- * @param {(one: T) => [string, string | undefined]} linkOf its name, and that of whoever let it in
- */
-export function descendants(first, all, linkOf) {
-  const names = new Set([first]);
-  for (const name of names) for (const [one, by] of all.map(linkOf)) if (by === name) names.add(one);
-  return all.filter((one) => linkOf(one)[0] !== first && names.has(linkOf(one)[0]));
-}
-
-/**
- * @param {string} label
- * @param {[string, string][]} entries each a name and a detail
- * @returns {HTMLElement}
- */
-const listOf = (label, entries) => h('ul', { class: 'e2e-kept', 'aria-label': label },
-  entries.map(([name, detail]) => h('li', {}, h('strong', {}, h('bdi', {}, name)), h('bdi', {}, detail))));
-
-/**
- * Removes or bans a member once the user has confirmed it.
+ * Removes or bans a member, or leaves, once the user has confirmed it. It resolves with whether that was done.
  * @param {Client} client
  * @param {Keyring} keyring
  * @param {Conversation} c
  * @param {string} user
  * @param {boolean} isBan
  */
-export function removeMember(client, { roster }, c, user, isBan) {
-  return roster.showing(c, (members) => {
-    const name = client.profiles.name(user, c.id);
-    const added = descendants(user, members, (member) => [member.user, member.addedBy])
-      .filter((member) => member.user !== client.me);
-    const rejoin = isBan ? ' They can’t rejoin, even with an invite link, until they’re unbanned.' : '';
-    return confirmed(isBan ? 'Ban from this room?' : 'Remove from this room?', [
-      `${name} won’t be able to read new messages in this room.${rejoin}`,
-      ...added.length === 0 ? ['No other member was added by them.'] : [
-        'These members are here through them, and will stay. Also remove anyone whom you don’t expect.',
-        listOf('Members who stay', added.map((member) => (
-          [client.profiles.name(member.user, c.id), `Added by ${member.addedBy}`]))),
-      ],
-    ], isBan ? 'Ban' : 'Remove', () => (isBan ? client.ban(c.id, user) : client.remove(c.id, [user])));
-  });
+export async function removeMember(client, { e2e }, c, user, isBan) {
+  const plan = await e2e.planRemoval(c.id, user);
+  const stays = plan.stays.length > 0 && memberList('Members who stay', client, c, plan.stays);
+  if (user === client.me) {
+    return confirmed('Leave this room?', [
+      'To come back, you’ll need to be added or invited.',
+      ...stays ? ['These members are here through you, and will stay.', stays] : [],
+    ], 'Leave room', async () => {
+      await plan.remove();
+      c.member = false;
+      client.on.changed();
+    });
+  }
+  const rejoin = isBan ? ' They can’t rejoin, even with an invite link, until they’re unbanned.' : '';
+  return confirmed(isBan ? 'Ban from this room?' : 'Remove from this room?', [
+    `${client.profiles.name(user, c.id)} won’t be able to read new messages in this room.${rejoin}`,
+    ...stays ? ['These members are here through them, and will stay. Also remove anyone whom you don’t expect.', stays]
+      : ['No other member is here through them.'],
+  ], isBan ? 'Ban' : 'Remove', () => (isBan ? plan.ban() : plan.remove()));
 }
 
 /**
@@ -67,18 +50,16 @@ export const inListOrder = (devices) => [...devices].sort((a, b) => (
  * Removes a device once the user has confirmed it.
  * @param {Keyring} keyring
  * @param {Device} device
- * @param {Device[]} devices the library's latest list, which must stay so until this resolves
  */
-export function removeDevice(keyring, { id, name }, devices) {
-  const approved = descendants(id, devices, (device) => [device.id, device.approvedBy])
-    .filter(({ revoked }) => !revoked);
+export async function removeDevice(keyring, { id, name }) {
+  const plan = await keyring.e2e.planRevocation(id);
   return confirmed('Remove this device?', [
     `${name} won’t be able to read new messages in your encrypted conversations. It keeps those that it already has.`,
-    ...approved.length === 0 ? ['None of your other devices was approved by it.'] : [
+    ...plan.stays.length === 0 ? ['None of your other devices was approved by it.'] : [
       'These devices were approved through it, and will stay. Also remove any that you don’t recognize.',
-      listOf('Devices that stay', approved.map((device) => (
+      listOf('Devices that stay', plan.stays.map((device) => (
         [device.name, device.current ? 'This device' : `Added ${when(device.ts)}`]))),
     ],
     'If it was lost or stolen, also sign it out.',
-  ], 'Remove device', () => keyring.noting(keyring.e2e.revoke(id)));
+  ], 'Remove device', () => keyring.noting(plan.revoke()));
 }

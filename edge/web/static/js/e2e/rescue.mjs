@@ -23,8 +23,8 @@ export const signOutForm = (signOut, ...content) => form('Sign out everywhere', 
 /** @param {() => Promise<void>} signOut */
 export function explainFullStorage(signOut) {
   dialog('Your key storage is full', signOutForm(signOut,
-    h('p', {}, 'Someone else may be using your account. Sign out everywhere to stop them. Then sign in on this ',
-      'device, and try again.')));
+    h('p', {}, 'This can happen after many sign-ins, or if someone else is using your account. Sign out everywhere ',
+      'to make room. Then sign in on this device, and try again.')));
 }
 
 /**

@@ -22,10 +22,8 @@ export class Roster {
   #checks = new WeakMap();
   /** @type {string | null} the conversation whose members are up to date */
   #listed = null;
-  /** @type {Promise<void> | null} */
+  /** @type {Promise<unknown> | null} */
   #listing = null;
-  /** How many removals wait for the user's answer or for their signature. */
-  #holds = 0;
 
   /**
    * @param {Client} client
@@ -47,9 +45,9 @@ export class Roster {
     for (const c of client.conversations.values()) this.identify(c);
     const c = client.get(client.open);
     if (!c?.isEncrypted || !c.member || client.connection.state !== 'online') this.invalidate();
-    else if (this.#listed !== c.id && !this.#listing && this.#holds === 0) {
+    else if (this.#listed !== c.id && !this.#listing) {
       this.#listed = c.id;
-      this.#listing = this.#list(c).catch(() => {
+      this.#listing = this.list(c).catch(() => {
         client.after(() => {
           this.invalidate();
           this.update();
@@ -58,25 +56,6 @@ export class Roster {
         this.#listing = null;
         client.on.changed();
       });
-    }
-  }
-
-  /**
-   * Calls `show` with a room's current members. A removal keeps the additions in the library's latest list, so no other
-   * list is requested until `show` has resolved.
-   * @template T
-   * @param {Conversation} c
-   * @param {(members: Member[]) => Promise<T>} show
-   */
-  async showing(c, show) {
-    this.#holds++;
-    try {
-      await this.#listing;
-      await this.#list(c);
-      return await show(this.members.get(c.id) ?? []);
-    } finally {
-      this.#holds--;
-      this.#client.on.changed();
     }
   }
 
@@ -102,10 +81,11 @@ export class Roster {
   }
 
   /**
+   * Loads and returns the members.
    * The list includes signed members whom the server leaves out, since it could list them just for the next message.
    * @param {Conversation} c
    */
-  async #list(c) {
+  async list(c) {
     const listed = await this.#e2e.members(c.id);
     const unlisted = this.#e2e.admitted(c.id).filter((user) => !listed.some((member) => member.user === user));
     const members = [...listed, ...unlisted.map((user) => ({ user, state: 'unlisted' }))];
@@ -113,5 +93,6 @@ export class Roster {
     const added = listed.filter(({ user, addedBy }) => addedBy && addedBy !== user);
     c.addedBy = new Map(added.map(({ user, addedBy }) => [user, addedBy]));
     c.verify(members.map(({ user }) => user));
+    return members;
   }
 }

@@ -6,7 +6,7 @@ import { confirmSignOut, manageDevices, reviewRequest } from './devices.mjs';
 import { Keyring } from './keyring.mjs';
 import { hasNote, setNote } from './notes.mjs';
 import { button } from './parts.mjs';
-import { compareSafetyNumber, fillTab } from './people.mjs';
+import { compareSafetyNumber, fillTab, reviewPending } from './people.mjs';
 import { indexedDBStore } from './protocol.mjs';
 import { removeMember } from './removal.mjs';
 import { enterEarlierCode, explainFullStorage } from './rescue.mjs';
@@ -127,6 +127,11 @@ export class Screens {
     return removeMember(this.#client, this.#keyring, c, user, isBan);
   }
 
+  /** Shows who can read the open conversation. */
+  showMembers() {
+    this.#page.openDetails('encryption');
+  }
+
   /** @param {boolean} isEverywhere */
   confirmSignOut(isEverywhere) {
     return confirmSignOut(this.#keyring.e2e, isEverywhere);
@@ -234,7 +239,7 @@ export class Screens {
       if (opens === 'device') await this.prepare();
       else if (opens === 'person') await compareSafetyNumber(this.#client, this.#keyring, c, user);
       else if (opens === 'code') enterEarlierCode(this.#client, this.#keyring);
-      else this.#page.openDetails('encryption');
+      else await reviewPending(this.#client, this.#keyring, c);
     } catch (error) {
       this.#client.on.notice(/** @type {Error} */ (error).message);
     }

@@ -219,7 +219,7 @@ export class Setup {
     const el = form('Reset keys', () => this.#createKeys(() => this.#e2e.reset(thisDevice())), ...reason,
       h('p', {}, `You’ll get new keys and a new recovery code. ${history} This can’t be undone.`),
       h('p', {}, 'Your other devices will need approval again. Your contacts will see that your safety number ',
-        'changed, and a member of each room will have to admit you.'));
+        'changed, and will have to admit you again to the rooms that you share.'));
     el.classList.add('destructive');
     this.#show('Reset your keys?', el);
     this.#box.querySelector('.dialog-head button').focus();

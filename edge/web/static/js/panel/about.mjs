@@ -41,6 +41,8 @@ function roomParts(client, c, on) {
   const title = c.title(client.me);
   const owners = c.people.length < c.count ? [] : c.people.filter((/** @type {any} */ { role }) => role === 'owner');
   const archive = () => client.rooms.configure(c, { archived: !c.isArchived });
+  const leaveSigned = () => client.encrypted.load().then(({ screens }) => screens.removeMember(c, client.me, false))
+    .then((hasLeft) => hasLeft && on.left(), (error) => client.on.notice(error.message));
   const leave = () => confirm('Leave this room?', [
     c.isPublic ? 'You can join again while it’s public.' : 'To come back, you’ll need to be added or invited.',
     c.people.some((/** @type {any} */ { user }) => user.startsWith(`${client.me}:`))
@@ -58,7 +60,7 @@ function roomParts(client, c, on) {
         + 'is there can join, and push and email notifications don’t show previews.'],
     ]),
     c.isOwned && action('Edit…', 'Change the name, the topic, and who can join and post.', () => editRoom(client, c)),
-    action('Leave…', 'Stop getting this room’s messages.', leave),
+    action('Leave…', 'Stop getting this room’s messages.', c.isEncrypted ? leaveSigned : leave),
     c.isOwned && {
       ...(c.isArchived
         ? action('Unarchive', 'Unarchive this room to post or edit its details.', archive)

@@ -10,7 +10,10 @@ import { Store } from './store.mjs';
 
 /** @typedef {any} Keyring the class in js/e2e, which is a higher layer */
 
-/** @typedef {{label: string, text: string}} Warning why a message may not be its sender's: briefly, and in full */
+/**
+ * Why a message may not be its sender's: briefly, and in full. A calm one follows from every honest reset of keys.
+ * @typedef {{label: string, text: string, isCalm?: boolean}} Warning
+ */
 
 /** What goes before the name of a secret in localStorage. */
 export const SEALED_PREFIX = 'sealed.';

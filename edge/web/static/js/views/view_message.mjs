@@ -37,7 +37,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from, conv), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
-    warning: !item.deleted && item.warning, written: !item.deleted && event.written,
+    warning: !item.deleted && !item.repeatsWarning && item.warning, written: !item.deleted && event.written,
     doubtfulEdit: !item.deleted && item.doubtfulEdit,
     author: authorOf(item), preview: item.deleted ? undefined : previewOf?.(item), isSaved: notify?.isSaved(conv, item.id),
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
@@ -49,10 +49,10 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   };
 }
 
-// reactors returns the names of those who have reacted, and whether any reaction has a warning.
+// reactors returns the names of those who have reacted, and whether any reaction has a warning that isn't calm.
 function reactors({ reactionWarnings: warnings }, users, nameOf) {
   const names = [...users].map(([user, id]) => caveat({ warning: warnings?.get(id) }) + nameOf(user));
-  return [names, [...users.values()].some((id) => warnings?.has(id))];
+  return [names, [...users.values()].some((id) => warnings?.has(id) && !warnings.get(id).isCalm)];
 }
 
 function failed({ unsent: { key: id, kind, text, error } }) {
@@ -160,9 +160,10 @@ function refused({ id, error }, on, summary = 'Not sent.') {
 }
 
 // details are the facts of one message, for its menu.
-export function details({ event, ts }) {
+export function details({ event, ts, warning }) {
   const region = regionOf(event.origin);
   const network = [['Region', region], event.took !== undefined && ['Delivery time', duration(event.took)], ['Message ID', `${event.origin}/${event.seq}`]];
-  const rows = [['Sent', exactTime(ts)], ...hasRegions() ? network : []].filter(Boolean);
+  const rows = [['Sent', exactTime(ts)], warning && ['Signature', warning.label],
+    ...hasRegions() ? network : []].filter(Boolean);
   return h('dl', { class: 'facts' }, rows.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
 }

@@ -71,9 +71,9 @@ function link(href, inside, on) {
 
 /**
  * Returns what readers should know about an encrypted message: its warning, and its signed time if that differs.
- * @param {{warning?: {text: string}, written?: string}} message
+ * @param {{warning?: {text: string, isCalm?: boolean}, written?: string}} message
  */
 export const remarks = (message) => [
-  message.warning && h('span', { class: 'remark warned' }, message.warning.text),
+  message.warning && h('span', { class: message.warning.isCalm ? 'remark' : 'remark warned' }, message.warning.text),
   message.written && h('span', { class: 'remark' }, message.written),
 ];
