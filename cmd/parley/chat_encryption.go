@@ -43,7 +43,8 @@ the same commands:
 ` + list.String() + `
 recover prompts for the recovery code, or reads it from the input. dm and room print the ID of the
 conversation. members, add, admit, remove and leave apply to the conversation in --with. reset, revoke
-and verify change nothing until you run the command that they print.
+and verify change nothing until you run the command that they print, nor does admit without names.
+If members would stay whom the departing user added, remove and leave also ask, and exit with status 1.
 
 Keys are stored in parley/keys in your configuration directory, for each URL and user. Anyone who can
 read them can read your encrypted messages. You sign in as for parley chat.
@@ -120,26 +121,14 @@ func runEncryption(
 	}
 	if r.Confirm != nil {
 		confirm := strings.Join(r.Confirm, " ")
+		if conv.IsEncrypted() {
+			confirm = "--with " + conv.String() + " " + confirm
+		}
 		lines = append(lines, "", "To confirm, run: "+linechat.EncryptionCommand+" --url "+url+" "+confirm)
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
-	return err
-}
-
-// signOutOfChat ends the remembered session, and deletes its user's keys.
-func signOutOfChat(cmd *cobra.Command, url string) error {
-	login, err := newChatLogin(cmd, url, true)
-	if err != nil {
-		return err
-	}
-	user := login.User()
-	if err := login.SignOut(cmd.Context()); err != nil || user == "" {
-		return err
-	}
-	hadKeys, err := chate2e.Forget(chate2e.DefaultDir(url), user)
-	if hadKeys && err == nil {
-		_, err = fmt.Fprintln(cmd.ErrOrStderr(), "Deleted the encryption keys on this machine. "+
-			"To read encrypted messages here again, you need another device or your recovery code.")
+	if err == nil && r.IsUnfinished { // a script mustn't take it for done
+		return errors.New("nothing has changed yet: run the printed command to confirm")
 	}
 	return err
 }

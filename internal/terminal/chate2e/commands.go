@@ -36,7 +36,7 @@ func Commands() []Command {
 		{"room", "NAME [USER...]", "Create an encrypted room", 1, false, (*call).room},
 		{"members", "", "Show who can read new messages", 0, true, (*call).members},
 		{"add", "USER...", "Add people to the room, and admit them", 1, true, (*call).add},
-		{"admit", "USER...", "Let waiting members read new messages", 1, true, (*call).admit},
+		{"admit", "[USER...]", "Let waiting members read new messages", 0, true, (*call).admit},
 		{"remove", "USER...", "Remove people from the room", 1, true, (*call).remove},
 		{"leave", "", "Leave the conversation", 0, true, (*call).leave},
 	}
@@ -48,6 +48,8 @@ type Result struct {
 	Lines []string // paragraphs
 	// Confirm is the command that does what the lines describe, once the user agrees.
 	Confirm []string
+	// IsUnfinished means that a command that usually acts at once has changed nothing, and needs Confirm.
+	IsUnfinished bool
 	// HasSecret means that the lines have a recovery code, which can't be shown again.
 	HasSecret bool
 	// Conversation is the one that the command has created or found.

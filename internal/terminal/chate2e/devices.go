@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -93,7 +94,7 @@ func (c *call) reset(ctx context.Context) (Result, error) {
 		Lines: []string{
 			"You keep the encrypted messages that this device can read now. Others need your old recovery code.",
 			"You get a new recovery code, and your other devices need approval again.",
-			"Other people are warned that your key has changed, and must admit you to their rooms again.",
+			"Other people are warned that your key has changed, and must admit you again to the rooms that you share.",
 		},
 		Confirm: []string{"reset", confirmed},
 	}, nil
@@ -142,10 +143,13 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 	if err != nil || status.State == e2e.NotSetUp {
 		return Result{Title: c.deviceWarning(status)}, err
 	}
-	devices, err := c.listDevices(ctx, c.d)
+	devices, err := c.d.Devices(ctx)
 	states := map[e2e.State]string{e2e.Ready: "approved", e2e.Waiting: "waiting for approval", e2e.Revoked: "removed"}
 	r := Result{Title: "Your devices"}
 	for _, x := range devices {
+		if isSignedOut(x) {
+			continue
+		}
 		parts := []string{handle(x), deviceName(x), cmp.Or(states[x.State], "not approved")}
 		if !x.Added.IsZero() {
 			parts = append(parts, "added "+x.Added.Format("January 2, 2006"))
@@ -158,57 +162,24 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 		}
 		r.Lines = append(r.Lines, strings.Join(parts, " · "))
 	}
+	r.Lines = append(r.Lines, signedOutLines(devices)...)
 	r.Lines = append(r.Lines, "", c.use("remove one by the ID before its name", "revoke", "DEVICE"))
 	return r, err
 }
 
-func (c *call) revoke(ctx context.Context) (r Result, err error) {
-	err = c.whileListing(ctx, func() error {
-		devices, err := c.d.Devices(ctx)
-		if err != nil {
-			return err
-		}
-		// The handle is short enough to type. The confirmation has the whole fingerprint.
-		i := slices.IndexFunc(devices, func(x e2e.DeviceInfo) bool {
-			return c.args[0] == fingerprint(x.ID) || strings.EqualFold(c.args[0], handle(x))
-		})
-		if i < 0 {
-			return userError("You have no device with that ID. " + c.use("list them", "devices"))
-		}
-		x := devices[i]
-		r = revokeQuestion(x, devices)
-		if !slices.Equal(c.args, r.Confirm[1:]) && !slices.Equal(c.args, []string{fingerprint(x.ID), confirmed}) {
-			return nil
-		}
-		r = Result{Title: "Removed " + deviceName(x) + "."}
-		return c.d.Revoke(ctx, x.ID)
-	})
-	return r, err
-}
+// isSignedOut reports whether a device has signed out, and hasn't been removed since.
+func isSignedOut(x e2e.DeviceInfo) bool { return x.SignedOut && x.State != e2e.Revoked }
 
-// revokeQuestion asks whether to remove a device. The confirmation holds only while the same devices would stay.
-func revokeQuestion(x e2e.DeviceInfo, devices []e2e.DeviceInfo) Result {
-	r := Result{Title: "Remove " + deviceName(x) + "?", Lines: []string{
-		"It can't read new encrypted messages, but keeps those that it could read before. It stays signed in.",
-	}}
-	link := func(x e2e.DeviceInfo) (string, string) { return x.ID, x.ApprovedBy }
-	var lines []string
-	for _, other := range descendants(devices, link, x.ID) {
-		if other.State == e2e.Ready {
-			lines = append(lines, handle(other)+" · "+deviceName(other))
+// signedOutLines lists the devices that have signed out, with one line for all that have the same name.
+func signedOutLines(devices []e2e.DeviceInfo) (lines []string) {
+	handles := make(map[string][]string)
+	for _, x := range devices {
+		if isSignedOut(x) {
+			handles[deviceName(x)] = append(handles[deviceName(x)], handle(x))
 		}
 	}
-	if lines != nil {
-		r.Lines = append(r.Lines, "", "These devices were approved through it, and stay approved. "+
-			"Remove any that you don't recognize too.")
-		r.Lines = append(r.Lines, lines...)
+	for _, name := range slices.Sorted(maps.Keys(handles)) {
+		lines = append(lines, strings.Join(handles[name], " ")+" · "+name+" · signed out")
 	}
-	var approved []string
-	for _, other := range devices {
-		if other.State == e2e.Ready {
-			approved = append(approved, other.ID)
-		}
-	}
-	r.Confirm = []string{"revoke", fingerprint(x.ID), fingerprint(strings.Join(approved, " ")), confirmed}
-	return r
+	return lines
 }

@@ -63,7 +63,7 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 	case p.SafetyNumber == "":
 		return Result{}, &e2e.Error{Code: e2e.CodeNotReady}
 	case slices.Equal(c.args[1:], []string{fingerprint(p.Key), confirmed}):
-		return Result{Title: "Accepted the new key of " + user + "."}, c.d.AcceptKey(p)
+		return c.accept(ctx, p)
 	}
 	r := Result{Title: "Safety number with " + user, Lines: []string{""}}
 	for groups := range slices.Chunk(strings.Fields(p.SafetyNumber), 4) {
@@ -77,6 +77,19 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 			"They have reset their keys, or someone is impersonating them. This is your new safety number:")
 	}
 	return r, nil
+}
+
+// accept accepts another user's new key. In a room, it goes on to ask about the members who are pending then.
+func (c *call) accept(ctx context.Context, p e2e.Person) (Result, error) {
+	done := Result{Title: "Accepted the new key of " + p.User + "."}
+	if err := c.d.AcceptKey(p); err != nil || !c.conv.IsEncrypted() {
+		return done, err
+	}
+	if r, err := c.askAboutPending(ctx); err == nil && r.Confirm != nil { // otherwise the room's warning says it
+		r.Lines = slices.Insert(r.Lines, 0, done.Title, "")
+		return r, nil
+	}
+	return done, nil
 }
 
 // verifyOwn is verify for the user's own key.
@@ -135,7 +148,7 @@ func (c *call) room(ctx context.Context) (Result, error) {
 }
 
 func (c *call) members(ctx context.Context) (Result, error) {
-	members, err := c.listMembers(ctx, c.d, c.conv)
+	members, err := c.d.Members(ctx, c.conv)
 	r := Result{Title: "Members"}
 	for _, x := range members {
 		r.Lines = append(r.Lines, x.User+" · "+memberState(x))
@@ -145,73 +158,27 @@ func (c *call) members(ctx context.Context) (Result, error) {
 
 func (c *call) add(ctx context.Context) (Result, error) { return c.change(ctx, "Added", c.d.Add) }
 
-func (c *call) admit(ctx context.Context) (Result, error) {
-	return c.change(ctx, "Admitted", c.d.Admit)
-}
-
-func (c *call) remove(ctx context.Context) (Result, error) {
-	var stay []string
-	r, err := c.change(ctx, "Removed", func(ctx context.Context, conv event.Conv, users ...string) error {
-		return c.whileListing(ctx, func() error {
-			members, err := c.d.Members(ctx, conv)
-			for _, user := range users {
-				if err == nil {
-					err = c.d.Remove(ctx, conv, user)
-				}
-			}
-			stay = broughtIn(members, users)
-			return err
-		})
-	})
-	if stay != nil {
-		r.Lines = append([]string{
-			"These members were added through someone who is no longer in the room, and can still read new messages. " +
-				"Remove any who shouldn't.",
-		}, stay...)
-	}
-	return r, err
-}
-
-// broughtIn returns a line for each admitted member who owes that to some users, or to someone who has left: those
-// users may have added that person too.
-func broughtIn(members []e2e.Member, users []string) (lines []string) {
-	gone := slices.Clone(users)
-	for _, x := range members {
-		if x.AddedBy != "" && !slices.ContainsFunc(members, func(m e2e.Member) bool { return m.User == x.AddedBy }) {
-			gone = append(gone, x.AddedBy)
-		}
-	}
-	link := func(x e2e.Member) (string, string) { return x.User, x.AddedBy }
-	for _, x := range descendants(members, link, gone...) {
-		if x.State == e2e.MemberAdmitted {
-			lines = append(lines, x.User+" · added by "+x.AddedBy)
-		}
-	}
-	return lines
-}
-
 // change applies f to the users in the arguments.
 func (c *call) change(
 	ctx context.Context, done string, f func(context.Context, event.Conv, ...string) error,
 ) (Result, error) {
-	users, err := usernames(c.args...)
-	switch {
-	case err != nil:
+	users, err := c.roomUsers(c.args)
+	if err != nil {
 		return Result{}, err
-	case c.conv.IsEncryptedDirect():
-		return Result{}, userError("This command only works in rooms.")
-	case users == nil:
-		return Result{}, userError("Enter at least one username.")
 	}
 	return Result{Title: done + " " + strings.Join(users, ", ") + "."}, f(ctx, c.conv, users...)
 }
 
-func (c *call) leave(ctx context.Context) (Result, error) {
-	return Result{Title: "You left the conversation."}, c.whileListing(ctx, func() error {
-		if !c.conv.IsEncryptedDirect() {
-			// An earlier list may lack members whom the user has added on another device. Leave reports errors.
-			_, _ = c.d.Members(ctx, c.conv)
-		}
-		return c.d.Leave(ctx, c.conv)
-	})
+// roomUsers returns the users whom a command that changes a room names.
+func (c *call) roomUsers(words []string) ([]string, error) {
+	users, err := usernames(words...)
+	switch {
+	case err != nil:
+		return nil, err
+	case c.conv.IsEncryptedDirect():
+		return nil, userError("This command only works in rooms.")
+	case users == nil:
+		return nil, userError("Enter at least one username.")
+	}
+	return users, nil
 }

@@ -33,8 +33,6 @@ type Session struct {
 	opened   *e2e.Device
 	isClosed bool
 
-	listing chan struct{} // a lock: see whileListing
-
 	// These belong to the device's goroutine.
 	status    e2e.DeviceInfo
 	announced map[string]bool // devices that wait for approval, by ID
@@ -46,7 +44,6 @@ func New(c *client.Client, cfg Config) *Session {
 		cfg:       cfg,
 		client:    c,
 		lock:      make(chan struct{}, 1),
-		listing:   make(chan struct{}, 1),
 		announced: make(map[string]bool),
 	}
 }
@@ -72,14 +69,6 @@ func userDir(dir, user string) string {
 func isUsedBy(dir, user string) bool {
 	_, err := os.Stat(userDir(dir, user))
 	return dir != "" && err == nil
-}
-
-// Forget deletes a user's keys from dir. It reports whether there was anything to delete.
-func Forget(dir, user string) (bool, error) {
-	if !isUsedBy(dir, user) {
-		return false, nil
-	}
-	return true, os.RemoveAll(userDir(dir, user))
 }
 
 // Start begins to report changes, if the user has used encryption on this machine. Errors recur where they matter.

@@ -55,7 +55,7 @@ func TestWarningNamesTheMostUrgentMember(t *testing.T) {
 	}{
 		{e2e.Member{User: "ben", State: e2e.MemberAdmitted}, "^$"},
 		{e2e.Member{User: "cyd", State: e2e.MemberNoKeys}, "^cyd can't receive"},
-		{e2e.Member{User: "dan", State: e2e.MemberPending}, "/encryption admit dan"},
+		{e2e.Member{User: "dan", State: e2e.MemberPending}, `^dan can't read .* /encryption admit\.$`},
 		{e2e.Member{User: "ada", State: e2e.MemberPending}, "^You haven't been admitted"},
 		{e2e.Member{User: "eve", State: e2e.MemberKeyChanged}, "/encryption verify eve"},
 	} {
@@ -69,28 +69,33 @@ func TestDeviceNameCannotControlTheTerminal(t *testing.T) {
 	require.Equal(t, "\"a\ufffd[2J\ufffd\\\" · approved\"", deviceName(device))
 }
 
-func TestRemovalNamesWhoStaysBecauseOfTheRemovedMember(t *testing.T) {
-	members := []e2e.Member{
-		{User: "ada", State: e2e.MemberAdmitted, AddedBy: "ada"},
-		{User: "ben", State: e2e.MemberAdmitted, AddedBy: "ada"},
-		{User: "cyd", State: e2e.MemberAdmitted, AddedBy: "ben"},
-		{User: "dan", State: e2e.MemberAdmitted, AddedBy: "cyd"},
-		{User: "eve", State: e2e.MemberAdmitted, AddedBy: "gone"},
-		{User: "fay", State: e2e.MemberPending},
+func TestUserIsToldToAskOnlyIfSomeoneCanAdmitThem(t *testing.T) {
+	s := New(nil, Config{Prefix: "/encryption"})
+	pending := func(user, by string) e2e.Member { return e2e.Member{User: user, State: e2e.MemberPending, AddedBy: by} }
+	for want, members := range map[string][]e2e.Member{
+		"Create a new room": {pending("ada", ""), pending("ben", ""), {User: "cyd", State: e2e.MemberNoKeys}},
+		"Ask a member":      {pending("ada", ""), pending("ben", "ada")},
+		"^ben can't read":   {pending("ada", "ben"), pending("ben", "")},
+	} {
+		require.Regexp(t, want, s.memberWarning("ada", members))
 	}
-	want := []string{"cyd · added by ben", "dan · added by cyd", "eve · added by gone"}
-	require.ElementsMatch(t, want, broughtIn(members, []string{"ben"}))
+}
+
+func TestSignedOutDevicesShareALine(t *testing.T) {
+	devices := []e2e.DeviceInfo{
+		{ID: "a", Name: "laptop", State: e2e.Ready, SignedOut: true},
+		{ID: "b", Name: "laptop", State: e2e.Ready, SignedOut: true},
+		{ID: "c", Name: "laptop", State: e2e.Revoked, SignedOut: true},
+		{ID: "d", Name: "laptop", State: e2e.Ready},
+	}
+	want := handle(devices[0]) + " " + handle(devices[1]) + ` · "laptop" · signed out`
+	require.Equal(t, []string{want}, signedOutLines(devices))
 }
 
 func TestRevokeIsConfirmedOnlyForTheDevicesThatWereShown(t *testing.T) {
-	devices := []e2e.DeviceInfo{
-		{ID: "a", Name: "laptop", State: e2e.Ready},
-		{ID: "b", Name: "stolen", State: e2e.Ready, ApprovedBy: "a"},
-		{ID: "c", Name: "helper", State: e2e.Revoked, ApprovedBy: "b"},
-		{ID: "d", Name: "thief", State: e2e.Ready, ApprovedBy: "c"},
-	}
-	before, after := revokeQuestion(devices[1], devices[:3]), revokeQuestion(devices[1], devices)
+	stolen, thief := e2e.DeviceInfo{ID: "b", Name: "stolen"}, e2e.DeviceInfo{ID: "d", Name: "thief"}
+	before, after := revokeQuestion(stolen, nil), revokeQuestion(stolen, []e2e.DeviceInfo{thief})
 	require.Len(t, before.Lines, 1)
-	require.Contains(t, after.Lines, handle(devices[3])+` · "thief"`)
+	require.Contains(t, after.Lines, handle(thief)+` · "thief"`)
 	require.NotEqual(t, before.Confirm, after.Confirm)
 }

@@ -35,7 +35,7 @@ func (s *Session) news() string {
 	case status.State != e2e.Ready:
 		return ""
 	}
-	devices, _ := s.listDevices(ctx, d) // the next change brings another try
+	devices, _ := d.Devices(ctx) // the next change brings another try
 	var names []string
 	for _, x := range devices {
 		if x.State == e2e.Waiting && !s.announced[x.ID] {
@@ -83,7 +83,7 @@ func (s *Session) Warning(ctx context.Context, conv event.Conv) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	members, err := s.listMembers(ctx, d, conv)
+	members, err := d.Members(ctx, conv)
 	return escape.Line(s.memberWarning(welcome.User, members)), err
 }
 
@@ -92,15 +92,18 @@ func (s *Session) memberWarning(me string, members []e2e.Member) string {
 	for _, x := range members {
 		in[x.State] = append(in[x.State], x.User)
 	}
-	pending, keyless := in[e2e.MemberPending], slices.Concat(in[e2e.MemberNoKeys], in[e2e.MemberNoGeneration])
+	pending, _ := waiting(me, members)
+	keyless := slices.Concat(in[e2e.MemberNoKeys], in[e2e.MemberNoGeneration])
 	switch {
 	case in[e2e.MemberKeyChanged] != nil:
 		return s.explain(&e2e.Error{Code: e2e.CodeKeyChanged, Users: in[e2e.MemberKeyChanged]}).Error()
-	case slices.Contains(pending, me):
+	case isShutOut(me, members):
+		return errShutOut.Error()
+	case awaitsAdmission(me, members):
 		return (&e2e.Error{Code: e2e.CodeNotAdmitted}).Error()
 	case pending != nil:
 		return strings.Join(pending, ", ") + " can't read new messages until a member admits them. " +
-			s.use("do that", "admit", pending[0])
+			s.use("review and admit them", "admit")
 	case keyless != nil:
 		return (&e2e.Error{Code: e2e.CodeNoKeys, Users: keyless}).Error()
 	}
@@ -129,7 +132,7 @@ func (s *Session) MemberStates(ctx context.Context, conv event.Conv) (map[string
 	if err != nil {
 		return nil, err
 	}
-	members, err := s.listMembers(ctx, d, conv)
+	members, err := d.Members(ctx, conv)
 	states := make(map[string]string, len(members))
 	for _, x := range members {
 		states[x.User] = memberState(x)

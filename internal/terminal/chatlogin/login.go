@@ -119,10 +119,10 @@ func (l *Login) start(ctx context.Context, path string, body map[string]any) (s 
 	return s, err
 }
 
-// User returns the user of the remembered session, or "".
-func (l *Login) User() string {
+// Remembered returns the user and the token of the remembered session, or "" for both.
+func (l *Login) Remembered() (user, token string) {
 	s, _ := l.load() // a session that can't be read has no user
-	return s.User
+	return s.User, s.Token
 }
 
 // SignOut ends the remembered session. If the server can't confirm that, the session is kept for another attempt.

@@ -20,6 +20,16 @@ func TestUnreadableMessageIsPrintedAsItsReason(t *testing.T) {
 	require.Regexp(t, `^-- can't read the message from ann: This message wasn't encrypted, .* again\.\n$`, out.String())
 }
 
+func TestScriptCanTellEachMessageUnderAFormerKey(t *testing.T) {
+	var out strings.Builder
+	c := &Chat{cfg: Config{Out: &out}}
+	e := &event.Event{From: "ann", Kind: event.KindMessage, Text: "old"}
+	for range 2 {
+		c.printOpened(chate2e.Opened{Event: e, Warning: e2e.WarningFormerKey, Remark: e2e.WarningText(e2e.WarningFormerKey)})
+	}
+	require.Regexp(t, `^(-- about the next line: Signed with a key .*\n.*: old\n){2}$`, out.String())
+}
+
 func TestFrameWithTextForAnEncryptedConversationIsNotSent(t *testing.T) {
 	frame := func(conv event.Conv) []byte {
 		return fmt.Appendf(nil, `{"t":"send","conv":"%s","text":"secret"}`, conv)

@@ -2,6 +2,7 @@ package screen
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -137,10 +138,10 @@ func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, erro
 	return m.request(func(ctx context.Context) answerMsg {
 		err := f(ctx, t.conv, users...)
 		return func(m *model) tea.Cmd {
-			if err != nil {
-				m.showError(err)
-			} else {
+			if err == nil {
 				m.showNote("%s", done)
+			} else if !errors.Is(err, errAsked) {
+				m.showError(err)
 			}
 			return nil
 		}

@@ -18,6 +18,9 @@ const (
 	encryptionCommand = "/encryption"
 	// lock marks an encrypted conversation.
 	lock = "🔒"
+
+	// errAsked means that a change waits for the answer to a question on the screen.
+	errAsked = userError("Nothing has changed yet.")
 )
 
 // withoutLocks keeps the name of a plain conversation from passing for that of an encrypted one.
@@ -127,7 +130,7 @@ func (m *model) runEncryption(words []string) (tea.Cmd, error) {
 	conv := m.open
 	switch {
 	case len(words) == 0:
-	case words[0] == "leave" && conv.IsEncrypted():
+	case len(words) == 1 && words[0] == "leave" && conv.IsEncrypted():
 		return m.leave(nil)
 	case words[0] == "dm" || words[0] == "room":
 		return m.openFound("the encrypted conversation", func(ctx context.Context) (*wire.Conversation, error) {
@@ -141,13 +144,14 @@ func (m *model) runEncryption(words []string) (tea.Cmd, error) {
 			return errorAnswer(err)
 		}
 		return func(m *model) tea.Cmd {
-			m.showResult(r)
+			m.showResult(conv, r)
 			return nil
 		}
 	}), nil
 }
 
-func (m *model) showResult(r chate2e.Result) {
+// showResult shows the result of a command that ran in a conversation.
+func (m *model) showResult(conv event.Conv, r chate2e.Result) {
 	if len(r.Lines) == 0 {
 		m.showNote("%s", r.Title)
 		return
@@ -167,6 +171,10 @@ func (m *model) showResult(r chate2e.Result) {
 	case r.Confirm != nil:
 		p.kind, p.hint = panelQuestion, "Ctrl-Y to confirm · Esc to cancel"
 		p.agree = func() tea.Cmd {
+			if conv.IsEncrypted() && m.open != conv { // the question was about another conversation
+				m.showError(errAsked)
+				return nil
+			}
 			cmd, _ := m.runEncryption(r.Confirm) // its errors come with the answer
 			return cmd
 		}
@@ -183,9 +191,12 @@ func (m *model) signed(command string, plain roomChange) roomChange {
 		r, err := m.encryption.Run(ctx, conv, append([]string{command}, users...)...)
 		if len(r.Lines) > 0 { // there is more to say than that it is done
 			m.inbox.put(answerMsg(func(m *model) tea.Cmd {
-				m.showResult(r)
+				m.showResult(conv, r)
 				return nil
 			}))
+		}
+		if r.IsUnfinished {
+			return errAsked
 		}
 		return err
 	}
@@ -196,7 +207,8 @@ func (m *model) completeEncryption(args, word string) tea.Cmd {
 	name, rest, hasArgs := strings.Cut(strings.TrimLeft(args, " "), " ")
 	var found []suggestion
 	for _, c := range chate2e.Commands() {
-		takesUser := strings.HasPrefix(c.Args, "USER") || strings.Contains(c.Args, "USER") && strings.Contains(rest, " ")
+		takesUser := strings.HasPrefix(strings.TrimPrefix(c.Args, "["), "USER") ||
+			strings.Contains(c.Args, "USER") && strings.Contains(rest, " ")
 		if hasArgs && c.Name == name && takesUser {
 			members, _ := m.knownMembers()
 			return m.completeUser(word, "", append(members, m.directPartners()...), true)

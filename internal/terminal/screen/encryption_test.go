@@ -166,6 +166,20 @@ func TestDoubtfulEditDoesNotReplaceAGenuineMessage(t *testing.T) {
 	})
 }
 
+func TestFormerKeyIsNotedCalmlyOncePerRun(t *testing.T) {
+	performEncrypted(t, func(t *testing.T, p *play, keys *fakeKeys) {
+		const former = e2e.WarningFormerKey
+		keys.warnings = map[string]string{"a": former, "b": former, "c": former, "d": former}
+		var seq uint64
+		for _, text := range []string{"a", "b", "c", "new", "d"} {
+			seq++
+			p.deliver(sealedBy("bob", event.KindMessage, seq, text, event.ID{}))
+		}
+		require.Equal(t, 2, strings.Count(p.screen(), "Signed with a key"))
+		require.NotContains(t, p.screen(), "! Signed")
+	})
+}
+
 func TestReactionWithAnyWarningLeavesARemark(t *testing.T) {
 	for _, warning := range []string{e2e.WarningFormerKey, e2e.WarningUnverifiedKey} {
 		performEncrypted(t, func(t *testing.T, p *play, keys *fakeKeys) {

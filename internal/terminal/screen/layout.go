@@ -26,7 +26,7 @@ type line struct {
 // rowLook has everything on which the lines of a row depend, without control characters.
 type rowLook struct {
 	at, author, text, quote, reactions, end string
-	remark                                  string
+	remark, aside                           string
 	chosen, isDark, hasEndLine              bool // hasEndLine: end has its own line if there is no room beside the text
 	width                                   int
 	cells                                   cells
@@ -168,7 +168,7 @@ func (m *model) look(r *row) rowLook {
 		v.text = "(this message can't be displayed)"
 	default:
 		v.text, v.color = withFiles(paragraphs(m.rowText(r)), r.Files), r.color()
-		v.remark = oneLine(r.remark)
+		v.remark, v.aside = oneLine(r.remark), oneLine(r.aside)
 	}
 	if r.edited {
 		v.text += " (edited)"
@@ -240,6 +240,11 @@ func (m *model) draw(v rowLook) []string {
 	if v.remark != "" {
 		for _, text := range m.cells.wrap("! "+v.remark, room) {
 			out = append(out, margin+m.styles.bad.Render(text))
+		}
+	}
+	if v.aside != "" {
+		for _, text := range m.cells.wrap(v.aside, room) {
+			out = append(out, margin+m.styles.dim.Render(text))
 		}
 	}
 	if v.reactions != "" {

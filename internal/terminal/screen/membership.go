@@ -2,6 +2,7 @@ package screen
 
 import (
 	"context"
+	"errors"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -20,6 +21,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 		err := m.signed("leave", m.client.Remove)(ctx, t.conv, m.user)
 		return func(m *model) tea.Cmd {
 			switch {
+			case errors.Is(err, errAsked):
 			case err != nil:
 				m.showError(err)
 			case t.isDirect():

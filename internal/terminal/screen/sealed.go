@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -112,7 +113,8 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 		copies  = withoutDuplicates(events)
 		results = make(map[event.ID]chate2e.Opened)
 		remarks = make(map[event.ID]string)
-		quotes  = make(map[event.ID]string) // of reactions with a warning
+		quotes  = make(map[event.ID]string) // of doubtful reactions
+		asides  = make(map[event.ID]string) // of reactions under a former key
 	)
 	for _, e := range events {
 		if !chate2e.NeedsOpening(e) {
@@ -137,10 +139,11 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 			continue
 		case e.Kind == event.KindEdit && (!isLoaded || target.Event.From != e.From):
 			continue
+		case e.Kind == event.KindReaction && o.IsDoubtful():
+			quotes[ref] = joinRemarks(quotes[ref], o.Quote())
+			continue
 		case e.Kind == event.KindReaction && o.Warning != "":
-			if quotes[ref] = joinRemarks(quotes[ref], o.Quote()); o.IsDoubtful() {
-				continue
-			}
+			asides[ref] = joinRemarks(asides[ref], o.Quote())
 		case o.Warning != "" && o.Warning != target.Warning:
 			remarks[ref] = joinRemarks(target.Remark, o.Quote()) // it mustn't replace what is more trustworthy
 			continue
@@ -153,11 +156,33 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 	for _, r := range rows {
 		o := results[r.ID()]
 		r.remark = joinRemarks(remarks[r.ID()], quotes[r.ID()])
+		r.aside, r.hasFormerKey = asides[r.ID()], o.Warning == e2e.WarningFormerKey
 		if r.fileKeys, r.unreadable = o.Files, o.Err; o.Err != nil {
 			r.text, r.mentions, r.edited, r.remark = "", nil, false, ""
 		}
 	}
+	noteFormerKeys(rows)
 	return rows
+}
+
+// noteFormerKeys replaces the warning about a former key with one aside for each run of such messages. A sender's run
+// ends with the day, or with another message of theirs.
+func noteFormerKeys(rows []*row) {
+	sentence := e2e.WarningText(e2e.WarningFormerKey)
+	runs := make(map[string]string) // the day of each sender's run
+	for _, r := range rows {
+		if r.Kind != event.KindMessage || r.deleted {
+			continue
+		}
+		if !r.hasFormerKey {
+			delete(runs, r.From)
+			continue
+		}
+		r.remark = strings.TrimSpace(strings.Replace(r.remark, sentence, "", 1))
+		if day := time.UnixMilli(r.saidAt).Format(time.DateOnly); runs[r.From] != day {
+			runs[r.From], r.aside = day, joinRemarks(sentence, r.aside)
+		}
+	}
 }
 
 func joinRemarks(a, b string) string { return strings.TrimSpace(a + " " + b) }
@@ -229,6 +254,9 @@ func (m *model) searchSealed(t *thread, words []string) tea.Cmd {
 				if r.has(words) && !t.hasExpired(r.Event) {
 					latest := *r.Event
 					latest.Text, latest.Mentions = r.text, r.mentions
+					if r.hasFormerKey {
+						r.remark = joinRemarks("Earlier key.", r.remark)
+					}
 					if r.remark != "" { // first, so that it is read before the text
 						latest.Text = "(" + r.remark + ") " + r.text
 					}

@@ -70,6 +70,13 @@ func TestChatEncryptsInScripts(t *testing.T) {
 	chat("ada", laptop, code+"\n", "encryption", "recover")
 	require.Contains(t, chat("ada", laptop, "from the laptop\n", "--with", room), "from the laptop")
 
+	other := strings.TrimSpace(chat("ada", ada, "", "encryption", "room", "other", "ben"))
+	out, err = try("ada", ada, "", "encryption", "--with", other, "leave")
+	require.Error(t, err, "it hasn't left yet")
+	require.Contains(t, out, "ben · added by ada")
+	leave := strings.Fields("encryption " + regexp.MustCompile(`--with \S+ leave \w+ confirm`).FindString(out))
+	require.Contains(t, chat("ada", ada, "", leave...), "You left")
+
 	require.Contains(t, chat("ben", ben, "", "encryption", "reset"), "To confirm, run")
 	chat("ada", ada, "nothing has changed\n", "--with", room)
 	chat("ben", ben, "", "encryption", "reset", "confirm")

@@ -1,0 +1,129 @@
+package chate2e
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/parley-chat/parley/edge/client/e2e"
+)
+
+// A confirmation may come from another process, so it carries a fingerprint of the list that was shown. The command
+// plans again, and signs that plan only if its list is the same.
+
+// cutConfirmation splits the words of a command into its arguments and the fingerprint that they end with, if any.
+func cutConfirmation(words []string) (args []string, shown string) {
+	if n := len(words) - 2; n >= 0 && words[n+1] == confirmed && len(words[n]) == len(fingerprint("")) {
+		return words[:n], words[n]
+	}
+	return words, ""
+}
+
+func (c *call) remove(ctx context.Context) (Result, error) {
+	args, shown := cutConfirmation(c.args)
+	users, err := c.roomUsers(args)
+	if err != nil {
+		return Result{}, err
+	}
+	names := strings.Join(users, ", ")
+	question := Result{Title: "Remove " + names + "?", Confirm: append([]string{"remove"}, users...)}
+	return c.takeOut(ctx, users, shown, question, "Removed "+names+".")
+}
+
+func (c *call) leave(ctx context.Context) (Result, error) {
+	const done = "You left the conversation."
+	if c.conv.IsEncryptedDirect() {
+		return Result{Title: done}, c.d.Leave(ctx, c.conv)
+	}
+	welcome, err := c.client.Connected(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	_, shown := cutConfirmation(c.args)
+	question := Result{Title: "Leave this room?", Confirm: []string{"leave"}}
+	return c.takeOut(ctx, []string{welcome.User}, shown, question, done)
+}
+
+// takeOut removes users from the room. If that vouches for members whom they added, it completes a question instead,
+// unless shown is the fingerprint of exactly those.
+func (c *call) takeOut(
+	ctx context.Context, users []string, shown string, question Result, done string,
+) (Result, error) {
+	var (
+		plans []*e2e.Removal
+		stays []string
+	)
+	for _, user := range users {
+		plan, err := c.d.PlanRemoval(ctx, c.conv, user)
+		if err != nil {
+			return Result{}, err
+		}
+		plans = append(plans, plan)
+		for _, x := range plan.Stays {
+			if !slices.Contains(users, x.User) {
+				stays = append(stays, addedBy(x))
+			}
+		}
+	}
+	slices.Sort(stays)
+	stays = slices.Compact(stays)
+	list := fingerprint(c.conv.String() + strings.Join(stays, "\n"))
+	if shown != list && (shown != "" || stays != nil) {
+		question.Lines = []string{"Nobody else is in the room through " + strings.Join(users, ", ") + "."}
+		if stays != nil {
+			question.Lines = append([]string{"These members are in the room through " + strings.Join(users, ", ") +
+				", and will still read new messages. Remove any whom you don't expect."}, stays...)
+		}
+		question.Confirm, question.IsUnfinished = append(question.Confirm, list, confirmed), true
+		return question, nil
+	}
+	for _, plan := range plans {
+		if err := plan.Remove(ctx); err != nil {
+			return Result{}, err
+		}
+	}
+	return Result{Title: done}, nil
+}
+
+func (c *call) revoke(ctx context.Context) (Result, error) {
+	devices, err := c.d.Devices(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	// The handle is short enough to type. The confirmation has the whole fingerprint.
+	i := slices.IndexFunc(devices, func(x e2e.DeviceInfo) bool {
+		return c.args[0] == fingerprint(x.ID) || strings.EqualFold(c.args[0], handle(x))
+	})
+	if i < 0 {
+		return Result{}, userError("You have no device with that ID. " + c.use("list them", "devices"))
+	}
+	x := devices[i]
+	plan, err := c.d.PlanRevocation(ctx, x.ID)
+	if err != nil {
+		return Result{}, err
+	}
+	r := revokeQuestion(x, plan.Stays)
+	vouchesForNone := len(plan.Stays) == 0 && slices.Equal(c.args, []string{fingerprint(x.ID), confirmed})
+	if !vouchesForNone && !slices.Equal(c.args, r.Confirm[1:]) {
+		return r, nil
+	}
+	return Result{Title: "Removed " + deviceName(x) + "."}, plan.Revoke(ctx)
+}
+
+// revokeQuestion asks whether to remove a device. The confirmation holds only while the same devices would stay.
+func revokeQuestion(x e2e.DeviceInfo, stays []e2e.DeviceInfo) Result {
+	r := Result{Title: "Remove " + deviceName(x) + "?", Lines: []string{
+		"It can't read new encrypted messages, but keeps those that it could read before. This doesn't sign it out.",
+	}}
+	if len(stays) > 0 {
+		r.Lines = append(r.Lines, "", "These devices were approved through it, and stay approved. "+
+			"Remove any that you don't recognize too.")
+	}
+	var ids []string
+	for _, other := range stays {
+		ids, r.Lines = append(ids, other.ID), append(r.Lines, handle(other)+" · "+deviceName(other))
+	}
+	slices.Sort(ids)
+	r.Confirm = []string{"revoke", fingerprint(x.ID), fingerprint(strings.Join(ids, " ")), confirmed}
+	return r
+}
