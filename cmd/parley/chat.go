@@ -26,7 +26,6 @@ func newChat() *cobra.Command {
 		access                            chatAccess
 		with                              string
 		frames, plain, signOut, encrypted bool
-		isSure                            bool
 		timeout                           time.Duration
 	)
 	c := &cobra.Command{
@@ -54,7 +53,7 @@ enter /encryption, or see "parley chat encryption --help".
 The first time, you sign in through your browser, or with --user and your password. Over SSH or with
 --no-browser, open the printed link on any device and paste its code. The session is remembered for
 this URL, also in scripts, until it expires or you run the command with --sign-out, which also deletes
-your encryption keys from this machine. If they may be your only ones, it asks first, or needs --yes.
+your encryption keys from this machine. If they may be your only ones, it asks first in a terminal.
 
 To use a token from "parley token" instead, pass it in --token-file, which is reread on each
 connection, or in the PARLEY_TOKEN environment variable. --token also works, but exposes the token to
@@ -68,7 +67,7 @@ anyone who can list processes on the machine.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			url := access.url
 			if signOut {
-				return signOutOfChat(cmd, url, isSure)
+				return signOutOfChat(cmd, url)
 			}
 			if encrypted && with == "" {
 				return usagef("--encrypted: no recipient: set --with")
@@ -118,7 +117,6 @@ anyone who can list processes on the machine.`,
 	access.addFlags(c)
 	f := c.Flags()
 	f.BoolVar(&signOut, "sign-out", false, "end the remembered session and exit")
-	f.BoolVar(&isSure, "yes", false, "with --sign-out, delete even your only encryption keys without asking")
 	f.StringVar(&with, "with", "", "`USER`, '#room' or conversation ID to open, or to send the input to")
 	f.BoolVar(&encrypted, "encrypted", false, "use the end-to-end encrypted conversation for --with")
 	f.BoolVar(&plain, "plain", false, "use line mode even in a terminal")

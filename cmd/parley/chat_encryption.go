@@ -44,7 +44,8 @@ the same commands:
 recover prompts for the recovery code, or reads it from the input. dm and room print the ID of the
 conversation. members, add, admit, remove and leave apply to the conversation in --with. reset, revoke
 and verify change nothing until you run the command that they print, nor does admit without names.
-If members would stay whom the departing user added, remove and leave also ask, and exit with status 1.
+If members would stay whom the departing user added, remove and leave also ask in a terminal. In a
+script, they act at once, and list those members on standard error.
 
 Keys are stored in parley/keys in your configuration directory, for each URL and user. Anyone who can
 read them can read your encrypted messages. You sign in as for parley chat.
@@ -95,6 +96,11 @@ func readRecoveryCode(cmd *cobra.Command) (string, error) {
 	return strings.TrimSpace(line), err
 }
 
+// canAsk reports whether a person in a terminal would see a question that is printed to out.
+func canAsk(cmd *cobra.Command, out io.Writer) bool {
+	return terminalOf(cmd.InOrStdin()) != nil && terminalOf(out) != nil
+}
+
 // runEncryption connects, runs a command, and prints its result.
 func runEncryption(
 	cmd *cobra.Command, url string, token func(context.Context) (string, error), conv event.Conv, words []string,
@@ -104,7 +110,9 @@ func runEncryption(
 		return &usageError{err}
 	}
 	defer c.Close()
-	session := chate2e.New(c, chate2e.Config{Dir: chate2e.DefaultDir(url), Prefix: linechat.EncryptionCommand})
+	session := chate2e.New(c, chate2e.Config{
+		Dir: chate2e.DefaultDir(url), Prefix: linechat.EncryptionCommand, IsScript: !canAsk(cmd, cmd.OutOrStdout()),
+	})
 	defer session.Close()
 	ctx, cancel := context.WithTimeout(cmd.Context(), encryptionTimeout)
 	defer cancel()
@@ -114,6 +122,9 @@ func runEncryption(
 	r, err := session.Run(ctx, conv, words...)
 	if err != nil {
 		return err
+	}
+	for _, line := range r.Warnings {
+		_, _ = fmt.Fprintln(cmd.ErrOrStderr(), line) // the command has succeeded anyway
 	}
 	lines := append([]string{r.Title}, r.Lines...)
 	if r.Conversation != nil {
@@ -127,7 +138,7 @@ func runEncryption(
 		lines = append(lines, "", "To confirm, run: "+linechat.EncryptionCommand+" --url "+url+" "+confirm)
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
-	if err == nil && r.IsUnfinished { // a script mustn't take it for done
+	if err == nil && r.IsUnfinished { // the next command mustn't take it for done
 		return errors.New("nothing has changed yet: run the printed command to confirm")
 	}
 	return err

@@ -16,8 +16,8 @@ import (
 const onlyKeysWarning = "This machine may have the only keys to some of your encrypted messages, and signing out " +
 	"deletes them. To read those messages again, you'll need the recovery code from when they were sent."
 
-// signOutOfChat ends the remembered session, and deletes its user's keys. Unless isSure, it asks before keys are lost.
-func signOutOfChat(cmd *cobra.Command, url string, isSure bool) error {
+// signOutOfChat ends the remembered session, and deletes its user's keys. It warns before keys are lost.
+func signOutOfChat(cmd *cobra.Command, url string) error {
 	login, err := newChatLogin(cmd, url, true)
 	if err != nil {
 		return err
@@ -26,7 +26,7 @@ func signOutOfChat(cmd *cobra.Command, url string, isSure bool) error {
 	if user == "" {
 		return login.SignOut(cmd.Context())
 	}
-	if err := retireDevice(cmd, url, user, token, isSure); err != nil {
+	if err := retireDevice(cmd, url, user, token); err != nil {
 		return err
 	}
 	if err := login.SignOut(cmd.Context()); err != nil {
@@ -41,7 +41,7 @@ func signOutOfChat(cmd *cobra.Command, url string, isSure bool) error {
 }
 
 // retireDevice prepares the deletion of a user's keys. It fails if the user wants to keep them.
-func retireDevice(cmd *cobra.Command, url, user, token string, isSure bool) error {
+func retireDevice(cmd *cobra.Command, url, user, token string) error {
 	c, err := client.New(client.Config{URLs: []string{url}, Token: client.StaticToken(token), Device: "terminal"})
 	if err != nil {
 		return &usageError{err}
@@ -49,7 +49,7 @@ func retireDevice(cmd *cobra.Command, url, user, token string, isSure bool) erro
 	defer c.Close()
 	session := chate2e.New(c, chate2e.Config{Dir: chate2e.DefaultDir(url)})
 	defer session.Close()
-	if !isSure && session.WouldLoseKeys(cmd.Context(), user) {
+	if session.WouldLoseKeys(cmd.Context(), user) {
 		if err := askToDeleteKeys(cmd); err != nil {
 			return err
 		}
@@ -58,25 +58,26 @@ func retireDevice(cmd *cobra.Command, url, user, token string, isSure bool) erro
 	return nil
 }
 
-// askToDeleteKeys fails unless a person in a terminal agrees.
+// askToDeleteKeys warns that keys may be lost, and fails if a person in a terminal doesn't agree. A script isn't asked.
 func askToDeleteKeys(cmd *cobra.Command) error {
-	in, out := terminalOf(cmd.InOrStdin()), cmd.ErrOrStderr()
-	_, _ = fmt.Fprintln(out, onlyKeysWarning) // the error says enough without it
-	if in != nil && terminalOf(out) != nil {
-		_, _ = fmt.Fprint(out, "Delete the keys and sign out? [y/N] ")
-		answer := make(chan string, 1)
-		go func() { // after Ctrl-C, this ends with the process
-			line, _ := bufio.NewReader(in).ReadString('\n')
-			answer <- strings.ToLower(strings.TrimSpace(line))
-		}()
-		select {
-		case word := <-answer:
-			if word == "y" || word == "yes" {
-				return nil
-			}
-		case <-cmd.Context().Done():
-			return context.Cause(cmd.Context())
-		}
+	out := cmd.ErrOrStderr()
+	_, _ = fmt.Fprintln(out, onlyKeysWarning) // a closed output mustn't prevent signing out
+	if !canAsk(cmd, out) {
+		return nil
 	}
-	return errors.New("still signed in: to sign out and delete the keys, add --yes")
+	_, _ = fmt.Fprint(out, "Delete the keys and sign out? [y/N] ")
+	answer := make(chan string, 1)
+	go func() { // after Ctrl-C, this ends with the process
+		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+		answer <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case word := <-answer:
+		if word == "y" || word == "yes" {
+			return nil
+		}
+		return errors.New("still signed in, and the keys are kept")
+	case <-cmd.Context().Done():
+		return context.Cause(cmd.Context())
+	}
 }

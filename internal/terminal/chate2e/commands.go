@@ -46,6 +46,8 @@ func Commands() []Command {
 type Result struct {
 	Title string   // if there are no Lines, it is a sentence that says what was done
 	Lines []string // paragraphs
+	// Warnings tell a script what a person would have been asked about.
+	Warnings []string
 	// Confirm is the command that does what the lines describe, once the user agrees.
 	Confirm []string
 	// IsUnfinished means that a command that usually acts at once has changed nothing, and needs Confirm.
@@ -95,6 +97,9 @@ func (s *Session) Run(ctx context.Context, conv event.Conv, words ...string) (Re
 	r.Title = escape.Line(r.Title)
 	for i, line := range r.Lines {
 		r.Lines[i] = escape.Line(line)
+	}
+	for i, line := range r.Warnings {
+		r.Warnings[i] = escape.Line(line)
 	}
 	return r, nil
 }

@@ -79,10 +79,10 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 	return r, nil
 }
 
-// accept accepts another user's new key. In a room, it goes on to ask about the members who are pending then.
+// accept accepts another user's new key. In a room, it goes on to ask a person about the pending members.
 func (c *call) accept(ctx context.Context, p e2e.Person) (Result, error) {
 	done := Result{Title: "Accepted the new key of " + p.User + "."}
-	if err := c.d.AcceptKey(p); err != nil || !c.conv.IsEncrypted() {
+	if err := c.d.AcceptKey(p); err != nil || !c.conv.IsEncrypted() || c.cfg.IsScript {
 		return done, err
 	}
 	if r, err := c.askAboutPending(ctx); err == nil && r.Confirm != nil { // otherwise the room's warning says it

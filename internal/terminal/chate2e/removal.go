@@ -45,7 +45,7 @@ func (c *call) leave(ctx context.Context) (Result, error) {
 }
 
 // takeOut removes users from the room. If that vouches for members whom they added, it completes a question instead,
-// unless shown is the fingerprint of exactly those.
+// unless shown is the fingerprint of exactly those, or a script gives none.
 func (c *call) takeOut(
 	ctx context.Context, users []string, shown string, question Result, done string,
 ) (Result, error) {
@@ -68,11 +68,13 @@ func (c *call) takeOut(
 	slices.Sort(stays)
 	stays = slices.Compact(stays)
 	list := fingerprint(c.conv.String() + strings.Join(stays, "\n"))
-	if shown != list && (shown != "" || stays != nil) {
-		question.Lines = []string{"Nobody else is in the room through " + strings.Join(users, ", ") + "."}
-		if stays != nil {
-			question.Lines = append([]string{"These members are in the room through " + strings.Join(users, ", ") +
-				", and will still read new messages. Remove any whom you don't expect."}, stays...)
+	if stays != nil {
+		stays = slices.Insert(stays, 0, "These members are in the room through "+strings.Join(users, ", ")+
+			", and will still read new messages. Remove any whom you don't expect.")
+	}
+	if shown != list && (shown != "" || stays != nil && !c.cfg.IsScript) {
+		if question.Lines = stays; stays == nil {
+			question.Lines = []string{"Nobody else is in the room through " + strings.Join(users, ", ") + "."}
 		}
 		question.Confirm, question.IsUnfinished = append(question.Confirm, list, confirmed), true
 		return question, nil
@@ -82,7 +84,10 @@ func (c *call) takeOut(
 			return Result{}, err
 		}
 	}
-	return Result{Title: done}, nil
+	if shown != "" {
+		return Result{Title: done}, nil
+	}
+	return Result{Title: done, Warnings: stays}, nil
 }
 
 func (c *call) revoke(ctx context.Context) (Result, error) {
@@ -103,11 +108,28 @@ func (c *call) revoke(ctx context.Context) (Result, error) {
 		return Result{}, err
 	}
 	r := revokeQuestion(x, plan.Stays)
-	vouchesForNone := len(plan.Stays) == 0 && slices.Equal(c.args, []string{fingerprint(x.ID), confirmed})
-	if !vouchesForNone && !slices.Equal(c.args, r.Confirm[1:]) {
+	done := Result{Title: "Removed " + deviceName(x) + "."}
+	isUnseen := slices.Equal(c.args, []string{fingerprint(x.ID), confirmed}) // it confirms no list
+	switch {
+	case slices.Equal(c.args, r.Confirm[1:]), isUnseen && len(plan.Stays) == 0:
+	case isUnseen && c.cfg.IsScript:
+		done.Warnings = stayingDevices(plan.Stays)
+	default:
+		r.IsUnfinished = isUnseen
 		return r, nil
 	}
-	return Result{Title: "Removed " + deviceName(x) + "."}, plan.Revoke(ctx)
+	return done, plan.Revoke(ctx)
+}
+
+// stayingDevices lists the devices that stay approved although the one that approved them is removed.
+func stayingDevices(stays []e2e.DeviceInfo) []string {
+	lines := []string{
+		"These devices were approved through it, and stay approved. Remove any that you don't recognize too.",
+	}
+	for _, x := range stays {
+		lines = append(lines, handle(x)+" · "+deviceName(x))
+	}
+	return lines
 }
 
 // revokeQuestion asks whether to remove a device. The confirmation holds only while the same devices would stay.
@@ -116,12 +138,11 @@ func revokeQuestion(x e2e.DeviceInfo, stays []e2e.DeviceInfo) Result {
 		"It can't read new encrypted messages, but keeps those that it could read before. This doesn't sign it out.",
 	}}
 	if len(stays) > 0 {
-		r.Lines = append(r.Lines, "", "These devices were approved through it, and stay approved. "+
-			"Remove any that you don't recognize too.")
+		r.Lines = slices.Concat(r.Lines, []string{""}, stayingDevices(stays))
 	}
 	var ids []string
 	for _, other := range stays {
-		ids, r.Lines = append(ids, other.ID), append(r.Lines, handle(other)+" · "+deviceName(other))
+		ids = append(ids, other.ID)
 	}
 	slices.Sort(ids)
 	r.Confirm = []string{"revoke", fingerprint(x.ID), fingerprint(strings.Join(ids, " ")), confirmed}

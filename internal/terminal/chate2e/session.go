@@ -20,6 +20,8 @@ type Config struct {
 	Dir string
 	// Prefix is what the user enters before a command, such as "/encryption".
 	Prefix string
+	// IsScript means that nobody can answer a question. A removal then reports who stays, instead of asking first.
+	IsScript bool
 	// Changed is called after keys, devices or members may have changed. news is for the user, or "". It is optional.
 	Changed func(news string)
 }

@@ -72,10 +72,9 @@ func TestChatEncryptsInScripts(t *testing.T) {
 
 	other := strings.TrimSpace(chat("ada", ada, "", "encryption", "room", "other", "ben"))
 	out, err = try("ada", ada, "", "encryption", "--with", other, "leave")
-	require.Error(t, err, "it hasn't left yet")
+	require.NoError(t, err, "a script isn't asked")
 	require.Contains(t, out, "ben · added by ada")
-	leave := strings.Fields("encryption " + regexp.MustCompile(`--with \S+ leave \w+ confirm`).FindString(out))
-	require.Contains(t, chat("ada", ada, "", leave...), "You left")
+	require.Contains(t, out, "You left")
 
 	require.Contains(t, chat("ben", ben, "", "encryption", "reset"), "To confirm, run")
 	chat("ada", ada, "nothing has changed\n", "--with", room)
