@@ -424,13 +424,15 @@ test('a user is told to wait for admission only if someone can admit them', () =
   assert.match(advise(['alice', 'bob'], ['bob', '']), /^bob is waiting/);
 });
 
-test('an earlier key is noted once for each run of a sender’s messages, and other warnings every time', () => {
-  const [calm, loud] = [{ isCalm: true }, { isCalm: false }];
-  const sent = [['bob', calm], ['carol'], ['bob', calm], ['carol', calm], ['bob'], ['bob', calm], ['bob', loud],
-    ['bob', loud]];
+test('an earlier or unverified key is noted once per run of a sender’s messages, and other warnings always', () => {
+  const [former, unverified] = ['Earlier key', 'Unverified key'].map((label) => ({ label, coversRun: true }));
+  const removed = { label: 'Removed device' };
+  const sent = [['bob', former], ['carol'], ['bob', former], ['carol', former], ['bob'], ['bob', former],
+    ['bob', unverified], ['bob', unverified], ['bob', unverified], ['bob', removed], ['bob', removed]];
   const events = sent.map(([from, warning], i) => event(US, i + 1, i + 1, { from, key: `k${i}`, text: 'hi', warning }));
   const items = arrange(itemsOf(events), 'alice', null).filter(({ type }) => type === 'message');
-  assert.deepEqual(items.flatMap(({ repeatsWarning }, i) => (repeatsWarning ? [i] : [])), [2]);
+  assert.deepEqual(items.flatMap(({ repeatsWarning }, i) => (repeatsWarning ? [i] : [])), [2, 7, 8]);
+  assert.deepEqual([items[0].repeats, items[5].repeats, items[6].repeats], [1, 0, 2]);
 });
 
 test('drafts and unsent messages outlast a reload in order, and are stored only as ciphertext', async (t) => {

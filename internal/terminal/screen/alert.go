@@ -32,7 +32,7 @@ func (m *model) rowText(r *row) string {
 
 // excerpt returns a row with its author and files on one line.
 func (m *model) excerpt(r *row) string {
-	return oneLine(m.name(r.From) + ": " + withFiles(m.rowText(r), r.Files))
+	return oneLine(m.name(r.From) + ": " + keyLabels[r.keyWarning] + withFiles(m.rowText(r), r.Files))
 }
 
 // color returns the color of the first attachment in a webhook's message, or "" if there is none.

@@ -180,6 +180,25 @@ func TestFormerKeyIsNotedCalmlyOncePerRun(t *testing.T) {
 	})
 }
 
+func TestUnverifiedKeyIsWarnedOfOncePerRun(t *testing.T) {
+	performEncrypted(t, func(t *testing.T, p *play, keys *fakeKeys) {
+		const unverified = e2e.WarningUnverifiedKey
+		keys.warnings = map[string]string{"a": e2e.WarningFormerKey, "b": unverified, "c": unverified, "pay": unverified}
+		var seq uint64
+		for _, text := range []string{"a", "b", "c", "pay"} {
+			seq++
+			p.deliver(sealedBy("bob", event.KindMessage, seq, text, event.ID{}))
+		}
+		require.Equal(t, 1, strings.Count(p.screen(), "! "+e2e.WarningText(unverified)[:20]))
+		require.Regexp(t, `next\W+2\W+messages`, p.screen())
+		pay := sealedBy("bob", event.KindMessage, seq, "pay", event.ID{})
+		p.deliver(sealedBy("bob", event.KindMessage, seq+1, "why", pay.ID()))
+		require.Contains(t, p.screen(), "(Unverified key) pay")
+		p.enter("/search pay")
+		require.Contains(t, p.screen(), "bob: (Signed with a key")
+	})
+}
+
 func TestReactionWithAnyWarningLeavesARemark(t *testing.T) {
 	for _, warning := range []string{e2e.WarningFormerKey, e2e.WarningUnverifiedKey} {
 		performEncrypted(t, func(t *testing.T, p *play, keys *fakeKeys) {

@@ -70,6 +70,7 @@ func (t *thread) rows() []*row {
 		if t.isDirect() {
 			l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return r.ServerMade() })
 		}
+		warnOncePerRun(l.rows) // last, so that a row that is shown has the warning
 	}
 	return l.rows
 }
@@ -166,6 +167,7 @@ func (m *model) look(r *row) rowLook {
 		}
 	case r.text == "" && len(r.Files) == 0:
 		v.text = "(this message can't be displayed)"
+		v.remark, v.aside = oneLine(r.remark), oneLine(r.aside) // they may cover the next messages
 	default:
 		v.text, v.color = withFiles(paragraphs(m.rowText(r)), r.Files), r.color()
 		v.remark, v.aside = oneLine(r.remark), oneLine(r.aside)

@@ -22,11 +22,11 @@ type row struct {
 	reactions []reaction // in the order of the first reaction of each kind
 
 	// These are for encrypted conversations.
-	fileKeys     []e2e.File
-	remark       string // is shown below the text
-	aside        string // likewise, but it is no cause for alarm
-	hasFormerKey bool   // it was signed with a key that its sender has replaced
-	unreadable   error  // why there is no text
+	fileKeys   []e2e.File
+	remark     string // is shown below the text
+	aside      string // likewise, but it is no cause for alarm
+	keyWarning string // a key of keyLabels, if the sender's current key didn't sign it
+	unreadable error  // why there is no text
 }
 
 // reaction is a text with which users have reacted.

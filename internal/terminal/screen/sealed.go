@@ -3,6 +3,7 @@ package screen
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -156,31 +157,53 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 	for _, r := range rows {
 		o := results[r.ID()]
 		r.remark = joinRemarks(remarks[r.ID()], quotes[r.ID()])
-		r.aside, r.hasFormerKey = asides[r.ID()], o.Warning == e2e.WarningFormerKey
+		if r.aside = asides[r.ID()]; o.Err == nil && keyLabels[o.Warning] != "" {
+			r.keyWarning = o.Warning
+		}
 		if r.fileKeys, r.unreadable = o.Files, o.Err; o.Err != nil {
 			r.text, r.mentions, r.edited, r.remark = "", nil, false, ""
 		}
 	}
-	noteFormerKeys(rows)
 	return rows
 }
 
-// noteFormerKeys replaces the warning about a former key with one aside for each run of such messages. A sender's run
-// ends with the day, or with another message of theirs.
-func noteFormerKeys(rows []*row) {
-	sentence := e2e.WarningText(e2e.WarningFormerKey)
-	runs := make(map[string]string) // the day of each sender's run
+// keyLabels has the warnings that a reset puts on all earlier messages, in short for a quote.
+var keyLabels = map[string]string{
+	e2e.WarningFormerKey:     "(Earlier key) ",
+	e2e.WarningUnverifiedKey: "(Unverified key) ",
+}
+
+// warnOncePerRun leaves a key warning only on the first of each run of messages, as an aside if it is a former key. A
+// sender's run ends with the day, or with a message of theirs that lacks the same warning.
+func warnOncePerRun(rows []*row) {
+	day := func(r *row) string { return time.UnixMilli(r.saidAt).Format(time.DateOnly) }
+	firsts := make(map[string]*row) // of each sender's latest run
+	others := make(map[*row]int)    // how many messages follow a run's first
 	for _, r := range rows {
-		if r.Kind != event.KindMessage || r.deleted {
-			continue
+		switch first := firsts[r.From]; {
+		case r.Kind != event.KindMessage || r.deleted:
+		case r.keyWarning == "":
+			delete(firsts, r.From)
+		case first != nil && first.keyWarning == r.keyWarning && day(first) == day(r):
+			others[first]++
+		default:
+			firsts[r.From], others[r] = r, 0
 		}
-		if !r.hasFormerKey {
-			delete(runs, r.From)
-			continue
+		if r.keyWarning != "" {
+			r.remark = strings.TrimSpace(strings.Replace(r.remark, e2e.WarningText(r.keyWarning), "", 1))
 		}
-		r.remark = strings.TrimSpace(strings.Replace(r.remark, sentence, "", 1))
-		if day := time.UnixMilli(r.saidAt).Format(time.DateOnly); runs[r.From] != day {
-			runs[r.From], r.aside = day, joinRemarks(sentence, r.aside)
+	}
+	for r, n := range others {
+		text := e2e.WarningText(r.keyWarning)
+		if n == 1 {
+			text += " This also applies to their next message."
+		} else if n > 1 {
+			text += fmt.Sprintf(" This also applies to their next %d messages.", n)
+		}
+		if r.keyWarning == e2e.WarningFormerKey {
+			r.aside = joinRemarks(text, r.aside)
+		} else {
+			r.remark = joinRemarks(text, r.remark)
 		}
 	}
 }
@@ -254,9 +277,6 @@ func (m *model) searchSealed(t *thread, words []string) tea.Cmd {
 				if r.has(words) && !t.hasExpired(r.Event) {
 					latest := *r.Event
 					latest.Text, latest.Mentions = r.text, r.mentions
-					if r.hasFormerKey {
-						r.remark = joinRemarks("Earlier key.", r.remark)
-					}
 					if r.remark != "" { // first, so that it is read before the text
 						latest.Text = "(" + r.remark + ") " + r.text
 					}

@@ -175,9 +175,12 @@ function show(event, { text, data, mentions, files, forwarded, ts, target, edite
     files: files?.length ? files.map(shownFile) : undefined,
     signedAt: ts,
     signedTarget: target,
-    warning: warning
-      ? { label: LABELS[warning] ?? 'Unverified', text: warningMessage, isCalm: warning === 'former_key' }
-      : undefined,
+    warning: warning ? {
+      label: LABELS[warning] ?? 'Unverified',
+      text: warningMessage,
+      isCalm: warning === 'former_key',
+      coversRun: warning === 'former_key' || warning === 'unverified_key',
+    } : undefined,
     written: !edited && Math.abs(event.ts - ts) > MAX_DELAY ? writtenOn(ts) : undefined,
     unreadable: undefined,
   });

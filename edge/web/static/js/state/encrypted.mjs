@@ -11,8 +11,9 @@ import { Store } from './store.mjs';
 /** @typedef {any} Keyring the class in js/e2e, which is a higher layer */
 
 /**
- * Why a message may not be its sender's: briefly, and in full. A calm one follows from every honest reset of keys.
- * @typedef {{label: string, text: string, isCalm?: boolean}} Warning
+ * Why a message may not be its sender's: briefly, and in full. A calm one is no cause for alarm. One that
+ * an honest reset puts on all earlier messages is shown once for each run of them.
+ * @typedef {{label: string, text: string, isCalm?: boolean, coversRun?: boolean}} Warning
  */
 
 /** What goes before the name of a secret in localStorage. */

@@ -175,14 +175,15 @@ export function unsentEvent(item, me) {
 
 // arrange puts days between items, and a line above the first that is new to me: beyond the
 // cursor newAfter, or the message newFrom. It says which messages continue the one above (group), and which
-// are continued by the one below (followed), and which repeat their sender's calm warning (repeatsWarning).
+// are continued by the one below (followed), which repeat the warning of their run's first message
+// (repeatsWarning), and how many repeat that one's (repeats).
 export function arrange(items, me, newAfter, newFrom = null) {
   const out = [];
   let above = null;
   let day = [0, 0]; // from when to when it lasts
   let told = false;
   let isAfterImported = false; // the day's previous message was imported
-  const calm = new Set(); // the senders whose previous message since the latest divider had a calm warning
+  const runs = new Map(); // by sender: the first of their latest messages with one warning, since the latest divider
   for (const item of items) {
     const { event, ts } = item;
     if (ts < day[0] || ts >= day[1]) {
@@ -190,19 +191,21 @@ export function arrange(items, me, newAfter, newFrom = null) {
       out.push({ type: 'day', key: `day ${day[0]}`, ts });
       above = null;
       isAfterImported = false;
-      calm.clear();
+      runs.clear();
     }
     const isNew = newAfter !== null && event.from !== me && !event.unsent && !Cursor.has(newAfter, event);
     if (!told && item.type === 'message' && (isNew || item.id === newFrom)) {
       out.push({ type: 'new', key: 'new' });
       told = true;
       above = null;
-      calm.clear();
+      runs.clear();
     }
     if (item.type === 'message' && !item.deleted) {
-      item.repeatsWarning = Boolean(item.warning?.isCalm) && calm.has(event.from);
-      if (item.warning?.isCalm) calm.add(event.from);
-      else calm.delete(event.from);
+      const first = runs.get(event.from);
+      item.repeats = 0;
+      item.repeatsWarning = Boolean(item.warning?.coversRun) && first?.warning?.label === item.warning.label;
+      if (item.repeatsWarning) first.repeats++;
+      else runs.set(event.from, item);
     }
     item.group = item.type === 'message' && above?.type === 'message' && above.event.from === event.from
       && ts - above.ts < GROUP_WITHIN && item.replyTo === above.replyTo;
