@@ -13,9 +13,9 @@ Object.assign(globalThis, { setTimeout: () => 0 });
 // Counts X25519 operations, which are most of the work of opening a message.
 let exchanges = 0;
 const deriveBits = crypto.subtle.deriveBits.bind(crypto.subtle);
-crypto.subtle.deriveBits = (algorithm, key, length) => {
+crypto.subtle.deriveBits = (/** @type {Parameters<typeof deriveBits>} */ ...args) => {
   exchanges++;
-  return deriveBits(algorithm, key, length);
+  return deriveBits(...args);
 };
 
 let clock = 0;
