@@ -9,7 +9,7 @@ import (
 // Recipient implements api.Server.
 func (s *Server) Recipient(ctx context.Context, conv event.Conv, sender string) (string, error) {
 	v, err := s.region.ShardOf(conv).View(ctx, conv, sender)
-	if err != nil || v == nil || v.Kind != event.ConvDM {
+	if err != nil || v == nil || v.Kind != event.ConvDM || conv.IsGroup() {
 		return "", err
 	}
 	for _, m := range v.DirectMembers {

@@ -19,12 +19,14 @@ func TestSenderLearnsThatTheRecipientIsDeactivated(t *testing.T) {
 	n.signedIn("ben")
 	n.signedIn("cid")
 	room := ann.must("POST", "/v1/conversations", `{"members":["ben"]}`)["id"].(string)
+	group := ann.must("POST", "/v1/conversations", `{"kind":"group","members":["ben","cid"]}`)["id"].(string)
 	n.deactivate("ben")
 	for _, c := range []struct {
 		to            string
 		isDeactivated bool
 	}{
 		{"@ben", true}, {"@Ben", true}, {event.Direct("ann", "ben").String(), true}, {"@cid", false}, {room, false},
+		{group, false},
 	} {
 		sent := ann.must("POST", "/v1/conversations/"+c.to+"/messages", `{"text":"hello"}`)
 		require.Equal(t, c.isDeactivated, sent["recipient_deactivated"] == true, c.to)

@@ -31,8 +31,8 @@ func (h *handler) noteDeactivated(r *http.Request, s *tokenSession, message fram
 	return sent
 }
 
-// recipient returns the other user of a direct conversation, or "" for a room or if this region can't tell. inPath is
-// how the request has named the conversation.
+// recipient returns the other user of a direct conversation, or "" for a room or group, or if this region can't tell.
+// inPath is how the request has named the conversation.
 func (h *handler) recipient(ctx context.Context, s *tokenSession, conv event.Conv, inPath string) string {
 	if name, isDirect := strings.CutPrefix(inPath, "@"); isDirect && event.Direct(s.user, name) == conv {
 		return name
