@@ -2,6 +2,10 @@
 
 TOOLS := $(CURDIR)/.tools
 
+# Packages and images are built with the newest Go, for its security fixes. go.mod has the minimum, which builds the rest.
+# RELEASE_GO=local uses the installed Go instead of downloading this one.
+export RELEASE_GO ?= go1.27.5
+
 # The tools whose versions go.mod does not give.
 GOLANGCI_VERSION := v2.15.0
 GOLANGCI         := $(TOOLS)/golangci-lint-$(GOLANGCI_VERSION)
