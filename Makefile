@@ -13,6 +13,7 @@ NFPM_VERSION     := v2.48.0
 NFPM             := $(TOOLS)/nfpm-$(NFPM_VERSION)
 VERSITY_VERSION  := v1.8.0
 VERSITY          := $(TOOLS)/versitygw-$(VERSITY_VERSION)/versitygw
+VULN_VERSION     := v1.11.0
 ALERTS_VERSION   := v0.28.1
 ALERTMANAGER     := $(TOOLS)/alertmanager-$(ALERTS_VERSION)/alertmanager
 
@@ -352,6 +353,13 @@ check-files: $(VERSITY) ## store files in a real S3-compatible server, and delet
 	$(SLOW) check-files -race
 
 ##@ Releases
+
+# Not named check-*, because its result changes with the database instead of the commit.
+VULNDB ?= https://vuln.go.dev
+
+.PHONY: vulncheck
+vulncheck: ## look for known vulnerabilities in the code that a release would contain (VULNDB=URL of a mirror)
+	GOTOOLCHAIN=$(RELEASE_GO) CGO_ENABLED=0 go run golang.org/x/vuln/cmd/govulncheck@$(VULN_VERSION) -db $(VULNDB) ./cmd/parley
 
 .PHONY: package
 package: $(NFPM) ## build a .deb and a .tar.gz of the current commit in dist

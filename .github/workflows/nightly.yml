@@ -53,3 +53,15 @@ jobs:
           name: simulate
           path: .tools/simulate
           include-hidden-files: true
+
+  vulncheck:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: make vulncheck
