@@ -16,10 +16,11 @@ jobs:
   gate:
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    # As root on Debian, the gate installs what it needs. Tests keep their files in /dev/shm if it has 4 GiB free.
+    # As root on Debian, the gate installs what it needs. Tests keep their files in /dev/shm if it has 4 GiB free
+    # and allows programs, which Docker's own mount doesn't.
     container:
       image: golang:1.26-trixie
-      options: --init --shm-size 6g
+      options: --init --tmpfs /dev/shm:rw,exec,size=6g
     env:
       GOTOOLCHAIN: auto
     steps:

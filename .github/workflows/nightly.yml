@@ -15,7 +15,7 @@ jobs:
     # The checks of disks, links and packages create namespaces, mounts and loop devices.
     container:
       image: golang:1.26-trixie
-      options: --init --privileged --shm-size 6g
+      options: --init --privileged --tmpfs /dev/shm:rw,exec,size=6g
     env:
       GOTOOLCHAIN: auto
     steps:
