@@ -37,6 +37,7 @@
 //
 // The checks can only catch what a scenario provokes. Draw therefore narrows each scenario (draw.go), guesses what its
 // steps will do (sketch.go), and prefers those that collide (taste.go). It also lowers internal limits (package knob).
+// Each scenario has only some of the requests and faults, and about one in ten has no faults at all.
 // A run reports each Stake, a situation in which a promise could have been broken. make check-mutants plants the bugs
 // in testdata/mutants, and fails unless the simulation finds each one and every Stake arises.
 //
