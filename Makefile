@@ -200,14 +200,16 @@ check-engines: ## test the core of the web client in Chromium, Firefox and WebKi
 	$(SLOW) check-engines
 
 .PHONY: pictures
-pictures: ## retake docs/chat.png, and write the other screenshots to .tools/pictures (needs pngquant and a color emoji font)
+pictures: ## retake the manual's screenshots, and write the others to .tools/pictures (needs pngquant and a color emoji font)
 	@$(SUITE) install test
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/layout -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/panel -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/admin -pictures $(TOOLS)/pictures
-	pngquant --force --output docs/chat.png $(TOOLS)/pictures/chat.png
+	set -e; for picture in chat slo-summary operate/slo-report operate/admin-console; do \
+	  pngquant --force --output docs/$$picture.png $(TOOLS)/pictures/$${picture##*/}.png; \
+	done
 
 # CLIENT="command" is that of another client: edge/client/conformance/doc.go describes what it reads and writes.
 CLIENT ?=

@@ -79,8 +79,12 @@ func TestPictures(t *testing.T) {
 	if *pictures == "" {
 		t.Skip("without -pictures")
 	}
-	_, people, _ := parleytest.StartDev(t)
-	browser.Run(t, "pictures.mjs", browser.LinksOf(t, people), "PARLEY_PICTURES="+*pictures)
+	program, people, admin := parleytest.StartDev(t)
+	env := []string{
+		browser.LinksOf(t, people), "PARLEY_PICTURES=" + *pictures, "PARLEY_PROGRAM=" + program, "PARLEY_ADMIN=" + admin,
+	}
+	browser.Run(t, "pictures.mjs", env...)
+	browser.Run(t, "operator_pictures.mjs", env...)
 }
 
 // startNginx starts an nginx in front of the node of a link. Its configuration passes no WebSockets. It returns the link through it.
