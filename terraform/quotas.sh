@@ -1,6 +1,10 @@
 # shellcheck shell=bash disable=SC2016,SC2154
 # Checks that an AWS region has the instance types and the quotas that a new region needs, before anything is created.
 # The functions use AWS_REGION, and set needs to the planned resources.
+#
+# A region needs one VPC (AWS allows 5 by default), three Elastic IPs and one for each relay (5), and 12 vCPUs (as few
+# as 5). Peering connections (50 for each VPC) and inbound rules (60 for each security group) aren't checked: with
+# peering, a region needs one of each for every other region.
 
 # Plans a draft of the root module, which needs neither a state bucket nor a certificate. It is next to the real one, so
 # that relative paths work.
