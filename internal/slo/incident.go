@@ -8,6 +8,11 @@ import (
 )
 
 // The kinds of incidents. They are stored, and appear in JSON reports, so they cannot be reworded.
+//
+// A node is down after 3 s without a response, hung if it is paused or CPU-starved for 3 s, and cut off if it runs but
+// can't reach the others. A link is cut after 4 s of silence, slow if a round trip exceeds 1.5 times the usual plus
+// 50 ms, and flapping after three stalls in quick succession. A shard has no leader once that lasts longer than
+// requests wait.
 const (
 	KindOutage       = "outage"      // the region could not commit
 	KindRecovery     = "recovery"    // spans the time that a recovered commit log has no record of

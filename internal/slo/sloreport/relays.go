@@ -11,7 +11,9 @@ import (
 const highRelayShare = .1
 
 // Relays contains the acknowledged messages of the clients that were connected to a region, and those of them that it
-// has relayed to their senders' home regions.
+// has relayed to their senders' home regions. Edits, deletions, reactions and requests to the HTTP API count too. The
+// added delay is the link's recent round trip, including any detour. A region has no data if its clients sent nothing,
+// if it did not respond, or if all its nodes run an earlier release, which doesn't count messages.
 type Relays struct {
 	Relayed
 	Messages uint64    `json:"messages"`        // relayed or not; 0 if the region has recorded none
