@@ -33,7 +33,8 @@ type visit struct {
 	region   string
 	openedAt time.Time
 	// isDiverted means that the client would rather be elsewhere, or may have been sent there by an outage. It may stay
-	// for days after that has ended, so the connection never counts.
+	// for days after that has ended, so the connection never counts. Once a removed region is out of links, its former
+	// clients count where they now connect.
 	isDiverted bool
 }
 

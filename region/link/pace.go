@@ -15,6 +15,9 @@ import (
 // people would notice a fault. The others are quiet: a cut ends their connection within 5 s instead of 2 s, which
 // makes them suspect. Only a few suspects are alert at a time: when a node is short of CPU time, all of its links look
 // slow or broken, and watching them closely would keep them so.
+//
+// Messages cross a quiet link without delay, but its incidents are recorded late. The link between a region and its
+// standby is never quiet.
 
 const (
 	// maxAlertLinks is the number of links up to which none is ever quiet, and of suspects that are alert.
