@@ -14,7 +14,7 @@ import (
 
 // The binary form of a frame is a protobuf message with the same fields as the JSON. It is converted from and to JSON
 // by the names of the fields, so only the JSON codec has to check frames. An event is converted once for all
-// recipients. docs/reference/protocol.md has the cost.
+// recipients. docs/reference/measurements.md has the cost.
 
 // ErrUnknown means that this version does not know the type of a frame.
 var ErrUnknown = errors.New("unknown frame type")

@@ -14,7 +14,8 @@ import (
 // A request for what is granted already succeeds, so it must stand even if the earlier grant proves void. It is
 // recorded as a confirmation: a setting event with a text such as "confirmed member carol dave". That is a decision
 // like the grant itself, but it has no other effect. A second join would reset the role, seniority and read mark of its
-// user. Clients and earlier versions ignore a confirmation, like any setting that they don't know.
+// user. Clients and earlier versions ignore a confirmation, like any setting that they don't know. Following an
+// invite link to a room that the user is already in confirms nothing, because it spends none of the link's uses.
 
 const confirmationPrefix = "confirmed "
 
