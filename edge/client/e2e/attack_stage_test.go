@@ -2,6 +2,8 @@ package e2e
 
 // The attack_*_test.go files test docs/operate/threat-model.md. Honest users run the Go or the JavaScript library, and
 // see only its public API. The adversary signs records by hand. All of them use the fake server of server_test.go.
+// The tests check that the adversary decrypts no protected message, that every forgery is rejected or gets a warning,
+// that every recipient can read, and that the victim can send again. make check-threats runs more histories.
 
 import (
 	"context"

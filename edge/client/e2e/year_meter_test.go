@@ -1,6 +1,7 @@
 package e2e
 
 // The year_*_test.go files test what honest use costs, and the bounds that docs/reference/encryption.md states.
+// They count bytes and operations under the server's quotas. BenchmarkOpenAfterTheft measures time.
 
 import (
 	"slices"

@@ -74,6 +74,7 @@ type letter struct {
 }
 
 // liveYear has alice sign out every week and bob every fourth, among lost phones, lost codes and changes of members.
+// The year has four users, four lost phones, two resets and eight changes of members.
 func liveYear(t *testing.T, seed uint64, libraries ...library) {
 	y := newYear(t, seed, libraries)
 	incidents := slices.Concat(
