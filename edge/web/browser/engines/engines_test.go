@@ -1,4 +1,5 @@
-// Package engines tests the core of the web client in Chromium, Firefox and WebKit.
+// Package engines tests the core of the web client in Chromium, Firefox and WebKit: signing in, sending,
+// threads, uploads, offline use and encrypted conversations.
 package engines
 
 import (
