@@ -4,7 +4,8 @@
 // An upload consists of pieces. When all have arrived, the content is checked, and becomes a file. Once it is sent, the
 // regions of its owner keep it: their home, and their standby or next home (see keepers). Other regions fetch a file
 // when a user there opens it, or when they receive its message, and cache it for some time. A file that is larger than
-// the limit of the cache is read from another region for each request.
+// the limit of the cache is read from another region for each request. Only files of up to 8 MiB are fetched when
+// their message arrives.
 //
 // # Guarantees
 //
