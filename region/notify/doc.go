@@ -6,7 +6,8 @@
 //   - The leader of a conversation's shard sends, so one node does. It reads the log from a stored position on, and stores
 //     each notification as a notice. The next leader continues there.
 //   - A device is notified of a message once. If the leader fails between the notification and its notice, the next leader
-//     repeats the notification with the same topic and content, so that it replaces the first one.
+//     repeats the notification with the same topic and content, so that it replaces the first one. That affects up to
+//     a second of notifications.
 //   - This also holds if another region serves the user by then: their standby, or the region to which they move. The log sends
 //     it the notices. While the two cannot reach each other, package region decides which of them is responsible.
 //   - Every push shows a notification. Only the webhook is told when one was read.
