@@ -45,8 +45,8 @@ paths:
         default: { $ref: '#/components/responses/problem' }
     post:
       operationId: createConversation
-      summary: Create a room or direct conversation
-      description: If the direct conversation already exists, or you already created a room with the same idempotency key, the existing conversation is returned.
+      summary: Create a room, a direct conversation or a group
+      description: If the direct conversation or group already exists, or you already created a room with the same idempotency key, the existing conversation is returned.
       tags: [conversations]
       parameters:
         - { $ref: '#/components/parameters/key' }
@@ -58,7 +58,7 @@ paths:
               type: object
               required: [members]
               properties:
-                kind: { type: string, enum: [room, dm], default: room }
+                kind: { type: string, enum: [room, dm, group], default: room }
                 # BEGIN generated: properties of create without kind key
                 name: { type: string, maxLength: 256 }
                 members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'The other members. The sender is always added.' }
