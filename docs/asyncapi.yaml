@@ -575,6 +575,7 @@ operations:
       - $ref: '#/channels/socket/messages/server.error'
       - $ref: '#/channels/socket/messages/server.gap'
       - $ref: '#/channels/socket/messages/server.event'
+      - $ref: '#/channels/socket/messages/server.notify'
       - $ref: '#/channels/socket/messages/server.presence'
       - $ref: '#/channels/socket/messages/server.typing'
       - $ref: '#/channels/socket/messages/server.profile'
@@ -1103,7 +1104,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv', description: 'Omit it for the user''s own set.' }
         records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' }, description: 'Up to 192 KiB in all.' }
-        replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. It removes nothing.' }
+        replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. Needs entry version 5, and no `conv`.' }
     client.records:
       type: object
       required: [t, id, sets]

@@ -861,7 +861,7 @@ paths:
                 # BEGIN generated: properties of add_records
                 conv: { $ref: '#/components/schemas/conv', description: 'Omit it for the user''s own set.' }
                 records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' }, description: 'Up to 192 KiB in all.' }
-                replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. It removes nothing.' }
+                replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. Needs entry version 5, and no `conv`.' }
                 # END generated
       responses:
         '204': { description: Success }

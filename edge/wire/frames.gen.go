@@ -1187,7 +1187,7 @@ type AddRecords struct {
 	Conv event.Conv
 	// Up to 192 KiB in all. See event.CheckRecord.
 	Records []string
-	// Uses the reserve of the user's set, if the records don't fit otherwise. It removes nothing.
+	// Uses the reserve of the user's set, if the records don't fit otherwise. Needs entry version 5, and no `conv`.
 	Replace bool
 }
 

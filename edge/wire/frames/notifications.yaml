@@ -48,6 +48,7 @@ server:
     struct: Notifications
     summary: The user's conversation and notification settings.
     doc: Notifications answers a Notify, or has the settings after another client of the user has changed them.
+    pushed: true
     order: { decode: [email_confirmed, favourites, marked_unread, changed, saved, unread_from, email, convs, quiet] }
     fields:
       - { name: re, number: 1, type: id, description: Omitted when the frame announces a change made elsewhere. }

@@ -2356,7 +2356,7 @@ type AddRecords struct {
 	Conv *string `protobuf:"bytes,2,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
 	// Up to 192 KiB in all.
 	Records []string `protobuf:"bytes,3,rep,name=records,proto3" json:"records,omitempty"`
-	// Uses the reserve of the user's set, if the records don't fit otherwise. It removes nothing.
+	// Uses the reserve of the user's set, if the records don't fit otherwise. Needs entry version 5, and no `conv`.
 	Replace       *bool `protobuf:"varint,4,opt,name=replace,proto3,oneof" json:"replace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
