@@ -112,6 +112,8 @@ func (d *Device) Reset(ctx context.Context) (recoveryCode string, err error) {
 	return d.startRoot(ctx, s)
 }
 
+// startRoot publishes a new root key with this device under it. The new keys replace the old signing key, so the
+// handover is signed before the upload, and nothing waits for the server between the upload and storing both.
 func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	ts := d.ts()
 	rootKeys, key, code := newRootAt(old.account.next(), d.user, ts)
@@ -121,8 +123,14 @@ func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	history := old.account.readable(old.keyPair)
 	history = history[:min(len(history), maxWrapped)]
 	records = append(records, evaluateRoot(key, records, true).wrap(device.signer, ts, history)...)
-	// The key is confirmed first, so that the device recognizes it as soon as the server announces it.
-	if err := d.remember(batch{Confirmed: []string{key.Root}}); err != nil {
+	handover := d.handOver(ctx, old, key.principal)
+	if err := ctx.Err(); err != nil {
+		return "", err
+	}
+	// The key is confirmed first, so that the device recognizes it as soon as the server announces it. An upload that
+	// seems to fail may have arrived, and the identity then reads what is sent to the key.
+	b := batch{Confirmed: []string{key.Root}, Identities: []storedIdentity{device.storedIdentity()}}
+	if err := d.remember(b); err != nil {
 		return "", err
 	}
 	// Stored records are uploaded sooner or later, and nobody would have this root's code after a failure.
@@ -132,7 +140,9 @@ func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	if _, err := d.save(key.set(), records, key.Root); err != nil {
 		return "", err
 	}
-	handover := d.handOver(ctx, old, key.principal)
+	for _, r := range handover {
+		_, _ = d.save(r.set(), []*record{r}) // one room must not cost the user their new keys
+	}
 	if err := d.adopt(device, old.keyPair); err != nil {
 		return code, err
 	}
@@ -142,11 +152,16 @@ func (d *Device) startRoot(ctx context.Context, old self) (string, error) {
 	return code, nil
 }
 
-// handOver stores and returns the records with which a device admits its user's new root key to the rooms where nobody
-// else could. It skips a room that fails, because the user must get their new recovery code.
+// handOver returns the records with which a device admits its user's new root key to the rooms where nobody else
+// could. It skips a room that fails, and leaves a quarter of the time for the reset, which no room may prevent.
 func (d *Device) handOver(ctx context.Context, old self, successor principal) (records []*record) {
 	if old.keyPair == nil || old.account.find(old.Root) == nil || !old.account.find(old.Root).isActive(old.id()) {
 		return nil
+	}
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-time.Until(deadline)/4))
+		defer cancel()
 	}
 	for _, conv := range d.rooms(ctx) {
 		v, err := d.load(ctx, always, conv)
@@ -155,11 +170,7 @@ func (d *Device) handOver(ctx context.Context, old self, successor principal) (r
 		}
 		fields := v.room.addition(conv.String(), v.room.members[old.principal], []principal{successor})
 		add := old.record(typeAdd, d.ts(), fields)
-		for _, r := range []*record{old.record(typeReceipt, d.ts(), record{IDs: []string{add.id}}), add} {
-			if _, err := d.save(r.set(), []*record{r}); err == nil {
-				records = append(records, r)
-			}
-		}
+		records = append(records, old.record(typeReceipt, d.ts(), record{IDs: []string{add.id}}), add)
 	}
 	return records
 }
