@@ -111,6 +111,21 @@ test('other tabs are signed out with the user, and not with a token that is refu
   await bob.leave();
 });
 
+test('the archive is removed even before it has been loaded, as when a token is refused at once', async () => {
+  const bob = await open('bob');
+  const left = await bob.page.evaluate(async () => {
+    const { Archive } = await import(new URL('state/archive.mjs', document.querySelector('script[type="module"]').src));
+    for (const archive of [new Archive('dora'), new Archive('erin')]) {
+      await archive.load();
+      await archive.save([{ id: 'room', member: true, record: () => ({ id: 'room', mark: 1 }) }]);
+    }
+    await new Archive('dora').remove();
+    return [(await new Archive('dora').load()).length, (await new Archive('erin').load()).length];
+  });
+  assert.deepEqual(left, [0, 1]);
+  await bob.leave();
+});
+
 test('a page whose version is no longer served reloads, but not endlessly', async () => {
   let served = 0;
   let old = 1; // how many times more the page is one of before

@@ -98,28 +98,40 @@ export class AccountLink {
    */
   #signOut = async (isEverywhere) => {
     const client = this.#client;
-    const { signedOut, tab, token, tokens } = this.#session;
     const keyring = client.encrypted.hasKeys ? await client.encrypted.load() : client.encrypted.keyring;
     if (keyring && !await keyring.screens.confirmSignOut(isEverywhere)) return false;
     await keyring?.retire();
     await this.#end(isEverywhere);
-    if (isEverywhere) tab.set('review', client.me);
+    if (isEverywhere) this.#session.tab.set('review', client.me);
     await keyring?.forget();
-    client.forget();
-    this.#shell.archive.remove();
-    tokens.tellSignOut(userOf(token));
-    signedOut('');
+    this.#leave('');
     return true;
   };
 
   /** Locks out an intruder. This browser keeps its keys, which may be the only ones to the history. */
   signOutEverywhere = async () => {
     await this.#end(true);
-    this.#session.signedOut('You’ve been signed out everywhere. Sign in again to finish securing your account.');
+    this.#leave('You’ve been signed out everywhere. Sign in again to finish securing your account.');
   };
 
-  /** Leaves the shell after the server has refused the token. */
+  /**
+   * Removes what this browser keeps for the user, apart from their keys, and leaves the shell in all of their tabs.
+   * @param {string} message for the sign-in
+   */
+  #leave(message) {
+    const { signedOut, token, tokens } = this.#session;
+    this.#client.forget();
+    this.#shell.archive.remove();
+    tokens.tellSignOut(userOf(token));
+    signedOut(message);
+  }
+
+  /**
+   * Leaves the shell after the server has refused the token. The device may be lost, so the stored conversations go.
+   * The token may also just have expired, so what the server can't restore stays: drafts, unsent messages and keys.
+   */
   onRefused() {
+    this.#shell.archive.remove();
     unsubscribe(this.#client).catch(() => {}); // who is signed out from elsewhere is not notified here either
     this.#session.signedOut(this.#client.connection.welcome ? 'You’ve been signed out. Sign in again to continue.'
       : 'Your sign-in is invalid or has expired. Sign in again, or contact your administrator.');

@@ -18,7 +18,8 @@ export const codeField = () => field('Recovery code', '32 letters and numbers. D
  * @returns {HTMLElement}
  */
 export const signOutForm = (signOut, ...content) => form('Sign out everywhere', signOut, ...content,
-  h('p', { class: 'hint' }, 'This device keeps its keys. If someone may know your password, also change it.'));
+  h('p', { class: 'hint' }, 'This device keeps its keys, but your drafts and unsent messages will be lost. ',
+    'If someone may know your password, also change it.'));
 
 /** @param {() => Promise<void>} signOut */
 export function explainFullStorage(signOut) {

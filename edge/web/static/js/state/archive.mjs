@@ -49,6 +49,7 @@ export class Archive {
 
   // remove deletes what is kept of the user, who signs out.
   async remove() {
+    this.db ??= await open().catch(() => null); // a token may be refused before load has opened it
     const { db } = this;
     if (!db) return;
     const store = this.#store('readwrite');
@@ -67,7 +68,7 @@ export class Archive {
   }
 }
 
-function open() {
+async function open() {
   const request = indexedDB.open(NAME, 1);
   request.onupgradeneeded = () => request.result.createObjectStore(STORE, { keyPath: ['user', 'id'] });
   return done(request);
