@@ -4,9 +4,15 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { closeRead, listShown } from '../static/js/state/push.mjs';
-import { CONV, conversation, settle, Tab, US, withLocks } from './fake.mjs';
+import { CONV, conversation, FakeTime, settle, Tab, US, withLocks } from './fake.mjs';
+
+// The views read the page when they are imported.
+globalThis.document = { querySelector: () => ({ dataset: {} }) };
+globalThis.window = new EventTarget();
+const { Alerts, notify } = await import('../static/js/views/alerts.mjs');
 
 const navigator = withLocks();
+const TURN = 4000; // ms
 const ALICE = { user: 'alice', key: 'BPk', secret: 'of-alice' };
 const BOB = { user: 'bob', key: 'BPk', secret: 'of-bob' };
 
@@ -29,12 +35,13 @@ class Registration {
   }
 }
 
-/** Runs the service worker. respond answers its requests. */
-function startWorker(subscribers, respond, setTimeout = (f) => f()) {
+/** Runs the service worker. respond answers its requests. By default, it waits for nothing but its turn. */
+function startWorker(subscribers, respond, setTimeout = (f, ms) => ms === TURN || f()) {
   const [listeners, requests, registration] = [new Map(), [], new Registration()];
   const cache = { keys: async () => [], matchAll: async () => subscribers.map((s) => Response.json(s)) };
   runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
     AbortSignal,
+    Date,
     URLSearchParams,
     navigator,
     registration,
@@ -80,7 +87,7 @@ test('a push is shown even if the server is unreachable', async () => {
 
 test('a ringing push stays on screen until it is over, or a missed call replaces it', async () => {
   const timers = [];
-  const worker = startWorker([ALICE], () => Response.json({ read: [] }), (f) => timers.push(f));
+  const worker = startWorker([ALICE], () => Response.json({ read: [] }), (f, ms) => ms === TURN || timers.push(f));
   const push = (content) => worker.fire('push', { data: { json: () => content } });
   const pushes = ['tea', 'cake'].map((conv) => push({ conv, event: 'us/1', call: 'ringing' }));
   const shown = () => [...worker.registration.shown.values()].map((n) => [n.body, Boolean(n.requireInteraction)]);
@@ -124,13 +131,66 @@ test('a page closes the notifications that were read, also of conversations that
   assert.deepEqual([...registration.shown.keys()], ['unread']);
 });
 
-test('a page lists notifications although another one hangs while it has the turn', async (t) => {
-  const deadline = new AbortController();
-  t.mock.method(AbortSignal, 'timeout', () => deadline.signal);
-  t.mock.method(navigator.locks, 'request', (name, { signal }) => new Promise((resolve, reject) => {
-    signal.onabort = () => reject(signal.reason);
-  }));
-  const listing = listShown({ getNotifications: async () => ['one'] });
-  deadline.abort(new DOMException('', 'TimeoutError'));
-  assert.deepEqual(await listing, ['one']);
+/** Starts the worker and a page on a clock of the test, while another page hangs in its turn until `release`. */
+function startBehindHungPage(t) {
+  const time = new FakeTime();
+  const setTimeout = (f, ms, value) => time.env().setTimeout(() => f(value), ms);
+  t.mock.method(globalThis, 'setTimeout', setTimeout);
+  t.mock.method(Date, 'now', () => time.t);
+  const worker = startWorker([], () => {}, setTimeout);
+  const registration = Object.assign(worker.registration, { active: true });
+  navigator.serviceWorker = { getRegistration: async () => registration };
+  let release;
+  const hung = new Promise((resolve) => { release = resolve; });
+  navigator.locks.request('notifications', () => hung);
+  t.after(() => release());
+  return { ...worker, release, time };
+}
+
+/** The ways to show a notification, with the ms for which a page that hangs delays each. */
+const SHOWS = [
+  ['a page', () => notify('', { tag: 'tea' }), TURN],
+  ['a push', (worker) => worker.push('tea', 'us/1'), 2 * TURN],
+];
+
+for (const [name, show, delay] of SHOWS) {
+  test(`${name} shows a notification once, although another page hangs, and nothing lists meanwhile`, async (t) => {
+    const worker = startBehindHungPage(t);
+    const [shows, lists] = ['showNotification', 'getNotifications'].map((f) => t.mock.method(worker.registration, f));
+    const listing = listShown(worker.registration);
+    const showing = show(worker);
+    await settle();
+    await worker.time.pass(delay);
+    await setImmediate();
+    assert.deepEqual([worker.shown(), lists.mock.callCount()], [['tea'], 0]);
+    worker.release();
+    await showing;
+    assert.deepEqual([(await listing).length, shows.mock.callCount()], [1, 1]);
+  });
+
+  test(`${name} loses no notification if a slow page ends its turn while that is being shown`, async (t) => {
+    const worker = startBehindHungPage(t);
+    const earlier = listShown(worker.registration);
+    const showing = show(worker);
+    await settle();
+    await worker.time.pass(delay);
+    worker.release();
+    await Promise.all([earlier, showing, listShown(worker.registration)]);
+    assert.deepEqual(worker.shown(), ['tea']);
+  });
+}
+
+test('a page that had to wait to close a notification leaves a newer one of the conversation', async (t) => {
+  const { client } = await Tab.start();
+  const worker = startBehindHungPage(t);
+  const alerts = new Alerts(client, {});
+  for (const tag of ['tea', 'cake']) {
+    await worker.registration.showNotification('', { tag });
+    alerts.notified.add(tag);
+  }
+  await alerts.count([]);
+  alerts.notified.add('tea');
+  worker.release();
+  await setImmediate();
+  assert.deepEqual(worker.shown(), ['tea']);
 });

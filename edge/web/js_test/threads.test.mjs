@@ -294,8 +294,8 @@ test('a click on the push of a reply opens its thread, with or without an open p
   const [listeners, windows, opened] = [{}, [], []];
   let notification;
   runInNewContext(readFileSync(new URL('../static/worker.js', import.meta.url), 'utf8'), {
-    AbortSignal,
     navigator,
+    setTimeout: () => {},
     addEventListener: (type, f) => { listeners[type] = f; },
     caches: { open: async () => ({ keys: async () => [] }) },
     clients: { matchAll: async () => windows, openWindow: (url) => opened.push(url) },

@@ -9,7 +9,10 @@ const RING_FOR = 45_000; // ms
 const MAX_SHOWN = 50; // messages in a request to /v1/push/read
 const FILES = /\/s\/[0-9a-f]{20}\/[\w./-]+/g;
 const FIXED = ['/reload.js', '/manifest.webmanifest'];
-const PATIENCE = 4000; // ms for which the network may delay a page that is kept, or a page a notification
+const PATIENCE = 4000; // ms for which the network may delay a page that is kept
+const TURN = 4000; // ms for which a notification waits for its turn, as in state/push.mjs
+
+const after = (ms, value) => new Promise((resolve) => { setTimeout(resolve, ms, value); });
 
 addEventListener('install', (event) => event.waitUntil(fetch('/').then(keep).then(() => skipWaiting())));
 addEventListener('activate', (event) => event.waitUntil(clients.claim()));
@@ -42,7 +45,7 @@ async function page(event) {
   event.waitUntil(fresh.then((response) => keep(response.clone())).catch(() => {}));
   const kept = await caches.match('/');
   if (!kept) return fresh;
-  const late = new Promise((resolve) => { setTimeout(resolve, PATIENCE, kept); });
+  const late = after(PATIENCE, kept);
   return Promise.race([fresh.then((response) => (response.status < 500 ? response : kept), () => kept), late]);
 }
 
@@ -62,16 +65,29 @@ addEventListener('push', (event) => {
 });
 
 /**
- * Runs f while no page or other push shows or lists notifications. Chromium forgets a notification that is listed while
- * it is being shown, and then nothing can close or open it. A page that hangs delays a push only briefly.
- * @template T
- * @param {() => Promise<T>} f
- * @returns {Promise<T>}
+ * Shows a notification. If a listing starts meanwhile, Chromium forgets the notification, and then nothing can close or
+ * open it. So pages and pushes take turns. A page that hangs in its turn delays a notification only by TURN, but the
+ * request stays in the lock's queue, and holds back later listings until the notification is shown.
+ * @param {string} title
+ * @param {NotificationOptions} options
  */
-const inTurn = (f) => navigator.locks.request('notifications', { signal: AbortSignal.timeout(PATIENCE) }, f)
-  .catch((error) => (error.name === 'TimeoutError' ? f() : Promise.reject(error)));
-const listShown = (filter) => inTurn(() => registration.getNotifications(filter));
-const display = (title, options) => inTurn(() => registration.showNotification(title, options));
+function display(title, options) {
+  let showing;
+  const show = () => (showing ??= registration.showNotification(title, options));
+  return Promise.race([navigator.locks.request('notifications', show), after(TURN).then(show)]);
+}
+
+/**
+ * Lists notifications, never out of turn. If the turn comes late, a notification further back in the queue may have
+ * stopped waiting, so the listing queues again behind it.
+ * @param {{tag: string}} [filter]
+ * @returns {Promise<Notification[]>}
+ */
+async function listShown(filter) {
+  const end = Date.now() + TURN / 2;
+  const list = () => Date.now() < end && registration.getNotifications(filter);
+  return await navigator.locks.request('notifications', list) || listShown(filter);
+}
 
 async function iconUrl() {
   const kept = await (await caches.open(CACHE)).keys();
@@ -88,14 +104,14 @@ async function ring({ conv, event, title = 'Parley', text = 'Incoming call' }) {
   const ringsUntil = Date.now() + RING_FOR;
   const urgent = { renotify: true, requireInteraction: true, vibrate: [400, 200, 400] };
   await display(title, { ...options, ...urgent, body: text, data: { conv, event, ringsUntil } });
-  await new Promise((resolve) => { setTimeout(resolve, RING_FOR); });
+  await after(RING_FOR);
   const [shown] = await listShown({ tag: conv });
   if (shown?.data.ringsUntil !== ringsUntil) return;
   await display(title, { ...options, body: 'Called you', silent: true, data: { conv, event } });
 }
 
 async function show({ conv, read, title, from, text, event, thread, count, call }) {
-  const shown = await listShown({ tag: conv });
+  const shown = await Promise.race([listShown({ tag: conv }), after(TURN, [])]);
   if (read) {
     for (const notification of shown) notification.close();
     return;
@@ -159,7 +175,7 @@ async function renew(renewed) {
   let waiting = await subscribers();
   for (const delay of RENEWAL_DELAYS) {
     if (waiting.length === 0) return;
-    await new Promise((resolve) => { setTimeout(resolve, delay); });
+    await after(delay);
     const options = { userVisibleOnly: true, applicationServerKey: waiting[0].key };
     const subscription = renewed ?? await registration.pushManager.subscribe(options).catch(() => null);
     if (!subscription) continue;

@@ -4,7 +4,8 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { uuid } from '../shared/random.mjs';
 
 const SUBSCRIBERS = 'parley-push'; // the cache for the service worker, which can't read localStorage
-const PATIENCE = 2000; // ms for which the server may delay a sign-out, or another page a notification
+const PATIENCE = 2000; // ms for which the server may delay a sign-out
+const TURN = 4000; // ms for which a notification waits for its turn, as in worker.js
 
 // The endpoint that each client has sent. A subscription ends with the token that sent it, so each sign-in sends it again.
 const sent = new WeakMap();
@@ -63,14 +64,31 @@ export async function unsubscribe(client) {
 }
 
 /**
- * Runs f while nothing else shows or lists notifications, like its namesake in worker.js.
- * @type {<T>(f: () => T) => Promise<Awaited<T>>}
+ * Shows a notification. Its namesake in worker.js explains the lock.
+ * @param {Pick<ServiceWorkerRegistration, 'showNotification'>} worker
+ * @param {string} title
+ * @param {NotificationOptions} options
  */
-export const inTurn = (f) => navigator.locks.request('notifications', { signal: AbortSignal.timeout(PATIENCE) }, f)
-  .catch((error) => (error.name === 'TimeoutError' ? f() : Promise.reject(error)));
+export function display(worker, title, options) {
+  /** @type {Promise<void> | undefined} */
+  let showing;
+  const show = () => (showing ??= worker.showNotification(title, options));
+  const late = new Promise((resolve) => { setTimeout(resolve, TURN); });
+  return Promise.race([navigator.locks.request('notifications', show), late.then(show)]);
+}
 
-/** @type {(worker?: Pick<ServiceWorkerRegistration, 'getNotifications'>, tag?: string) => Promise<Notification[]>} */
-export const listShown = async (worker, tag) => (worker ? inTurn(() => worker.getNotifications({ tag })) : []);
+/**
+ * Lists notifications while none is being shown, like its namesake in worker.js.
+ * @param {Pick<ServiceWorkerRegistration, 'getNotifications'> | undefined} worker
+ * @param {string} [tag]
+ * @returns {Promise<Notification[]>}
+ */
+export async function listShown(worker, tag) {
+  if (!worker) return [];
+  const end = Date.now() + TURN / 2;
+  const list = () => Date.now() < end && worker.getNotifications({ tag });
+  return await navigator.locks.request('notifications', list) || listShown(worker, tag);
+}
 
 /**
  * Closes the notifications of messages that the user has read, on any device. No push tells the browser that.

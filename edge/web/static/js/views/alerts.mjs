@@ -9,7 +9,7 @@ import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { calls, withNames } from '../shared/mentions.mjs';
-import { closeRead, inTurn, listShown, subscribe } from '../state/push.mjs';
+import { closeRead, display, listShown, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { rootOf } from '../state/summaries.mjs';
 import { teamName } from './view_brand.mjs';
@@ -99,13 +99,22 @@ export class Alerts {
     navigator.serviceWorker?.getRegistration().then((worker) => closeRead(this.client, worker)).catch(() => {});
   }
 
+  /**
+   * Closes the notifications of a conversation, unless it notifies again while they are being listed.
+   * @param {string} conv
+   */
+  async #close(conv) {
+    const shown = await listShown(await navigator.serviceWorker?.getRegistration(), conv);
+    if (!this.notified.has(conv)) for (const notification of shown) notification.close();
+  }
+
   // count shows the sum of the badges of some conversations, or a dot if they are only bold, and the name of the open
   // one. It closes the notifications of other conversations.
   async count(unread, name = '') {
     for (const conv of this.notified) {
       if (unread.some(({ id }) => id === conv) || this.latest.has(this.client.get(conv))) continue;
       this.notified.delete(conv);
-      closeAll(conv);
+      this.#close(conv);
     }
     this.#closePushed(unread);
     const { count: n, text, isBold } = totalBadge(this.client, unread);
@@ -155,17 +164,12 @@ export async function allow(client) {
   await subscribe(client).catch((error) => client.on.notice(error.message));
 }
 
-async function closeAll(tag) {
-  const worker = await navigator.serviceWorker?.getRegistration();
-  for (const shown of await listShown(worker, tag)) shown.close();
-}
-
 // notify shows a notification. onclick is for a page without a service worker.
 export async function notify(title, content, onclick) {
   const options = { ...content, icon: icon() };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
-    await inTurn(() => worker.showNotification(title, options)); // the only way on phones
+    await display(worker, title, options); // the only way on phones
     return;
   }
   const shown = new Notification(title, options);
