@@ -334,6 +334,22 @@ tests:
     promql_expr_test:
       - { expr: 'parley:probes_failed:ratio5m', eval_time: 10m, exp_samples: [] }
 
+  - name: a commit log that was rolled back pages at once, for its whole region, until it is recovered
+    interval: 1m
+    input_series:
+      - { series: 'parley_shard_rolled_back{region="us-east", node="us-east-1", shard="0"}', values: '0x1 1x3 0x2' }
+      - { series: 'parley_shard_rolled_back{region="us-east", node="us-east-2", shard="1"}', values: '0x1 1x3 0x2' }
+      - { series: 'parley_shard_rolled_back{region="us-east", node="us-east-2", shard="2"}', values: '0x8' }
+      - { series: 'parley_shard_rolled_back{region="eu-west", node="eu-west-1", shard="0"}', values: '0x8' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="ParleyLogRolledBack"}', eval_time: 1m, exp_samples: [] }
+      - expr: ALERTS{alertname="ParleyLogRolledBack"}
+        eval_time: 2m
+        exp_samples:
+          - labels: 'ALERTS{alertname="ParleyLogRolledBack", alertstate="firing", severity="page", region="us-east"}'
+            value: 1
+      - { expr: 'ALERTS{alertname="ParleyLogRolledBack"}', eval_time: 7m, exp_samples: [] }
+
   - name: two commit logs page until one is emptied
     interval: 1m
     input_series:
