@@ -19,18 +19,19 @@ await alice.page.screenshot({ path: `${PARLEY_PICTURES}/admin-console.png`, anim
 await alice.leave();
 
 /**
- * Takes a screenshot of the report, from its top to the beginning of a section.
+ * Takes a screenshot of the report from its top.
  * @param {string} name
- * @param {number} width
- * @param {string} end the ID of that section
+ * @param {string} end selects the first element to leave out
  */
-async function report(name, width, end) {
+async function report(name, end) {
+  const width = 1120;
   const page = await browser.newPage({ deviceScaleFactor: 1.5, viewport: { width, height: 800 } });
   await page.goto(new URL('../../../../docs/operate/slo-report.html', import.meta.url).href);
-  const height = await page.locator(`#${end}`).evaluate((section) => section.getBoundingClientRect().top);
-  await page.screenshot({ path: `${PARLEY_PICTURES}/${name}.png`, fullPage: true, clip: { x: 0, y: 0, width, height } });
+  const height = await page.locator(end).evaluate((element) => element.getBoundingClientRect().top);
+  const clip = { x: 0, y: 0, width, height };
+  await page.screenshot({ path: `${PARLEY_PICTURES}/${name}.png`, fullPage: true, clip });
 }
 
-await report('slo-summary', 1000, 'regions');
-await report('slo-report', 1120, 'objectives');
+await report('slo-summary', '#causes');
+await report('slo-report', ':text-is("Details")');
 await browser.close();
