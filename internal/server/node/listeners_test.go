@@ -103,7 +103,9 @@ func TestStalledBodyHasADeadlineWithoutAHandler(t *testing.T) {
 
 		began := time.Now() // virtual time
 		require.Contains(t, readUntilClosed(t, stall(t, network, l, "POST /")), "the node is starting")
-		require.Equal(t, time.Second, time.Since(began), "after a handler's response, it is short")
+		// Go 1.27 lingers for half a second more, and this network has no half-close that would hide it.
+		require.Contains(t, []time.Duration{time.Second, 1500 * time.Millisecond}, time.Since(began),
+			"after a handler's response, it is short")
 	})
 }
 
