@@ -66,6 +66,10 @@ func (r *record) kinds() []string {
 func play(t *testing.T, change func(*Config), script func(*testing.T, *server, *Client, *record)) {
 	t.Helper()
 	clocktest.Bubble(t, func(t *testing.T) {
+		// Since Go 1.27, the server's connections linger for half a second if a request's body wasn't read.
+		t.Cleanup(func() {
+			time.Sleep(time.Second) // virtual time
+		})
 		s, r := newServer(t), &record{}
 		cfg := Config{
 			URLs:  []string{"http://us-east.test:8080"},

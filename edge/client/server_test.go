@@ -58,8 +58,6 @@ func newServer(t *testing.T) *server {
 	t.Cleanup(func() {
 		_ = h.Close()
 		<-stopped
-		// Since Go 1.27, a connection whose request body wasn't read lingers for half a second.
-		time.Sleep(time.Second) // virtual time
 	})
 	return s
 }
