@@ -256,9 +256,19 @@ test('a refusal ends the call with the server\'s sentence, and an outage only de
   await network.pass(5000);
   network.refusals = {};
   await network.until(() => bob.state === 'incoming' && network.log.length === 1);
+  alice.call.hangUp();
+  await network.until(() => bob.state === 'idle');
   network.refusals = { signal: { code: 'forbidden', message: 'You can’t call bob.' } };
-  await network.until(() => alice.state === 'idle');
-  assert.deepEqual(alice.outcomes, ['You can’t call bob.']);
+  alice.dial();
+  await network.until(() => alice.outcomes.length === 2);
+  assert.deepEqual(alice.outcomes, ['', 'You can’t call bob.']);
+});
+
+test('a block while the call rings is a decline, although no signal says so', async () => {
+  const { network, alice, bob } = await ringing();
+  network.refusals = { signal: { code: 'forbidden', message: 'Blocked.' } };
+  await network.until(() => alice.state === 'idle' && bob.state === 'idle');
+  assert.deepEqual([alice.outcomes, bob.outcomes], [['bob declined the call.'], ['']]);
 });
 
 test('only another person can be called, where the server has calls and the user has not blocked them', async () => {

@@ -272,6 +272,12 @@ export class Invitation extends EventTarget {
     } catch (/** @type {any} */ error) {
       const isOfServer = typeof error.code === 'string';
       if (this.state === 'ended' || (isOfServer && !REFUSALS.includes(error.code))) return;
+      // A block can overtake the `end` that goes with it, and then the server refuses that too.
+      const isRinging = this.state === 'ringing' || (this.state === 'inviting' && this.isDelivered);
+      if (isRinging && error.code === 'forbidden') {
+        this.#close('declined');
+        return;
+      }
       this.problem = isOfServer ? this.#client.explain(error, frame) : error.message;
       this.#close('refused');
     } finally {
