@@ -7,6 +7,7 @@
 //	cpu                  measures the load on the processors
 //	fanout               asks several regions, shards or nodes in parallel
 //	knob                 lets the simulation lower internal limits
+//	progress             timeouts that restart while a transfer advances
 //	retry                backoff
 //	share                divides a node's resources fairly among users
 //	picture              image dimensions and thumbnails, within a budget for decoding
