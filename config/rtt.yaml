@@ -9,6 +9,11 @@
 # us-west (us-west-2) and au-southeast (ap-southeast-2).
 #
 # A name with the suffix -b, such as us-east-b, is a second region in the same place, 2 ms from the first.
+#
+# Links have unlimited bandwidth, unless the file has a second section with kbit/s in each direction:
+#
+#   bandwidth_kbit:
+#     us-east: { ap-south: 1000 }
 rtt_ms:
   us-east: { us-central: 13, us-west: 64, ca-central: 15, sa-east: 114, eu-west: 70, eu-central: 92, eu-north: 112, eu-south: 102, af-south: 232, me-south: 160, ap-south: 186, ap-southeast: 212, ap-east: 188, ap-northeast: 146, au-southeast: 199 }
   us-central: { us-west: 52, ca-central: 25, sa-east: 124, eu-west: 79, eu-central: 102, eu-north: 121, eu-south: 111, af-south: 242, me-south: 170, ap-south: 196, ap-southeast: 200, ap-east: 176, ap-northeast: 134, au-southeast: 187 }

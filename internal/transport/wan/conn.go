@@ -59,8 +59,11 @@ func (c *conn) run(ctx context.Context, to, from *direction, in, out net.Conn) {
 	})
 	err := to.copy(ctx, c.base, out, func() {
 		// The other side has closed the connection. This information is delayed as well.
-		_ = from.route.waitArrival(ctx, time.Now())
+		_ = from.route.waitArrival(ctx, from.route.nextDeparture())
 		_ = out.Close()
+		if from.route.isLimited() {
+			_ = in.Close() // as after a TCP reset, what the other side hadn't sent yet is lost
+		}
 	})
 	if errors.Is(err, io.EOF) {
 		_ = c.base.Close() // the user's Close has arrived

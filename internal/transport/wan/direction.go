@@ -22,7 +22,7 @@ type direction struct {
 	size     int // size of the data in flight
 }
 
-// chunk is a part of the stream. It may include the end of the stream.
+// chunk is a part of the stream, or its end.
 type chunk struct {
 	data []byte
 	end  error
@@ -38,7 +38,9 @@ func newDirection(r *route, capacity int) *direction {
 // copy copies the data of src to dst with the delay until src ends, and returns the reason. If dst fails or the
 // network is closed, it calls refused and discards the rest.
 func (d *direction) copy(ctx context.Context, dst io.Writer, src io.Reader, refused func()) error {
-	go d.readFrom(src)
+	sending, stopSending := context.WithCancel(ctx)
+	defer stopSending()
+	go d.readFrom(sending, src)
 	for {
 		c := d.pop()
 		err := d.route.waitArrival(ctx, c.sent)
@@ -46,6 +48,7 @@ func (d *direction) copy(ctx context.Context, dst io.Writer, src io.Reader, refu
 			_, err = dst.Write(c.data)
 		}
 		if err != nil {
+			stopSending() // what is discarded needs no bandwidth
 			refused()
 			dst = io.Discard
 		}
@@ -56,12 +59,17 @@ func (d *direction) copy(ctx context.Context, dst io.Writer, src io.Reader, refu
 }
 
 // readFrom reads src until it ends, and puts the data in flight.
-func (d *direction) readFrom(src io.Reader) {
+func (d *direction) readFrom(ctx context.Context, src io.Reader) {
 	buffer := make([]byte, 64<<10)
 	for {
 		n, err := src.Read(buffer)
-		d.push(chunk{data: bytes.Clone(buffer[:n]), end: err, sent: time.Now()})
+		for data := bytes.Clone(buffer[:n]); len(data) > 0; {
+			taken, sent := d.route.transmit(ctx, len(data))
+			d.push(chunk{data: data[:taken], sent: sent})
+			data = data[taken:]
+		}
 		if err != nil {
+			d.push(chunk{end: err, sent: time.Now()})
 			return
 		}
 	}

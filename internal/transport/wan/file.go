@@ -20,12 +20,12 @@ const fileFormat = `want "rtt_ms:" followed by indented lines such as "us-east: 
 // rttFile is the form of config/rtt.yaml. Its numbers stay YAML nodes, because the library reads 064 as octal and an empty
 // value as 0.
 type rttFile struct {
-	RTT map[string]map[string]ast.Node `yaml:"rtt_ms"`
+	RTT       map[string]map[string]ast.Node `yaml:"rtt_ms"`
+	Bandwidth map[string]map[string]ast.Node `yaml:"bandwidth_kbit"`
 }
 
-// parse reads the one-way times from a file of the form of config/rtt.yaml, and checks that it has
-// those between all regions.
-func parse(data []byte, regions []string) (map[routeKey]time.Duration, error) {
+// parse reads a file of the form of config/rtt.yaml, and checks that it has the times between all regions.
+func parse(data []byte, regions []string) (*Table, error) {
 	var file rttFile
 	if err := yaml.UnmarshalWithOptions(normalizeSpaces(textfile.Decode(data)), &file, yaml.Strict()); err != nil {
 		var at yaml.Error // whose own text draws the place over several lines
@@ -37,23 +37,49 @@ func parse(data []byte, regions []string) (map[routeKey]time.Duration, error) {
 	if len(file.RTT) == 0 {
 		return nil, errors.New("rtt_ms is missing: " + fileFormat)
 	}
-	oneWay := make(map[routeKey]time.Duration)
+	listed, err := parsePairs("rtt_ms", file.RTT, oneWayOf)
+	if err != nil {
+		return nil, err
+	}
 	known := make(map[string]bool)
-	for _, a := range slices.Sorted(maps.Keys(file.RTT)) {
-		for _, b := range slices.Sorted(maps.Keys(file.RTT[a])) {
-			forward, backward := routeKey{a, b}, routeKey{b, a}
-			if _, twice := oneWay[forward]; twice || a == b {
-				return nil, fmt.Errorf("rtt_ms.%s.%s: want two different regions, and each pair only once", a, b)
-			}
-			delay, err := oneWayOf(file.RTT[a][b])
-			if err != nil {
-				return nil, fmt.Errorf("rtt_ms.%s.%s: %w", a, b, err)
-			}
-			oneWay[forward], oneWay[backward] = delay, delay
-			known[a], known[b] = true, true
+	for pair := range listed {
+		known[pair.from] = true
+	}
+	oneWay, err := delaysBetween(regions, listed, known)
+	if err != nil {
+		return nil, err
+	}
+	bandwidth, err := parsePairs("bandwidth_kbit", file.Bandwidth, bandwidthOf)
+	if err != nil {
+		return nil, err
+	}
+	for pair := range bandwidth {
+		if !known[pair.from] && !known[strings.TrimSuffix(pair.from, TwinSuffix)] {
+			return nil, fmt.Errorf("bandwidth_kbit: unknown region %q: want one that rtt_ms lists", pair.from)
 		}
 	}
-	return delaysBetween(regions, oneWay, known)
+	return &Table{oneWay: oneWay, bandwidth: bandwidth}, nil
+}
+
+// parsePairs returns the values of a section of the file, for both directions of each pair of regions.
+func parsePairs[V any](
+	section string, pairs map[string]map[string]ast.Node, valueOf func(ast.Node) (V, error),
+) (map[routeKey]V, error) {
+	values := make(map[routeKey]V)
+	for _, a := range slices.Sorted(maps.Keys(pairs)) {
+		for _, b := range slices.Sorted(maps.Keys(pairs[a])) {
+			forward, backward := routeKey{a, b}, routeKey{b, a}
+			if _, twice := values[forward]; twice || a == b {
+				return nil, fmt.Errorf("%s.%s.%s: want two different regions, and each pair only once", section, a, b)
+			}
+			value, err := valueOf(pairs[a][b])
+			if err != nil {
+				return nil, fmt.Errorf("%s.%s.%s: %w", section, a, b, err)
+			}
+			values[forward], values[backward] = value, value
+		}
+	}
+	return values, nil
 }
 
 // TwinSuffix names a second region in the place of one that a file lists: us-east-b is next to us-east.
@@ -100,6 +126,20 @@ func oneWayOf(n ast.Node) (time.Duration, error) {
 		return 0, fmt.Errorf("line %d: %q: want milliseconds from 0 to %v, such as 70 or 12.5", token.Position.Line, token.Value, limit)
 	}
 	return time.Duration(milli / 2 * float64(time.Millisecond)), nil
+}
+
+// bandwidthOf returns a bandwidth, which is in kbit/s.
+func bandwidthOf(n ast.Node) (Bandwidth, error) {
+	if n == nil {
+		return 0, errors.New("not a number: want kbit/s, such as 1000")
+	}
+	token := n.GetToken()
+	kbit, _ := strconv.ParseFloat(token.Value, 64) // after an error, the value is out of range
+	limit, err := FromKbit(kbit)
+	if err != nil {
+		return 0, fmt.Errorf("line %d: %q: %w", token.Position.Line, token.Value, err)
+	}
+	return limit, nil
 }
 
 // normalizeSpaces replaces tabs, except in indentation, and no-break spaces with spaces. YAML allows the tabs and the library

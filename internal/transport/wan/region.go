@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"time"
 
 	"github.com/parley-chat/parley/internal/transport"
 )
@@ -89,12 +88,12 @@ func (w *WAN) dial(ctx context.Context, addr string, to, from *route) (net.Conn,
 	defer cancel()
 	defer context.AfterFunc(w.ctx, cancel)()
 
-	if err := to.waitArrival(ctx, time.Now()); err != nil {
+	if err := to.waitArrival(ctx, to.nextDeparture()); err != nil {
 		return nil, err
 	}
 	// The first data of the other side arrives together with its answer to the dial.
 	c, refused := w.connect(ctx, addr, to, from)
-	if err := from.waitArrival(ctx, time.Now()); err != nil {
+	if err := from.waitArrival(ctx, from.nextDeparture()); err != nil {
 		if c != nil {
 			_ = c.Close()
 		}

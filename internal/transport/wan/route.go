@@ -9,19 +9,26 @@ import (
 
 // route is one direction between two regions.
 type route struct {
-	defaultDelay time.Duration // one-way delay in the table of regions
+	defaultDelay     time.Duration // one-way delay in the table of regions
+	defaultBandwidth Bandwidth     // in that table
 
-	mu      sync.Mutex
-	oneWay  time.Duration
-	cut     bool
-	healed  time.Time     // when the last cut ended
-	changed chan struct{} // closed and replaced with each change of the three fields above
+	mu        sync.Mutex
+	oneWay    time.Duration
+	bandwidth Bandwidth
+	maxPacket int // 0 for no limit
+	cut       bool
+	healed    time.Time     // when the last cut ended
+	changed   chan struct{} // closed and replaced with each change of the fields above
+	busyUntil time.Time     // when the queue of a narrow route is empty
+	sentBytes int
 
 	timerLateness atomic.Int64 // a time.Duration: the moving average of the lateness of timers
 }
 
-func newRoute(oneWay time.Duration) *route {
-	return &route{defaultDelay: oneWay, oneWay: oneWay, changed: make(chan struct{})}
+func newRoute(oneWay time.Duration, bandwidth Bandwidth) *route {
+	r := &route{defaultDelay: oneWay, defaultBandwidth: bandwidth, changed: make(chan struct{})}
+	r.reset()
+	return r
 }
 
 func (r *route) setDelay(oneWay time.Duration) {
@@ -37,11 +44,11 @@ func (r *route) reset() {
 		if r.cut {
 			r.cut, r.healed = false, time.Now()
 		}
-		r.oneWay = r.defaultDelay
+		r.oneWay, r.bandwidth, r.maxPacket = r.defaultDelay, r.defaultBandwidth, 0
 	})
 }
 
-// change calls set, which changes fields guarded by mu, and wakes the callers of waitArrival.
+// change calls set, which changes fields guarded by mu, and wakes the callers of waitArrival and transmit.
 func (r *route) change(set func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 // more, arrivals are exact again.
 func TestLateTimersAreSetEarlier(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		r := newRoute(40 * time.Millisecond)
+		r := newRoute(40*time.Millisecond, 0)
 		arrival := func() time.Duration {
 			start := time.Now()
 			require.NoError(t, r.waitArrival(t.Context(), start))

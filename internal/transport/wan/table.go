@@ -15,11 +15,15 @@ const maxOneWay = 4 * time.Second
 // routeKey is a pair of regions, in one direction.
 type routeKey struct{ from, to string }
 
-// Table contains the one-way delays between regions. It is immutable.
+// Table contains the one-way delays and the bandwidths between regions. It is immutable.
 type Table struct {
-	regions []string
-	oneWay  map[routeKey]time.Duration
+	regions   []string
+	oneWay    map[routeKey]time.Duration
+	bandwidth map[routeKey]Bandwidth
 }
+
+// Bandwidth returns the bandwidth from one region to another.
+func (t *Table) Bandwidth(from, to string) Bandwidth { return t.bandwidth[routeKey{from, to}] }
 
 // OneWay returns the delay from one region to another, which is half of a round trip.
 func (t *Table) OneWay(from, to string) time.Duration { return t.oneWay[routeKey{from, to}] }
@@ -29,24 +33,25 @@ func (t *Table) OneWay(from, to string) time.Duration { return t.oneWay[routeKey
 //	true      the times of config/rtt.yaml
 //	false     no delay; delays and cuts can still be set
 //	40ms      that delay, one way, between every two regions
-//	FILE      the times of a file of the form of config/rtt.yaml
+//	FILE      the times and bandwidths of a file of the form of config/rtt.yaml
 func Load(spec string, regions []string) (*Table, error) {
-	oneWay, err := load(spec, regions)
+	table, err := load(spec, regions)
 	if err != nil {
 		return nil, fmt.Errorf("--wan %s: %w", spec, err)
 	}
-	return &Table{regions: slices.Clone(regions), oneWay: oneWay}, nil
+	table.regions = slices.Clone(regions)
+	return table, nil
 }
 
-func load(spec string, regions []string) (map[routeKey]time.Duration, error) {
+func load(spec string, regions []string) (*Table, error) {
 	switch spec {
 	case "true":
 		return parse(config.RTT(), regions)
 	case "false":
-		return uniform(0, regions), nil
+		return &Table{oneWay: uniform(0, regions)}, nil
 	}
 	if oneWay, err := time.ParseDuration(spec); err == nil {
-		return uniform(oneWay, regions), checkDelay(oneWay)
+		return &Table{oneWay: uniform(oneWay, regions)}, checkDelay(oneWay)
 	}
 	data, err := os.ReadFile(spec)
 	if err != nil {

@@ -48,7 +48,7 @@ func New(base transport.Network, table *Table, cfg Config) *WAN {
 	w := &WAN{base: base, cfg: cfg, regions: table.regions, routes: make(map[routeKey]*route), regionByAddress: make(map[string]string)}
 	for _, from := range table.regions {
 		for _, to := range table.regions {
-			w.routes[routeKey{from, to}] = newRoute(table.OneWay(from, to))
+			w.routes[routeKey{from, to}] = newRoute(table.OneWay(from, to), table.Bandwidth(from, to))
 		}
 	}
 	w.ctx, w.cancel = context.WithCancel(context.Background())
@@ -82,12 +82,9 @@ func (w *WAN) SetDelay(from, to string, oneWay time.Duration) error {
 
 // Cut interrupts both directions between two regions until Reset.
 func (w *WAN) Cut(a, b string) error {
-	forward, backward, err := w.routesBetween(a, b)
-	if err != nil {
+	if err := w.changeBoth(a, b, func(r *route) { r.cut = true }); err != nil {
 		return err
 	}
-	forward.setCut()
-	backward.setCut()
 	w.cfg.Logger.Info("emulated network: cut", "between", a, "and", b)
 	return nil
 }
@@ -103,7 +100,7 @@ func (w *WAN) CutOneWay(from, to string) error {
 	return nil
 }
 
-// Reset restores the delays of the table between two regions, and ends a cut.
+// Reset restores the delay and bandwidth of the table between two regions, and ends all faults there.
 func (w *WAN) Reset(a, b string) error {
 	forward, backward, err := w.routesBetween(a, b)
 	if err != nil {
@@ -135,6 +132,17 @@ func (w *WAN) ResetAll() {
 		r.reset()
 	}
 	w.cfg.Logger.Info("emulated network: reset")
+}
+
+// changeBoth changes both directions between two regions. It calls set with the route locked.
+func (w *WAN) changeBoth(a, b string, set func(*route)) error {
+	forward, backward, err := w.routesBetween(a, b)
+	if err != nil {
+		return err
+	}
+	forward.change(func() { set(forward) })
+	backward.change(func() { set(backward) })
+	return nil
 }
 
 func (w *WAN) routesBetween(a, b string) (forward, backward *route, err error) {
