@@ -113,7 +113,7 @@ func (n *TLSNetwork) dialOver(ctx context.Context, base Network, addr string) (n
 		return nil, err
 	}
 	current := n.current.Load()
-	secured := tls.Client(conn, current)
+	secured := tls.Client(&arrivalCounter{Conn: conn}, current)
 	if err := secured.HandshakeContext(ctx); err != nil {
 		_ = conn.Close() // the error of the handshake matters
 		if errors.As(err, new(*CertificateError)) {

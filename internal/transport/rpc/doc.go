@@ -4,4 +4,11 @@
 //
 // If the other side disappears without closing the connection, the client notices within about two seconds, and the
 // server within seven. The network encrypts the connections; gRPC does not.
+//
+// # Narrow links
+//
+// A call with a timeout from package progress lasts for as long as its message is crossing the connection, or is queued
+// behind the messages of other calls (backlog.go). Heartbeats and quick calls are not progress, so the reader of a
+// stream restarts its own timeout after each message. This needs nothing from the server, whose handlers get no
+// reports. A congested connection is closed after five seconds of silence instead of two.
 package rpc

@@ -2,9 +2,6 @@ package rpc
 
 import (
 	"context"
-	"net"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -25,15 +22,32 @@ const (
 	// maxQuietBeats replaces maxMissedBeats while a client asks for no heartbeats. It then receives the server's pings,
 	// one in each keepaliveInterval, but only while it sends nothing. So it asks for heartbeats once a ping is overdue.
 	maxQuietBeats = int64(keepaliveInterval/heartbeatInterval) + 1 + maxMissedBeats
+	// maxCongestedBeats replaces maxMissedBeats on a congested connection. A full queue drops packets, and delays their
+	// retransmission.
+	maxCongestedBeats = 9
 	// measureInterval is how often a round trip that adds to maxMissedBeats is measured again.
 	measureInterval = 5 * time.Second
 )
 
-// heartbeatService is the service by which a server sends heartbeats until the client ends the call.
+// heartbeatService is the service by which a server sends heartbeats until the client ends the call, and answers
+// echoes.
 var heartbeatService = grpc.ServiceDesc{
 	ServiceName: "parley.rpc.v1.Life",
 	HandlerType: (*any)(nil),
-	Streams:     []grpc.StreamDesc{{StreamName: "Watch", Handler: sendHeartbeats, ServerStreams: true}},
+	Streams: []grpc.StreamDesc{
+		{StreamName: "Watch", Handler: sendHeartbeats, ServerStreams: true},
+		{StreamName: "Echo", Handler: answerEcho},
+	},
+}
+
+// answerEcho sends a message, which takes its turn among those of other calls. A bare status would overtake them.
+func answerEcho(_ any, stream grpc.ServerStream) error { return stream.SendMsg(emptyMessage{}) }
+
+// echo makes one round trip, and reports whether the server has answered. Earlier versions answer with a refusal.
+func echo(ctx context.Context, conn *grpc.ClientConn) bool {
+	method := "/" + heartbeatService.ServiceName + "/Echo"
+	err := conn.Invoke(ctx, method, emptyMessage{}, emptyMessage{}, grpc.WaitForReady(true))
+	return err == nil || status.Code(err) == codes.Unimplemented
 }
 
 func sendHeartbeats(_ any, stream grpc.ServerStream) error {
@@ -61,33 +75,8 @@ func (emptyMessage) MarshalToSizedBufferVT([]byte) (int, error) { return 0, nil 
 // UnmarshalVT ignores fields of later versions.
 func (emptyMessage) UnmarshalVT([]byte) error { return nil }
 
-// monitoredConn is a connection that records whether data was received.
-type monitoredConn struct {
-	net.Conn
-	hasRead atomic.Bool
-	// extraBeats is the number of intervals in two round trips, by the shortest one that was measured.
-	extraBeats atomic.Int64
-	once       sync.Once
-	done       chan struct{} // closed together with the connection
-}
-
 // extraBeats returns the number of whole intervals in two round trips.
 func extraBeats(roundTrip time.Duration) int64 { return int64(2 * roundTrip / heartbeatInterval) }
-
-// Read implements net.Conn.
-func (c *monitoredConn) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	if n > 0 {
-		c.hasRead.Store(true)
-	}
-	return n, err
-}
-
-// Close implements net.Conn.
-func (c *monitoredConn) Close() error {
-	c.once.Do(func() { close(c.done) })
-	return c.Conn.Close()
-}
 
 // watch says how closely a connection is watched.
 type watch struct {
@@ -105,16 +94,24 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 	}
 	w.extraBeats.Store(extraBeats(dialled))
 	go measureRoundTrips(ctx, conn, w)
+	queue := &backlog{conn: conn, calls: w.calls, updatedAt: time.Now()}
 	maxMissed := max(maxMissedBeats, int64(how.silence/heartbeatInterval))
-	stopHeartbeats := startHeartbeats(ctx, conn)               // nil while the connection is quiet
+	stopHeartbeats := startHeartbeats(ctx, conn, w)            // nil while the connection is quiet
 	for left := maxMissed + 1; left+w.extraBeats.Load() > 0; { // the first interval is shorter
 		select {
 		case <-clock.Tick(heartbeatInterval):
 		case <-w.done:
 			return
 		}
-		isQuiet, hasRead := how.pace != nil && how.pace.IsQuiet(), w.hasRead.Swap(false)
+		latest := w.takeTraffic()
+		if queue.isUploading() && !w.hasHeartbeats.Load() {
+			latest.hasReceived = true // the request for heartbeats has to wait behind the upload
+		}
+		isCongested := queue.update(ctx, latest)
+		isQuiet, hasRead := how.pace != nil && how.pace.IsQuiet(), latest.hasReceived
 		switch left--; {
+		case hasRead && isCongested:
+			left = max(maxMissed, maxCongestedBeats)
 		case hasRead && isQuiet:
 			left = maxQuietBeats
 			if stopHeartbeats != nil {
@@ -122,10 +119,10 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 				stopHeartbeats = nil
 			}
 		case !isQuiet && stopHeartbeats == nil:
-			stopHeartbeats = startHeartbeats(ctx, conn)
+			stopHeartbeats = startHeartbeats(ctx, conn, w)
 			left = maxMissed + 2 // the request takes a round trip
 		case left <= maxMissed && stopHeartbeats == nil:
-			stopHeartbeats = startHeartbeats(ctx, conn)
+			stopHeartbeats = startHeartbeats(ctx, conn, w)
 		case hasRead:
 			left = maxMissed
 		}
@@ -138,9 +135,7 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 func measureRoundTrips(ctx context.Context, conn *grpc.ClientConn, w *monitoredConn) {
 	for w.extraBeats.Load() > 0 {
 		start := time.Now()
-		// No version of the server has this method, so all refuse it at once.
-		err := conn.Invoke(ctx, "/"+heartbeatService.ServiceName+"/None", emptyMessage{}, emptyMessage{}, grpc.WaitForReady(true))
-		if status.Code(err) == codes.Unimplemented {
+		if echo(ctx, conn) {
 			w.extraBeats.Store(min(w.extraBeats.Load(), extraBeats(time.Since(start))))
 		}
 		select {
@@ -152,14 +147,14 @@ func measureRoundTrips(ctx context.Context, conn *grpc.ClientConn, w *monitoredC
 }
 
 // startHeartbeats receives heartbeats until ctx ends or stop is called.
-func startHeartbeats(ctx context.Context, conn *grpc.ClientConn) (stop func()) {
+func startHeartbeats(ctx context.Context, conn *grpc.ClientConn, w *monitoredConn) (stop func()) {
 	ctx, stop = context.WithCancel(ctx)
-	go receiveHeartbeats(ctx, conn)
+	go receiveHeartbeats(ctx, conn, w)
 	return stop
 }
 
 // receiveHeartbeats asks the server for heartbeats until ctx ends or the connection fails.
-func receiveHeartbeats(ctx context.Context, conn *grpc.ClientConn) {
+func receiveHeartbeats(ctx context.Context, conn *grpc.ClientConn, w *monitoredConn) {
 	stream, err := conn.NewStream(ctx, &heartbeatService.Streams[0], "/"+heartbeatService.ServiceName+"/"+heartbeatService.Streams[0].StreamName, grpc.WaitForReady(true))
 	if err == nil {
 		err = stream.SendMsg(emptyMessage{})
@@ -169,5 +164,6 @@ func receiveHeartbeats(ctx context.Context, conn *grpc.ClientConn) {
 	}
 	for err == nil {
 		err = stream.RecvMsg(emptyMessage{})
+		w.hasHeartbeats.Store(err == nil)
 	}
 }

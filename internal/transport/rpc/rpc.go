@@ -65,6 +65,7 @@ func DialWithPace(network transport.Network, address string, pace Pace) (*grpc.C
 }
 
 func dial(network transport.Network, address string, how watch) (conn *grpc.ClientConn, err error) {
+	calls := newObservedCalls()
 	conn, err = grpc.NewClient("passthrough:///"+address,
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // the network encrypts
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
@@ -73,10 +74,11 @@ func dial(network transport.Network, address string, how watch) (conn *grpc.Clie
 			if err != nil {
 				return nil, err
 			}
-			w := &monitoredConn{Conn: client, done: make(chan struct{})}
+			w := newMonitoredConn(client, calls)
 			go closeWhenSilent(conn, w, time.Since(start), how)
 			return w, nil
 		}),
+		grpc.WithUnaryInterceptor(calls.interceptCall), grpc.WithStreamInterceptor(calls.interceptStream),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(streamWindow), grpc.WithInitialConnWindowSize(connWindow),
 		grpc.WithConnectParams(grpc.ConnectParams{
