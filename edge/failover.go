@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -83,7 +84,7 @@ func (s *Server) signInAfterFailover(
 		s.reconnects.WaitForSignIn(ctx, s.rules.Load().Limits.ReconnectsPerSecond) > 0 {
 		return home, err
 	}
-	ctx, cancel = context.WithTimeout(ctx, policy.Timeout)
+	ctx, cancel = progress.WithTimeout(ctx, policy.Timeout)
 	defer cancel()
 	serving, signInErr := s.region.Homes.SignIn(ctx, user.User, user.Home)
 	if signInErr != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
@@ -113,7 +114,7 @@ func (s *Server) readHello(conn connection.Conn, entry entryPoint) (h clientHell
 			return errHelloRead
 		}
 		msg = resolveCookie(entry.cookie, hello, msg)
-		ctx, cancel := context.WithTimeout(s.ctx, policy.Timeout)
+		ctx, cancel := progress.WithTimeout(s.ctx, policy.Timeout)
 		defer cancel()
 		refusal := s.refuseCutOff(&h)
 		if refusal == nil {

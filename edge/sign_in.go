@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -76,7 +77,7 @@ func (n signInNode) IsPublicTLS() bool {
 
 // Authenticate implements signin.Node.
 func (n signInNode) Authenticate(ctx context.Context, token string) (auth.Identity, error) {
-	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
+	ctx, cancel := progress.WithTimeout(ctx, policy.Timeout)
 	defer cancel()
 	identity, scope, err := n.verifier.Verify(ctx, token)
 	if err != nil {
@@ -93,7 +94,7 @@ func (n signInNode) Authenticate(ctx context.Context, token string) (auth.Identi
 
 // RevokeToken implements signin.Node.
 func (n signInNode) RevokeToken(ctx context.Context, identity auth.Identity) error {
-	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
+	ctx, cancel := progress.WithTimeout(ctx, policy.Timeout)
 	defer cancel()
 	x := &logpb.Revocation{TokenId: identity.TokenID, Expires: identity.Expires.UnixMilli()}
 	return n.region.Accounts.RevokeTokenOf(ctx, identity.User, x)
@@ -101,7 +102,7 @@ func (n signInNode) RevokeToken(ctx context.Context, identity auth.Identity) err
 
 // RevokeUser implements signin.Node.
 func (n signInNode) RevokeUser(ctx context.Context, user string) error {
-	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
+	ctx, cancel := progress.WithTimeout(ctx, policy.Timeout)
 	defer cancel()
 	now := n.tokenTime(time.Now())
 	upto := now.Truncate(time.Second)
@@ -124,7 +125,7 @@ func (n signInNode) RevokeUser(ctx context.Context, user string) error {
 
 // Account implements signin.Node.
 func (n signInNode) Account(ctx context.Context, p accounts.Person, token auth.Identity) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
+	ctx, cancel := progress.WithTimeout(ctx, policy.Timeout)
 	defer cancel()
 	return n.verifier.Account(ctx, p, token)
 }

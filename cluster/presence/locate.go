@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 )
 
 // callTimeout bounds a request to another node or region.
@@ -28,7 +29,7 @@ func (tr *Tracker) Locate(ctx context.Context, home, user string) (Status, []str
 		status, nodes := tr.owner.locate(user)
 		return status, nodes, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	client, err := tr.client(to)
 	if err != nil {
@@ -93,7 +94,7 @@ func (tr *Tracker) presencesAt(ctx context.Context, node string, users []string)
 // Disconnect closes all sessions of a user in their home region, and returns their number. It asks all nodes there,
 // because registrations may be delayed. The error names the nodes that did not answer.
 func (tr *Tracker) Disconnect(ctx context.Context, home, user string) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	tr.mu.Lock()
 	home = tr.servingRegionLocked(home)

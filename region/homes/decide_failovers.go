@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/peers"
@@ -158,7 +159,7 @@ func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSile
 		return true
 	}
 	timeout := min(max(time.Until(w.answeredAt.Add(maxSilence)), minCheckTimeout), maxCheckTimeout, maxSilence)
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := progress.WithTimeout(ctx, timeout)
 	defer cancel()
 	w.askedAt = time.Now()
 	at, err := w.local.peers.Positions(ctx, w.name) // needs a leader of each shard there

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -182,7 +183,7 @@ func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string,
 		return nil
 	}
 	defer cancel()
-	ctx, stop := context.WithTimeout(ctx, heardTimeout)
+	ctx, stop := progress.WithTimeout(ctx, heardTimeout)
 	defer stop()
 	heard, err := p.client.Heard(ctx, &linkpb.HeardRequest{
 		Region: r.Name(), Shard: uint32(w.shard), Shards: uint32(len(r.Shards())),

@@ -12,6 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -156,7 +157,7 @@ func (p *peer) suspectWithStandby() {
 // watchVersion asks for the version of the region's log until that is the latest one.
 func (p *peer) watchVersion() {
 	for delays := newDelays(); ; {
-		ctx, cancel := context.WithTimeout(p.ctx, versionTimeout)
+		ctx, cancel := progress.WithTimeout(p.ctx, versionTimeout)
 		err := p.checkVersion(ctx, state.Version)
 		cancel()
 		if err == nil || !delays.Wait(p.ctx) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -87,7 +88,7 @@ const respondTimeout = 3 * time.Second
 
 // Responds reports whether the commit log of a region responds to a request. It may take a few seconds.
 func (p *Peers) Responds(ctx context.Context, region string) bool {
-	ctx, cancel := context.WithTimeout(ctx, respondTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, respondTimeout)
 	defer cancel()
 	_, err := p.Positions(ctx, region)
 	return err == nil

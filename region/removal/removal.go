@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -260,7 +261,7 @@ func (a *attempt) ask(ctx context.Context, name string, q *querypb.RemovalReques
 	if name == a.own.Region {
 		return a.Answer(ctx, q)
 	}
-	ctx, cancel := context.WithTimeout(ctx, removalTimeout+removalWork)
+	ctx, cancel := progress.WithTimeout(ctx, removalTimeout+removalWork)
 	defer cancel()
 	return a.own.Remote.Remove(ctx, name, q)
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -79,7 +80,7 @@ func (r *Rooms) welcome(ctx context.Context, newcomers []*logpb.Newcomer) error 
 	page, err := r.ListAll(ctx, Query{Scope: logpb.RoomsQuery_DEFAULT})
 	errs := []error{err, errUnreachable(page.Unreachable)}
 	for _, room := range page.Rooms {
-		ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+		ctx, cancel := progress.WithTimeout(ctx, joinTimeout)
 		joins := &logpb.Joins{Conv: room.GetConv(), Members: members}
 		errs = append(errs, r.changeIn(ctx, room.GetRegion(), &logpb.Command{JoinDefaultRoom: joins}))
 		cancel()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -170,7 +171,7 @@ func notFinalized(region string) error {
 
 // ask returns the reply of another region.
 func (a *Agreement) ask(ctx context.Context, region string, number int) (*logpb.SignUpReply, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	switch reply, err := a.remote.SignUp(ctx, region, number); {
 	case errors.Is(err, shard.ErrUnsupported):

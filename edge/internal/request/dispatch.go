@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -126,7 +127,7 @@ func (d *Dispatcher) run(r *record, f wire.ClientFrame, q request, t turn) {
 	s, ctx := d.session, d.session.Context
 	if q.Deadline != policy.NoDeadline {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, q.Deadline)
+		ctx, cancel = progress.WithTimeout(ctx, q.Deadline)
 		defer cancel()
 	}
 	var response wire.ServerFrame

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -115,7 +116,7 @@ func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
 	if f.Forward.Conv.IsEncrypted() {
 		return nil, "", refusal(state.Forbidden, "Encrypted messages can't be forwarded. Send a copy instead.")
 	}
-	ctx, cancel := context.WithTimeout(s.Context, forwardTimeout)
+	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)
 	defer cancel()
 	if err := s.Region.Peers.CheckField(ctx, s.Region.ShardOf(f.Conv), "forward"); err != nil {
 		return nil, "", err

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -92,7 +93,7 @@ func (b *Backend) bans(ctx context.Context, req MembersRequest) (page *BanPage, 
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	region, err := b.Region.Rooms.RegionOf(ctx, conv)
 	if region != "" && err == nil {

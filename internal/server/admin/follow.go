@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
@@ -161,7 +162,7 @@ func (c *Client) Follow(ctx context.Context, r Roamer) error {
 }
 
 func (b *Backend) follow(ctx context.Context, req moveUserRequest) (none struct{}, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, followTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, followTimeout)
 	defer cancel()
 	if err := problem.CheckUser(req.User); err != nil {
 		return none, err

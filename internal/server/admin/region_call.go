@@ -5,6 +5,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -25,7 +26,7 @@ func (b *Backend) RegionCalls() regioncall.Handlers {
 func firstAnswer[Request, Value any](
 	ctx context.Context, b *Backend, c regioncall.Call[*Backend, Request, *Value], req Request,
 ) (*Value, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	value, err := c.In(ctx, b, b.RegionName, req)
 	if value != nil || err != nil {
@@ -47,7 +48,7 @@ func firstAnswer[Request, Value any](
 func currentAnswer[Request, Value any](
 	ctx context.Context, b *Backend, conv event.Conv, c regioncall.Call[*Backend, Request, *Value], req Request,
 ) (*Value, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	if region, _ := b.Region.Rooms.RegionOf(ctx, conv); region != "" { // firstAnswer reports unreachable regions
 		if value, err := c.In(ctx, b, region, req); value != nil || err != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -197,15 +198,16 @@ func (p *reportPage) render(ctx context.Context, period reportPeriod) (html []by
 func (p *reportPage) readRegion(
 	ctx context.Context, region string, since time.Time, add func(*latencypb.RecordPart) error,
 ) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	silence := time.AfterFunc(regionSilence, func() { cancel(errRegionSilent) })
-	defer silence.Stop()
+	ctx, silence := progress.WithTimer(ctx, regionSilence)
+	defer silence.Cancel()
 	err := p.read(ctx, region, since, func(m *logpb.Measurements) error {
-		silence.Stop()
-		defer silence.Reset(regionSilence)
+		silence.Pause()
+		defer silence.Restart()
 		return cmp.Or(ctx.Err(), add(&latencypb.RecordPart{Region: region, Measured: m}))
 	})
+	if err != nil && silence.HasExpired() {
+		return errRegionSilent
+	}
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -43,7 +44,7 @@ func (x *export) readAccount(ctx context.Context, user string) error {
 	if err != nil {
 		return err
 	}
-	remote, cancel := context.WithTimeout(ctx, usersTimeout)
+	remote, cancel := progress.WithTimeout(ctx, usersTimeout)
 	defer cancel()
 	if x.account, err = accountCall.In(remote, x.Exporter, home, accountRequest{user}); err != nil {
 		x.manifest.Missf("%s didn't respond, so the account data may be incomplete or out of date.", home)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -49,7 +50,7 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 // addMembers adds the members of a room.
 func (x *export) addMembers(ctx context.Context, c *archive.Conversation, from string) error {
 	for after := ""; ; {
-		call, cancel := context.WithTimeout(ctx, pageTimeout)
+		call, cancel := progress.WithTimeout(ctx, pageTimeout)
 		page, next, err := x.sources.Members(call, from, c.ID, after)
 		cancel()
 		if c.Members, after = append(c.Members, page...), next; err != nil || after == "" {
@@ -96,7 +97,7 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 }
 
 func (x *export) readEvents(ctx context.Context, region string, req eventsRequest) (eventPage, error) {
-	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, pageTimeout)
 	defer cancel()
 	return eventsCall.In(ctx, x.Exporter, region, req)
 }

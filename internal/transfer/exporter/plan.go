@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/storage"
@@ -51,7 +52,7 @@ func (ex *Exporter) plan(ctx context.Context, req Request, to Recipient) (x *exp
 	if (req.User == "") == (req.Room == "") {
 		return nil, errors.New("want either user or room")
 	}
-	ctx, cancel := context.WithTimeout(ctx, homeTimeout+usersTimeout+planTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, homeTimeout+usersTimeout+planTimeout)
 	defer cancel()
 	switch {
 	case to.User == "":

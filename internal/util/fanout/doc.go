@@ -7,7 +7,8 @@
 //
 // # Guarantees
 //
-// Every request has a deadline, and no request outlives the call that started it.
+// Every request has a timeout, which restarts while its own response is crossing a narrow link (package progress). No
+// request outlives the call that started it.
 //
 // # Round trips
 //

@@ -6,6 +6,8 @@ import (
 	"iter"
 	"sync"
 	"time"
+
+	"github.com/parley-chat/parley/internal/util/progress"
 )
 
 // Ask sends a request to one target, such as the name of a region or the number of a shard.
@@ -25,11 +27,13 @@ func Stream[Target, Value any](
 	return func(yield func(int, Answer[Target, Value]) bool) {
 		var asking sync.WaitGroup
 		defer asking.Wait()
-		ctx, cancel := context.WithTimeout(ctx, timeout)
+		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		answers, arrivals := make([]Answer[Target, Value], len(targets)), make(chan int, len(targets))
 		for i, target := range targets {
 			asking.Go(func() {
+				ctx, cancel := progress.WithTimeout(ctx, timeout)
+				defer cancel()
 				value, err := ask(ctx, target)
 				answers[i] = Answer[Target, Value]{target, value, err}
 				arrivals <- i
