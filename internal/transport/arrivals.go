@@ -7,14 +7,15 @@ import (
 )
 
 // Arrivals returns a number that rises whenever data arrives below a dialed connection. TLS and tunnels pass data on
-// in whole records, each of which can take seconds on a narrow link. A layer takes part by having a method Arrivals.
+// in whole records, each of which can take seconds on a narrow link, and TCP holds back what follows a lost packet.
+// A layer takes part by having a method Arrivals.
 func Arrivals(conn net.Conn) (sum uint64) {
 	for layer := range layersOf(conn) {
 		if counter, ok := layer.(interface{ Arrivals() uint64 }); ok {
 			sum += counter.Arrivals()
 		}
 	}
-	return sum
+	return sum + uint64(countersOf(conn).outOfOrder)
 }
 
 // layersOf yields a connection, and those that it wraps.

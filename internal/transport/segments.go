@@ -5,6 +5,7 @@ import (
 	"net"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // Segments counts the TCP segments that connections send and retransmit, which reveals packet loss. It counts nothing
@@ -18,6 +19,8 @@ type Segments struct {
 type tcpCounters struct {
 	sent, retransmitted uint32
 	bytesAcked          uint64
+	outOfOrder          uint32 // received segments that had to wait for a lost one
+	queueDelay          time.Duration
 }
 
 // Count returns a network that dials like network, and counts the segments of those connections. It does not wrap
@@ -45,19 +48,8 @@ func (n countingNetwork) Dial(ctx context.Context, addr string) (net.Conn, error
 }
 
 func (s *Segments) add(conn net.Conn) {
-	for {
-		wrapper, ok := conn.(interface{ NetConn() net.Conn })
-		if !ok {
-			break
-		}
-		conn = wrapper.NetConn()
-	}
-	socket, ok := conn.(syscall.Conn)
-	if !ok {
-		return
-	}
-	raw, err := socket.SyscallConn()
-	if err != nil {
+	raw := socketOf(conn)
+	if raw == nil {
 		return
 	}
 	s.mu.Lock()

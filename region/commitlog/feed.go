@@ -189,7 +189,6 @@ func (f *Feed) poll() (Batch, error) {
 		}
 	}
 	if f.region != "" {
-		rows = limitSnapshots(rows)
 		isDecision := func(r *state.Row) bool { return r.IsDecisionOf(f.shard.region) }
 		f.hasPassedDecision = f.hasPassedDecision || slices.ContainsFunc(rows, isDecision)
 	}
@@ -200,24 +199,6 @@ func (f *Feed) poll() (Batch, error) {
 		}
 	}
 	return Batch{Rows: rows, Upto: f.after}, nil
-}
-
-// maxSnapshotBytes bounds the snapshots in one batch for another region, except that a single snapshot may be larger.
-// The region that reads them divides a batch with many members into several entries.
-const maxSnapshotBytes = 128 << 10
-
-// limitSnapshots cuts rows where their snapshots exceed maxSnapshotBytes. It always keeps the first snapshot.
-func limitSnapshots(rows []*state.Row) []*state.Row {
-	size := 0
-	for i, r := range rows {
-		if _, ok := r.Change.(*state.SnapshotSent); !ok {
-			continue
-		}
-		if size += r.Size(); size > maxSnapshotBytes && size > r.Size() {
-			return rows[:i]
-		}
-	}
-	return rows
 }
 
 // selectRows removes the rows that are not for this reader. It reuses the array of rows.

@@ -20,6 +20,8 @@
 //   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
 //     was quiet (pace.go). It has one hop, and TLS and the checks of certificates remain between its ends. Traffic
 //     returns when the link has been good for a while. With many links, several that break at once may take longer.
+//   - A narrow link isn't broken: streams, probes and requests last while their bytes arrive, or wait behind others that
+//     do (package rpc, congestion.go). A link that drops only large packets is broken (packet_size.go).
 //   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
 // # What a link carries

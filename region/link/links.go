@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -51,9 +52,10 @@ type Config struct {
 
 // Links has the connections of a region to all others.
 type Links struct {
-	cfg       Config
-	attention *attention
-	searches  *semaphore.Weighted // counts up to maxSearches
+	cfg         Config
+	attention   *attention
+	searches    *semaphore.Weighted // counts up to maxSearches
+	packetTests *semaphore.Weighted // counts up to maxPacketTests
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership
@@ -77,7 +79,13 @@ func New(cfg Config) (*Links, error) {
 	if cfg.Steady == nil {
 		cfg.Steady = clock.NewSteady(cfg.Now)
 	}
-	l := &Links{cfg: cfg, detours: cfg.Detours, attention: newAttention(), searches: semaphore.NewWeighted(maxSearches)}
+	l := &Links{
+		cfg:         cfg,
+		detours:     cfg.Detours,
+		attention:   newAttention(),
+		searches:    semaphore.NewWeighted(maxSearches),
+		packetTests: semaphore.NewWeighted(maxPacketTests),
+	}
 	if err := l.SetAddresses(cfg.Peers); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -412,12 +420,24 @@ func (p *peer) home(ctx context.Context, q *linkpb.HomeRequest) (string, error) 
 	return reply.GetHome(), p.fromStatus(err)
 }
 
+const (
+	// pageTimeout is how long a region may take to begin a page or a snapshot.
+	pageTimeout = time.Minute
+	// maxForwardedBytes bounds a page that this region reads for another one, which can't see that transfer's progress.
+	maxForwardedBytes = 64 << 10
+)
+
 func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (history.Page, error) {
 	ctx, cancel, err := p.whileReachable(ctx)
 	if err != nil {
 		return history.Page{}, err
 	}
 	defer cancel()
+	ctx, stop := progress.WithTimeout(ctx, pageTimeout)
+	defer stop()
+	if len(q.AskedRegions) > 1 {
+		q.Bytes = min(q.Bytes, maxForwardedBytes)
+	}
 	request := &linkpb.PageRequest{
 		Conv: conv[:], Forward: q.Forward, After: logpb.FromCursor(q.After), Upto: logpb.FromCursor(q.Upto), Bounded: q.Upto != nil,
 		BeforeTs: q.BeforeAt.Stamp.Packed(), BeforeN: uint32(q.BeforeAt.Stamp.N), BeforeOrigin: q.BeforeAt.Origin,

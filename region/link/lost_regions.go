@@ -202,10 +202,8 @@ func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string,
 // reconcile fetches what another region has of a lost one. It reports whether that is complete.
 func (w *lostWatcher) reconcile(ctx context.Context, p *peer, lost string, a *lostAttempt) bool {
 	r := &reader{peer: p, region: w.links.region, shard: w.shard, lost: lost, log: p.log.With("shard", w.shard, "lost", lost)}
-	readCtx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	silenceTimer := time.AfterFunc(maxSilence, cancel)
-	defer silenceTimer.Stop()
+	readCtx, silenceTimer := progress.WithTimer(ctx, maxSilence)
+	defer silenceTimer.Cancel()
 	start := time.Now()
 	err := r.reconcile(readCtx, silenceTimer, "")
 	if ctx.Err() == nil {

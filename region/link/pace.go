@@ -58,6 +58,8 @@ func (a *attention) admit(p *pace) bool {
 
 // pace decides whether a link is alert or quiet. It is safe for concurrent use.
 type pace struct {
+	congestion
+
 	node *attention
 
 	mu        sync.Mutex
@@ -65,6 +67,10 @@ type pace struct {
 	alertedAt time.Time
 	wokenAt   time.Time
 	alerted   chan struct{} // closed to end the quiet waits; nil while there are none
+}
+
+func newPace(node *attention) *pace {
+	return &pace{node: node, congestion: congestion{noted: make(chan struct{}, 1)}}
 }
 
 // Alert keeps the link alert for quietAfter.

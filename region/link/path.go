@@ -1,10 +1,13 @@
 package link
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -13,6 +16,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -35,21 +39,27 @@ type path struct {
 	conn           *grpc.ClientConn
 	pace           *pace // of the link
 
+	stalled           chan struct{} // see packet_size.go; has room for one signal
+	dropsLargePackets atomic.Bool
+
 	mu         sync.Mutex
 	askedAt    time.Time // of the probe in progress; zero between probes
+	queuedAt   time.Time // when that probe last waited behind data that was moving
 	answeredAt time.Time // of the latest probe that was answered
 	hasFailed  bool      // the latest probe has failed, or its answer was overdue
 	samples    []time.Duration
 	roundTrip  time.Duration         // their median, or 0
+	shortest   time.Duration         // of all round trips so far, or 0
 	offers     []*linkpb.TunnelOffer // in the latest answer
 }
 
 // pathHealth is what the probes of a path have shown.
 type pathHealth struct {
-	isBroken   bool          // the latest probe has failed, or is overdue
+	isBroken   bool          // the latest probe has failed or is overdue, or the path drops large packets
 	isMeasured bool          // roundTrip rests on enough probes to compare it with others
-	answeredAt time.Time     // zero before the first answer
+	answeredAt time.Time     // zero before the first answer; a probe in a moving queue counts as one
 	roundTrip  time.Duration // 0 before the first answer
+	shortest   time.Duration // likewise
 	latest     time.Duration // the round trip of the latest answer
 	offers     []*linkpb.TunnelOffer
 }
@@ -63,6 +73,7 @@ func newPath(network transport.Network, to, via string, addresses []string, pace
 	p := &path{
 		via:            via,
 		pace:           pace,
+		stalled:        make(chan struct{}, 1),
 		addresses:      &addressRotation{network: network, addresses: addresses},
 		relayAddresses: &addressRotation{network: network, addresses: addresses},
 	}
@@ -80,7 +91,7 @@ func (p *path) close() {
 func (p *path) keepProbing(ctx context.Context, sender func() string) {
 	for ; ctx.Err() == nil; p.pace.wait(ctx, probeInterval, p.quietInterval()) {
 		if from := sender(); from != "" {
-			_ = p.probe(ctx, from) // health has the result
+			_ = p.probe(ctx, from, 0) // health has the result
 		}
 	}
 }
@@ -95,13 +106,15 @@ func (p *path) quietInterval() time.Duration {
 
 // probe measures one round trip. Unlike a successful dial, an answer proves that data flows in both directions, also
 // behind a proxy.
-func (p *path) probe(ctx context.Context, from string) error {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+func (p *path) probe(ctx context.Context, from string, padding int) error {
+	ctx, cancel := progress.WithTimeout(progress.WithObserver(ctx, p.noteQueued), probeTimeout)
 	defer cancel()
 	p.mu.Lock()
 	p.askedAt = time.Now()
 	p.mu.Unlock()
-	reply, err := linkpb.NewDetourClient(p.conn).Probe(ctx, &linkpb.ProbeRequest{Region: from})
+	request := &linkpb.ProbeRequest{Region: from, Padding: make([]byte, padding)}
+	_, _ = rand.Read(request.Padding) // so that a VPN can't compress it; never fails
+	reply, err := linkpb.NewDetourClient(p.conn).Probe(ctx, request)
 	if status.Code(err) == codes.Unimplemented { // an earlier version has answered
 		err = nil
 	}
@@ -111,6 +124,9 @@ func (p *path) probe(ctx context.Context, from string) error {
 		p.answeredAt, p.hasFailed = time.Now(), len(p.samples) > 0 && p.isOverdueLocked()
 		p.samples = append(p.samples[max(len(p.samples)+1-roundTripSamples, 0):], time.Since(p.askedAt))
 		p.roundTrip = slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
+		p.shortest = min(cmp.Or(p.shortest, p.roundTrip), slices.Min(p.samples))
+	} else if p.isOverdueLocked() {
+		p.noteStall()
 	}
 	if p.hasFailed || p.pace.IsQuiet() && isClearlyFaster(p.roundTrip, time.Since(p.askedAt)) {
 		p.pace.Suspect()
@@ -119,17 +135,31 @@ func (p *path) probe(ctx context.Context, from string) error {
 	return err
 }
 
+// noteQueued records that the probe is waiting behind data that arrives. The path is then slow, but it works.
+func (p *path) noteQueued() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.askedAt.IsZero() {
+		p.queuedAt, p.hasFailed = time.Now(), false
+	}
+}
+
 func (p *path) health() pathHealth {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var latest time.Duration
+	answeredAt := p.answeredAt
 	if len(p.samples) > 0 {
 		latest = p.samples[len(p.samples)-1]
+		if p.isQueuedLocked() {
+			answeredAt, latest = p.queuedAt, max(latest, p.queuedAt.Sub(p.askedAt))
+		}
 	}
 	return pathHealth{
-		isBroken:   p.hasFailed || p.isOverdueLocked(),
+		isBroken:   p.hasFailed || p.isOverdueLocked() || p.dropsLargePackets.Load(),
 		isMeasured: len(p.samples) == roundTripSamples,
-		answeredAt: p.answeredAt,
+		answeredAt: answeredAt,
+		shortest:   p.shortest,
 		roundTrip:  p.roundTrip,
 		latest:     latest,
 		offers:     p.offers,
@@ -138,14 +168,20 @@ func (p *path) health() pathHealth {
 
 // isOverdueLocked reports whether a probe is in progress, and takes too long.
 func (p *path) isOverdueLocked() bool {
+	if p.isQueuedLocked() {
+		return time.Since(p.queuedAt) > congestionMemory
+	}
 	return !p.askedAt.IsZero() && time.Since(p.askedAt) > p.roundTrip+probePatience
 }
+
+// isQueuedLocked reports whether a probe is in progress, and has waited behind data.
+func (p *path) isQueuedLocked() bool { return !p.askedAt.IsZero() && p.queuedAt.After(p.askedAt) }
 
 // directHeadStart is how long the direct link may answer after a detour, and still win a race.
 const directHeadStart = 100 * time.Millisecond
 
 // racePaths probes new paths at the same time, and returns the one that answers first, or an error if none does before
-// ctx ends. It closes the others.
+// ctx ends. It closes the others. The probes are padded, so that a path that drops large packets can't win.
 func racePaths(ctx context.Context, paths []*path, from string) (winner *path, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -156,7 +192,7 @@ func racePaths(ctx context.Context, paths []*path, from string) (winner *path, e
 	)
 	for _, p := range paths {
 		probing.Go(func() {
-			err := p.probe(ctx, from)
+			err := p.probe(ctx, from, fullPacket)
 			if err == nil && p.via != "" {
 				select {
 				case <-time.After(directHeadStart):

@@ -45,6 +45,7 @@ type peer struct {
 	info      peers.Info           // as last received
 	greetedAt time.Time            // when info was received; before that, when the link began
 	roundTrip time.Duration        // to the node that answers; 0 if unknown
+	node      string               // the one that has last answered
 	url       string               // for the region's clients; "" if unknown
 	refusal   error                // why the regions' configurations are incompatible; nil if they are not
 	reading   map[int]bool         // the shards that are being read
@@ -70,6 +71,7 @@ func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 	}
 	p.running.Go(p.watchURL)
 	p.running.Go(p.watchVersion)
+	p.running.Go(p.watchLag)
 	return p, nil
 }
 
@@ -196,8 +198,9 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	q.Region, _ = p.ownRegion()
 	reply, err := p.client.Greet(ctx, q)
 	if err != nil {
+		isCongested := p.conn.pace.isCongested() // then the caller had too little time, and the region isn't silent
 		p.mu.Lock()
-		if p.info.SilentSince.IsZero() {
+		if p.info.SilentSince.IsZero() && !isCongested {
 			p.info.SilentSince = silentSince
 		}
 		p.mu.Unlock()
@@ -213,7 +216,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	}
 	p.mu.Lock()
 	p.info, p.greetedAt = peers.Info{IsKnown: true, Standby: reply.GetStandby(), Failovers: reply.GetFailovers(), Reachable: reachable, Version: p.info.Version}, time.Now()
-	p.info.Zones = reply.GetZones()
+	p.info.Zones, p.node = reply.GetZones(), reply.GetNode()
 	p.mu.Unlock()
 	return reply, nil
 }

@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -25,7 +27,8 @@ import (
 )
 
 const (
-	// maxSilence is how long a link may be silent. A feed sends something every second, or in each sparseHeartbeat.
+	// maxSilence is how long a stream may make no progress. A feed sends something every second, or in each
+	// sparseHeartbeat.
 	maxSilence = 5 * time.Second
 	// maxClockAhead is how far another region's clock may be ahead before that is logged as an error.
 	maxClockAhead = time.Minute
@@ -78,6 +81,9 @@ func (r *reader) read(ctx context.Context) {
 			return
 		}
 		r.peer.suspectWithStandby()
+		if route.conn.GetState() != connectivity.Ready && time.Since(start) > probePatience {
+			route.noteStall() // not every node probes
+		}
 		if route != r.peer.conn.route() { // resume on the new path at once
 			if delays.Reset(); wasUp {
 				r.lastUp = time.Now()
@@ -150,10 +156,8 @@ func (r *reader) markRestored() {
 
 // follow reads the other log until an error occurs. It reports whether the link has worked.
 func (r *reader) follow(ctx context.Context) (wasUp bool, err error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	silenceTimer := time.AfterFunc(maxSilence, func() { cancel(errSilent) })
-	defer silenceTimer.Stop()
+	ctx, silenceTimer := progress.WithTimer(ctx, maxSilence)
+	defer silenceTimer.Cancel()
 	defer func() {
 		if wasUp {
 			r.peer.setReading(r.shard, false)
@@ -168,16 +172,16 @@ func (r *reader) follow(ctx context.Context) (wasUp bool, err error) {
 			}
 		})
 	}
-	if cause := context.Cause(ctx); cause != nil {
-		return wasUp, cause
+	if silenceTimer.HasExpired() {
+		return wasUp, errSilent
 	}
 	return wasUp, err
 }
 
 // readFromPosition reads from the position in this region's log. Without a valid position, it reconciles first. It
 // returns nil if it must be called again, and calls onConnected when the other region has answered.
-func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer, onConnected func()) error {
-	silenceTimer.Stop() // the local log may take longer
+func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Timer, onConnected func()) error {
+	silenceTimer.Pause() // the local log may take longer
 	position, err := r.localShard().LinkPosition(ctx, r.peer.name)
 	if err != nil {
 		return err
@@ -186,7 +190,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	if err := r.updateZones(ctx); err != nil {
 		return err
 	}
-	silenceTimer.Reset(maxSilence)
+	silenceTimer.Restart()
 	readCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	via := r.peer.conn.route().via // the stream ends when the route changes
@@ -208,7 +212,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 	}
 	go r.sendPositions(readCtx, cancel, position) // ends with the reading
 	for {
-		silenceTimer.Reset(maxSilence)
+		silenceTimer.Restart()
 		if rows, err = stream.Recv(); err != nil {
 			if readCtx.Err() != nil && ctx.Err() == nil {
 				return nil // ended by sendPositions
@@ -221,7 +225,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *time.Timer,
 		if rows.GetUpto() == rows.GetAfter() {
 			continue
 		}
-		silenceTimer.Stop()
+		silenceTimer.Pause()
 		if slices.ContainsFunc(rows.GetItems(), func(x *logpb.ReplicationItem) bool { return x.GetEvent() != nil }) {
 			r.peer.conn.pace.Alert()
 		}
@@ -301,7 +305,10 @@ func countForEntry(items []*logpb.ReplicationItem) int {
 func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *state.Refusal) error {
 	if refusal.UnknownConversation {
 		r.log.Warn("missing replica of a conversation: requesting a snapshot", "conversation", refusal.Conv)
-		snapshot, err := r.peer.client.Introduce(ctx, &linkpb.IntroduceRequest{Conv: refusal.Conv[:], Region: r.region.Name(), Zones: r.zones})
+		request := &linkpb.IntroduceRequest{Conv: refusal.Conv[:], Region: r.region.Name(), Zones: r.zones}
+		asking, cancel := progress.WithTimeout(ctx, pageTimeout)
+		defer cancel()
+		snapshot, err := r.peer.client.Introduce(asking, request)
 		if err != nil {
 			return r.peer.fromStatus(err)
 		}

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -71,7 +71,7 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 // reconcile fetches what this region lacks from the other one. Then it sets the position from which the reader continues.
 // formerOrigin is the origin of the unusable position, or "". After an interruption, events that were fetched are not fetched
 // again.
-func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, formerOrigin string) error {
+func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, formerOrigin string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if err := r.updateZones(ctx); err != nil {
@@ -88,9 +88,9 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *time.Timer, former
 	var last *linkpb.ReconcileBatch
 	var skipped error // why a conversation was left for the next attempt
 	for {
-		silenceTimer.Reset(maxSilence)
+		silenceTimer.Restart()
 		next, err := stream.Recv()
-		silenceTimer.Stop() // writing and fetching may take longer
+		silenceTimer.Pause() // writing and fetching may take longer
 		if errors.Is(err, io.EOF) && last != nil {
 			break
 		}

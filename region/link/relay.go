@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -177,6 +179,9 @@ func (r *Relay) Receive() (frames [][]byte, err error) {
 	}
 	if !errors.As(err, new(*CloseError)) {
 		err = cmp.Or[error](closedBy(r.stream.Trailer()), explainRerouted(r.ctx, err))
+	}
+	if status.Code(err) == codes.Unavailable {
+		r.conn.route.noteStall()
 	}
 	if isDraining(err) {
 		_ = r.peer.retireRelayConn(r.conn) // an error does not matter, because the connection is not used again

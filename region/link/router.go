@@ -58,12 +58,15 @@ type router struct {
 	hold       time.Duration // see minHold
 	goodSince  time.Time     // since when the direct link has been good during a detour; zero if it is not
 	searchedAt time.Time
+	// congestedDetourAt is when a detour was last congested. An idle path always looks faster than a congested one, so
+	// a backlog would otherwise move back and forth, and lose what is in flight each time.
+	congestedDetourAt time.Time
 }
 
 // newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
 func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
 	meter := &meter{network: l.cfg.Network}
-	pace := &pace{node: l.attention}
+	pace := newPace(l.attention)
 	direct, err := newPath(meter.secured(), to, "", addresses, pace)
 	if err != nil {
 		return nil, err
@@ -72,6 +75,7 @@ func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*r
 	r.current.Store(newRoute(ctx, direct))
 	r.running.Go(func() { direct.keepProbing(ctx, r.probeSender) })
 	r.running.Go(func() { r.run(ctx) })
+	r.running.Go(func() { r.watchPacketSize(ctx) })
 	return r, nil
 }
 
@@ -127,6 +131,9 @@ func (r *router) decide(ctx context.Context) {
 	health := route.health()
 	if route.via != "" || health.isBroken {
 		r.pace.Suspect()
+	}
+	if route.via != "" && r.pace.isCongested() && time.Since(route.since) > minHold/2 {
+		r.congestedDetourAt = time.Now()
 	}
 	switch {
 	case route.via != "" && !r.links.mayDetourVia(route.via):
@@ -195,6 +202,9 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 
 // replaceSlow takes a detour that is clearly faster than the present route.
 func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth) {
+	if r.pace.isCongested() && time.Since(r.congestedDetourAt) < maxHold {
+		return
+	}
 	detours := slices.DeleteFunc(r.links.detoursTo(r.to), func(d detour) bool {
 		return d.via.to == slow.via || !isClearlyFaster(d.roundTrip, health.roundTrip)
 	})
@@ -218,8 +228,10 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 		}
 	}
 	addresses, timeout := r.direct.addresses.fromConnected(), minSearchTime
-	for _, address := range addresses {
-		add(newPath(r.meter.secured(), r.to, "", []string{address}, r.pace))
+	if !r.direct.dropsLargePackets.Load() {
+		for _, address := range addresses {
+			add(newPath(r.meter.secured(), r.to, "", []string{address}, r.pace))
+		}
 	}
 	for _, d := range detours {
 		add(d.newPath(r.to, len(addresses), r.pace))
@@ -228,7 +240,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	winner, err := racePaths(ctx, paths, r.links.probeSender())
-	if err != nil {
+	if winner == nil {
 		r.log.Debug("the region is unreachable on all paths", "err", err)
 		return nil
 	}

@@ -131,32 +131,7 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 			continue
 		}
 		heartbeatDue = s.nextHeartbeat()
-		rows := &linkpb.Rows{Origin: origin, After: after, Upto: batch.Upto, Tenure: batch.Tenure}
-		rows.Items = make([]*logpb.ReplicationItem, 0, len(batch.Rows))
-		for _, r := range batch.Rows {
-			switch c := r.Change.(type) {
-			case *state.EventAdded:
-				withContent, err := s.region.History.WithContent(stream.Context(), []*event.Event{c.Event})
-				if err != nil {
-					return toStatus(err)
-				}
-				rows.Items = append(rows.Items, &logpb.ReplicationItem{Event: logpb.FromEvent(withContent[0]), Destinations: r.Destinations, Trace: s.traceOf(int(q.GetShard()), c)})
-			case *state.ReadMarksRaised:
-				for _, m := range c.Marks {
-					rows.Items = append(rows.Items, &logpb.ReplicationItem{ReadMark: m, Destinations: r.Destinations})
-				}
-			case *state.RecordChanged:
-				rows.Items = append(rows.Items, state.RecordItem(c.Record))
-			case *state.SnapshotSent:
-				rows.Items = append(rows.Items, &logpb.ReplicationItem{Snapshot: c.Snapshot})
-			case *state.ReconciliationRequested:
-				rows.Items = append(rows.Items, &logpb.ReplicationItem{Reconcile: true})
-			}
-		}
-		if rows.Items, err = s.itemsFor(stream.Context(), q, rows.GetItems()); err != nil {
-			return toStatus(err)
-		}
-		if err := stream.Send(rows); err != nil {
+		if err := s.sendBatch(stream, q, after, batch); err != nil {
 			return err
 		}
 		after = batch.Upto

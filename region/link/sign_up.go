@@ -5,8 +5,8 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
@@ -56,8 +56,8 @@ func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 		return err
 	}
 	defer cancel()
-	silenceTimer := time.AfterFunc(maxSilence, cancel)
-	defer silenceTimer.Stop()
+	ctx, silenceTimer := progress.WithTimer(ctx, maxSilence)
+	defer silenceTimer.Cancel()
 	stream, err := p.client.Compare(ctx, &linkpb.CompareRequest{
 		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())),
 		Lost: noRegion,
@@ -67,9 +67,9 @@ func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 	}
 	r := &reader{peer: p, region: l.region, shard: shard, lost: noRegion, log: p.log}
 	for {
-		silenceTimer.Reset(maxSilence)
+		silenceTimer.Restart()
 		batch, err := stream.Recv()
-		silenceTimer.Stop() // writing may take longer
+		silenceTimer.Pause() // writing may take longer
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
@@ -22,6 +23,9 @@ type Status struct {
 	RoundTrip time.Duration // to that node
 	Lag       uint64        // rows of the logs there that this region has not processed yet
 	Err       error         // why the node or the lag is unknown
+
+	IsCongested       bool // data is queuing on the link, so Lag may be a few seconds old
+	DropsLargePackets bool // on the direct link
 }
 
 // Statuses returns the status of the links to all other regions, by name. A region that does not answer before ctx
@@ -70,29 +74,32 @@ func (p *peer) checkVersion(ctx context.Context, version uint32) error {
 
 const noAnswer = "no node is responding"
 
-func (l *Links) status(ctx context.Context, p *peer) (s Status) {
-	s.Via = p.conn.route().via
+func (l *Links) status(ctx context.Context, p *peer) Status {
+	s := l.measure(ctx, p)
+	isLate := s.Err != nil && ctx.Err() != nil && !p.conn.isUnreachable()
+	if isLate && p.conn.pace.wasCongestedWithin(lagMemory) {
+		p.recallStatus(&s)
+		s.Err = errLagUnknown
+	}
+	return s
+}
+
+func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
+	s.Via, s.DropsLargePackets = p.conn.route().via, p.conn.direct.dropsLargePackets.Load()
 	p.mu.Lock()
 	s.Region, s.URL, s.Err = p.name, p.url, p.refusal
 	p.mu.Unlock()
 	if s.Err != nil {
 		return s
 	}
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		s.Err = plainError(err, noAnswer)
-		return s
+	var reply *linkpb.GreetReply
+	if p.conn.pace.isCongested() {
+		reply = p.recallStatus(&s)
+	} else {
+		reply, s.Err = p.askForStatus(ctx, &s)
 	}
-	defer cancel()
-	start := time.Now()
-	reply, err := p.greet(ctx)
-	if err != nil {
-		s.Err = plainError(err, noAnswer)
-		return s
-	}
-	s.Node, s.RoundTrip = reply.GetNode(), time.Since(start)
-	if reply, err = p.requestPositions(ctx); err != nil {
-		s.Err = cmp.Or(p.rollbackError(ctx), plainError(err, "the remote commit log has no leader"))
+	if reply == nil {
+		s.Err = cmp.Or(s.Err, errLagUnknown)
 		return s
 	}
 	shards := l.region.Shards()
@@ -114,6 +121,42 @@ func (l *Links) status(ctx context.Context, p *peer) (s Status) {
 		}
 	}
 	return s
+}
+
+// askForStatus sets the node and the round trip of s, and returns the region's positions.
+func (p *peer) askForStatus(ctx context.Context, s *Status) (*linkpb.GreetReply, error) {
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return nil, plainError(err, noAnswer)
+	}
+	defer cancel()
+	var (
+		positions    *linkpb.GreetReply
+		positionsErr error
+		asking       sync.WaitGroup // in parallel, because there may be no time for two round trips
+	)
+	asking.Go(func() { positions, positionsErr = p.requestPositions(ctx) })
+	start := time.Now()
+	reply, err := p.greet(ctx)
+	roundTrip := time.Since(start)
+	asking.Wait()
+	if err != nil {
+		return nil, plainError(err, noAnswer)
+	}
+	s.Node, s.RoundTrip = reply.GetNode(), roundTrip
+	if positionsErr != nil {
+		return nil, cmp.Or(p.rollbackError(ctx), plainError(positionsErr, "the remote commit log has no leader"))
+	}
+	return positions, nil
+}
+
+// recallStatus is askForStatus for a congested link. It sends no request, and may return nil.
+func (p *peer) recallStatus(s *Status) *linkpb.GreetReply {
+	positions, roundTrip := p.conn.pace.latestPositions()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	s.IsCongested, s.Node, s.RoundTrip = true, p.node, max(roundTrip, p.roundTrip)
+	return positions
 }
 
 // plainError replaces ErrUnavailable with a description of what is unavailable.

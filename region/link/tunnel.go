@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
 
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -16,7 +18,8 @@ const tunnelChunk = 32 << 10
 // dialTunnel asks the node at the other end of conn for a tunnel. ctx bounds only the dialing. label is the remote address
 // of the result.
 func dialTunnel(ctx context.Context, conn grpc.ClientConnInterface, q *linkpb.TunnelRequest, label string) (net.Conn, error) {
-	streamCtx, cancel := context.WithCancel(context.Background())
+	arrivals := new(atomic.Uint64)
+	streamCtx, cancel := context.WithCancel(progress.WithObserver(context.Background(), func() { arrivals.Add(1) }))
 	defer context.AfterFunc(ctx, cancel)()
 	stream, err := linkpb.NewDetourClient(conn).Tunnel(streamCtx)
 	if err == nil {
@@ -37,7 +40,7 @@ func dialTunnel(ctx context.Context, conn grpc.ClientConnInterface, q *linkpb.Tu
 		defer far.Close()
 		copyFromStream(far, stream.Recv)
 	}()
-	return tunnelConn{near, tunnelAddr(label), cancel}, nil
+	return tunnelConn{near, tunnelAddr(label), cancel, arrivals}, nil
 }
 
 // copyToStream sends what it reads from conn, until either fails.
@@ -67,9 +70,13 @@ func copyFromStream[M interface{ GetData() []byte }](conn net.Conn, receive func
 type tunnelConn struct {
 	net.Conn
 
-	remote tunnelAddr
-	cancel context.CancelFunc // ends the stream
+	remote   tunnelAddr
+	cancel   context.CancelFunc // ends the stream
+	arrivals *atomic.Uint64
 }
+
+// Arrivals is for transport.Arrivals. It counts the stream's progress on a narrow link to the third region.
+func (c tunnelConn) Arrivals() uint64 { return c.arrivals.Load() }
 
 // RemoteAddr implements net.Conn.
 func (c tunnelConn) RemoteAddr() net.Addr { return c.remote }

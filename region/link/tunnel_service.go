@@ -51,10 +51,13 @@ func (s *Service) Tunnels() map[string]int {
 
 // Probe implements the gRPC service.
 func (s *tunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkpb.ProbeReply, error) {
+	if size := len(q.GetPadding()); size > jumboPacket {
+		return nil, status.Errorf(codes.InvalidArgument, "padding: %d bytes: want at most %d", size, jumboPacket)
+	}
 	s.mu.Lock()
 	isFull := s.open[q.GetRegion()] >= maxTunnels
 	s.mu.Unlock()
-	reply, l := &linkpb.ProbeReply{}, s.links.Load()
+	reply, l := &linkpb.ProbeReply{Padding: q.GetPadding()}, s.links.Load()
 	if l == nil || isFull {
 		return reply, nil
 	}
@@ -148,7 +151,7 @@ func (l *Links) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net
 // carry copies bytes between a stream and a connection until one of them ends, or the tunnel is silent or no longer
 // permitted. Its goroutines end when the caller has ended both.
 func carry(stream tunnelStream, conn net.Conn, isPermitted func() bool) error {
-	var hasSent atomic.Bool
+	var hasSent, isSending atomic.Bool
 	ended := make(chan struct{}, 2)
 	go func() {
 		copyFromStream(conn, stream.Recv)
@@ -157,6 +160,8 @@ func carry(stream tunnelStream, conn net.Conn, isPermitted func() bool) error {
 	go func() {
 		copyToStream(conn, func(data []byte) error {
 			hasSent.Store(true)
+			isSending.Store(true) // waiting for a narrow link to the caller isn't silence
+			defer isSending.Store(false)
 			return stream.Send(&linkpb.TunnelReply{Data: data})
 		})
 		ended <- struct{}{}
@@ -170,7 +175,7 @@ func carry(stream tunnelStream, conn net.Conn, isPermitted func() bool) error {
 		switch {
 		case !isPermitted():
 			return status.Error(codes.PermissionDenied, "the configuration no longer allows this tunnel")
-		case hasSent.Swap(false):
+		case hasSent.Swap(false) || isSending.Load():
 			sentAt = time.Now()
 		case time.Since(sentAt) >= maxTunnelSilence:
 			return status.Errorf(codes.DeadlineExceeded, "no data received for %s", maxTunnelSilence)

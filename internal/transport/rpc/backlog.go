@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // On a narrow link, the calls of a connection queue behind each other's messages, in gRPC, the kernel and proxies. A
@@ -18,16 +20,23 @@ const (
 	responseTime = 4 * time.Second
 	// maxWritePause is how long a full send buffer may take to accept more of an upload.
 	maxWritePause = 3 * time.Second
+	// maxRetransmission is how long a congested connection may be silent. A full queue drops packets, and delays their
+	// retransmission.
+	maxRetransmission = 4500 * time.Millisecond
+	// minQueueDelay is the time in routers from which a missing heartbeat counts as congestion.
+	minQueueDelay = 150 * time.Millisecond
 	// echoTimeout bounds the number of unanswered echoes.
 	echoTimeout = 5 * time.Minute
 )
 
-// backlog follows the queue of a connection. Only one goroutine may call update.
+// backlog follows the queue of a connection. It is for one goroutine, besides those of its echoes.
 type backlog struct {
-	conn  *grpc.ClientConn
-	calls *observedCalls
+	client *grpc.ClientConn
+	conn   *monitoredConn
 
 	updatedAt   time.Time
+	receivedAt  time.Time // the latest update that has seen a sign of life
+	congestedAt time.Time
 	sentLargeAt time.Time // the latest update that has seen a large message leave
 	echoedAt    time.Time // when the latest echo was sent
 
@@ -35,14 +44,39 @@ type backlog struct {
 	caughtUpTo time.Time // when the latest echo that is back was sent
 }
 
-// update takes the traffic of one interval. While a transfer is under way, it reports the progress of the calls. It
-// returns whether the queue is moving, but takes longer than the interval.
-func (b *backlog) update(ctx context.Context, t traffic) (isCongested bool) {
-	previous, now := b.updatedAt, time.Now()
-	b.updatedAt = now
+// update takes the traffic of one interval. It returns whether the server has shown a sign of life, and whether data
+// has to wait on the way.
+func (b *backlog) update(ctx context.Context) (isAlive, isCongested bool) {
+	t, now := b.conn.takeTraffic(), time.Now()
 	if t.hasSentLarge {
 		b.sentLargeAt = now
 	}
+	hasHeartbeats := b.conn.hasHeartbeats.Load()
+	if !hasHeartbeats && now.Sub(b.sentLargeAt) < maxWritePause {
+		t.hasReceived = true // the network accepts an upload, behind which the request for heartbeats has to wait
+	}
+	isCongested = b.reportProgress(ctx, t, now)
+	if t.hasReceived {
+		b.receivedAt = now
+	} else if hasHeartbeats && transport.QueueDelay(b.conn.Conn) >= minQueueDelay {
+		isCongested = true // perhaps by other connections
+	}
+	if isCongested {
+		b.congestedAt = now
+	}
+	b.updatedAt = now
+	return t.hasReceived, isCongested
+}
+
+// mayBeRetransmitting reports whether a full queue could explain the connection's silence so far.
+func (b *backlog) mayBeRetransmitting() bool {
+	isBusy := time.Since(b.congestedAt) < 2*maxRetransmission || b.conn.isInsideMessage.Load()
+	return isBusy && time.Since(b.receivedAt) < maxRetransmission
+}
+
+// reportProgress reports the progress of the calls while a transfer is under way. It returns whether the queue is
+// moving, but takes longer than an interval.
+func (b *backlog) reportProgress(ctx context.Context, t traffic, now time.Time) (isCongested bool) {
 	b.mu.Lock()
 	caughtUpTo := b.caughtUpTo
 	b.mu.Unlock()
@@ -53,22 +87,19 @@ func (b *backlog) update(ctx context.Context, t traffic) (isCongested bool) {
 	}
 	isCongested = b.echoedAt.After(caughtUpTo)
 	if isCongested {
-		b.calls.reportMovedSince(caughtUpTo.Add(-responseTime))
+		b.conn.calls.reportMovedSince(caughtUpTo.Add(-responseTime))
 	} else {
-		b.calls.reportMovedSince(previous)
+		b.conn.calls.reportMovedSince(b.updatedAt)
 	}
 	b.echoedAt = now
 	go b.echo(ctx, now)
 	return isCongested
 }
 
-// isUploading reports whether the network has just accepted a part of a large message.
-func (b *backlog) isUploading() bool { return time.Since(b.sentLargeAt) < maxWritePause }
-
 func (b *backlog) echo(ctx context.Context, sentAt time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, echoTimeout)
 	defer cancel()
-	if !echo(ctx, b.conn) {
+	if !echo(ctx, b.client) {
 		return
 	}
 	b.mu.Lock()

@@ -32,6 +32,7 @@ type certificateCredentials struct {
 
 // ServerHandshake implements credentials.TransportCredentials.
 func (certificateCredentials) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	transport.LimitUnsent(conn, maxUnsent) // gRPC has no other hook for a new connection
 	return conn, caller{credentials.CommonAuthInfo{SecurityLevel: credentials.NoSecurity}, transport.IdentityOf(conn)}, nil
 }
 

@@ -22,9 +22,6 @@ const (
 	// maxQuietBeats replaces maxMissedBeats while a client asks for no heartbeats. It then receives the server's pings,
 	// one in each keepaliveInterval, but only while it sends nothing. So it asks for heartbeats once a ping is overdue.
 	maxQuietBeats = int64(keepaliveInterval/heartbeatInterval) + 1 + maxMissedBeats
-	// maxCongestedBeats replaces maxMissedBeats on a congested connection. A full queue drops packets, and delays their
-	// retransmission.
-	maxCongestedBeats = 9
 	// measureInterval is how often a round trip that adds to maxMissedBeats is measured again.
 	measureInterval = 5 * time.Second
 )
@@ -94,7 +91,7 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 	}
 	w.extraBeats.Store(extraBeats(dialled))
 	go measureRoundTrips(ctx, conn, w)
-	queue := &backlog{conn: conn, calls: w.calls, updatedAt: time.Now()}
+	queue := &backlog{client: conn, conn: w, updatedAt: time.Now()}
 	maxMissed := max(maxMissedBeats, int64(how.silence/heartbeatInterval))
 	stopHeartbeats := startHeartbeats(ctx, conn, w)            // nil while the connection is quiet
 	for left := maxMissed + 1; left+w.extraBeats.Load() > 0; { // the first interval is shorter
@@ -103,15 +100,15 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		case <-w.done:
 			return
 		}
-		latest := w.takeTraffic()
-		if queue.isUploading() && !w.hasHeartbeats.Load() {
-			latest.hasReceived = true // the request for heartbeats has to wait behind the upload
+		hasRead, isCongested := queue.update(ctx)
+		if isCongested && how.pace != nil {
+			how.pace.NoteCongestion()
 		}
-		isCongested := queue.update(ctx, latest)
-		isQuiet, hasRead := how.pace != nil && how.pace.IsQuiet(), latest.hasReceived
+		isQuiet := how.pace != nil && how.pace.IsQuiet()
+		if queue.mayBeRetransmitting() {
+			left = max(left, 2) // for one more interval
+		}
 		switch left--; {
-		case hasRead && isCongested:
-			left = max(maxMissed, maxCongestedBeats)
 		case hasRead && isQuiet:
 			left = maxQuietBeats
 			if stopHeartbeats != nil {

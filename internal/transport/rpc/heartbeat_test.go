@@ -138,8 +138,9 @@ func TestConnectionToleratesTheSilenceItWasDialedWith(t *testing.T) {
 // quiet is a Pace that never asks for heartbeats. It counts the connections that have ended.
 type quiet struct{ ended atomic.Int64 }
 
-func (*quiet) IsQuiet() bool { return true }
-func (q *quiet) Suspect()    { q.ended.Add(1) }
+func (*quiet) IsQuiet() bool   { return true }
+func (*quiet) NoteCongestion() {}
+func (q *quiet) Suspect()      { q.ended.Add(1) }
 
 // A server sends no pings while it receives something, such as signals of typing.
 func TestQuietConnectionStaysUpWhileItOnlySends(t *testing.T) {

@@ -19,6 +19,8 @@ const (
 	streamWindow = 8 << 20
 	connWindow   = 32 << 20
 	maxMessage   = 64 << 20
+	// maxUnsent keeps a backlog in gRPC, where calls take turns, instead of in the kernel, where they can't.
+	maxUnsent = 32 << 10
 	// keepaliveInterval is how long a server waits on a quiet connection before it sends a ping, and keepaliveTimeout
 	// is how long the answer may take. Clients notice a lost connection sooner, see heartbeatService.
 	keepaliveInterval = 2 * time.Second
@@ -57,6 +59,8 @@ type Pace interface {
 	IsQuiet() bool
 	// Suspect is called when the connection has ended.
 	Suspect()
+	// NoteCongestion is called twice a second while calls wait behind the data of others.
+	NoteCongestion()
 }
 
 // DialWithPace is Dial for one of many connections that are mostly idle.
@@ -74,6 +78,7 @@ func dial(network transport.Network, address string, how watch) (conn *grpc.Clie
 			if err != nil {
 				return nil, err
 			}
+			transport.LimitUnsent(client, maxUnsent)
 			w := newMonitoredConn(client, calls)
 			go closeWhenSilent(conn, w, time.Since(start), how)
 			return w, nil

@@ -25,7 +25,8 @@ const (
 
 type ProbeRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the caller's region
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`   // the caller's region
+	Padding       []byte                 `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"` // tests whether the path carries large packets
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -67,9 +68,17 @@ func (x *ProbeRequest) GetRegion() string {
 	return ""
 }
 
+func (x *ProbeRequest) GetPadding() []byte {
+	if x != nil {
+		return x.Padding
+	}
+	return nil
+}
+
 type ProbeReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offers        []*TunnelOffer         `protobuf:"bytes,1,rep,name=offers,proto3" json:"offers,omitempty"`
+	Padding       []byte                 `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"` // as in the request; earlier versions send none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -107,6 +116,13 @@ func (*ProbeReply) Descriptor() ([]byte, []int) {
 func (x *ProbeReply) GetOffers() []*TunnelOffer {
 	if x != nil {
 		return x.Offers
+	}
+	return nil
+}
+
+func (x *ProbeReply) GetPadding() []byte {
+	if x != nil {
+		return x.Padding
 	}
 	return nil
 }
@@ -281,12 +297,14 @@ var File_region_link_linkpb_detour_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_detour_proto_rawDesc = "" +
 	"\n" +
-	"\x1fregion/link/linkpb/detour.proto\x12\x0eparley.link.v1\"&\n" +
+	"\x1fregion/link/linkpb/detour.proto\x12\x0eparley.link.v1\"@\n" +
 	"\fProbeRequest\x12\x16\n" +
-	"\x06region\x18\x01 \x01(\tR\x06region\"A\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x18\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"[\n" +
 	"\n" +
 	"ProbeReply\x123\n" +
-	"\x06offers\x18\x01 \x03(\v2\x1b.parley.link.v1.TunnelOfferR\x06offers\"Q\n" +
+	"\x06offers\x18\x01 \x03(\v2\x1b.parley.link.v1.TunnelOfferR\x06offers\x12\x18\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"Q\n" +
 	"\vTunnelOffer\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12*\n" +
 	"\x11round_trip_micros\x18\x02 \x01(\x03R\x0froundTripMicros\"_\n" +

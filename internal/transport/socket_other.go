@@ -10,3 +10,5 @@ import (
 func readTCPCounters(syscall.RawConn) (tcpCounters, error) {
 	return tcpCounters{}, errors.ErrUnsupported
 }
+
+func limitUnsent(syscall.RawConn, int) {}

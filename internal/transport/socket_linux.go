@@ -1,0 +1,35 @@
+package transport
+
+import (
+	"cmp"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func readTCPCounters(conn syscall.RawConn) (tcpCounters, error) {
+	var (
+		info    *unix.TCPInfo
+		infoErr error
+	)
+	err := conn.Control(func(fd uintptr) {
+		info, infoErr = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
+	})
+	if err := cmp.Or(err, infoErr); err != nil {
+		return tcpCounters{}, err
+	}
+	return tcpCounters{
+		sent:          info.Data_segs_out,
+		retransmitted: info.Total_retrans,
+		bytesAcked:    info.Bytes_acked,
+		outOfOrder:    info.Rcv_ooopack,
+		queueDelay:    time.Duration(info.Rtt-min(info.Min_rtt, info.Rtt)) * time.Microsecond,
+	}, nil
+}
+
+func limitUnsent(conn syscall.RawConn, bytes int) {
+	_ = conn.Control(func(fd uintptr) { // the connection also works without the limit
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes)
+	})
+}

@@ -1,0 +1,75 @@
+package link
+
+import (
+	"context"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
+
+// maxRowsBytes is the size after which a message takes no further row. Each message advances the reader's position,
+// so a backlog arrives steadily on a narrow link, and little is sent twice after an interruption. It also keeps the
+// reader's entries small.
+const maxRowsBytes = 64 << 10
+
+// sendBatch sends a batch that continues the position after, in one or more messages.
+func (s *Service) sendBatch(
+	stream linkpb.Region_ReadServer, q *linkpb.ReadRequest, after uint64, batch commitlog.Batch,
+) (err error) {
+	ctx := stream.Context()
+	for rest := batch.Rows; ; {
+		rows := &linkpb.Rows{Origin: q.GetOrigin(), After: after, Tenure: batch.Tenure}
+		for size := 0; len(rest) > 0 && size < maxRowsBytes; rest = rest[1:] {
+			before := len(rows.Items)
+			if rows.Items, err = s.appendItems(ctx, rows.Items, int(q.GetShard()), rest[0]); err != nil {
+				return toStatus(err)
+			}
+			for _, item := range rows.Items[before:] {
+				size += item.SizeVT()
+			}
+			rows.Upto = rest[0].N
+		}
+		if len(rest) == 0 {
+			rows.Upto = batch.Upto
+		}
+		if rows.Items, err = s.itemsFor(ctx, q, rows.Items); err != nil {
+			return toStatus(err)
+		}
+		if err := stream.Send(rows); err != nil || len(rest) == 0 {
+			return err
+		}
+		after = rows.Upto
+	}
+}
+
+// appendItems appends what another region needs of a row.
+func (s *Service) appendItems(
+	ctx context.Context, items []*logpb.ReplicationItem, shard int, r *state.Row,
+) ([]*logpb.ReplicationItem, error) {
+	switch c := r.Change.(type) {
+	case *state.EventAdded:
+		withContent, err := s.region.History.WithContent(ctx, []*event.Event{c.Event})
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, &logpb.ReplicationItem{
+			Event:        logpb.FromEvent(withContent[0]),
+			Destinations: r.Destinations,
+			Trace:        s.traceOf(shard, c),
+		})
+	case *state.ReadMarksRaised:
+		for _, m := range c.Marks {
+			items = append(items, &logpb.ReplicationItem{ReadMark: m, Destinations: r.Destinations})
+		}
+	case *state.RecordChanged:
+		items = append(items, state.RecordItem(c.Record))
+	case *state.SnapshotSent:
+		items = append(items, &logpb.ReplicationItem{Snapshot: c.Snapshot})
+	case *state.ReconciliationRequested:
+		items = append(items, &logpb.ReplicationItem{Reconcile: true})
+	}
+	return items, nil
+}
