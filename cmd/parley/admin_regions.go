@@ -53,7 +53,7 @@ func regionRow(r admin.RegionSummary) []string {
 		}
 	}
 	for _, l := range s.Links {
-		if l.Why == "" {
+		if !l.IsDown() {
 			working++
 		}
 	}

@@ -43,7 +43,13 @@ type LinkStatus struct {
 	Why         string  `json:"why,omitempty"`      // the reason for missing data
 	// NotProbed says why this region's latest probes of it were skipped.
 	NotProbed string `json:"not_probed,omitempty"`
+
+	Congested         bool `json:"congested,omitempty"`
+	DropsLargePackets bool `json:"drops_large_packets,omitempty"`
 }
+
+// IsDown reports whether the other region can't be read. A congested link works, even while its lag is unknown.
+func (l LinkStatus) IsDown() bool { return l.Why != "" && !l.Congested }
 
 // FailoverStatus is the state of a region whose standby this region is.
 type FailoverStatus struct {
@@ -113,6 +119,7 @@ func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 	all := []LinkStatus{}
 	for _, l := range b.Links.Statuses(ctx) {
 		s := LinkStatus{Region: l.Region, Node: l.Node, URL: l.URL, Via: l.Via}
+		s.Congested, s.DropsLargePackets = l.IsCongested, l.DropsLargePackets
 		s.RoundTripMS = float64(l.RoundTrip.Microseconds()) / 1000
 		if l.Err != nil {
 			s.Why = l.Err.Error()

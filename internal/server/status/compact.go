@@ -44,7 +44,8 @@ type linkGroup []admin.LinkStatus
 // groupLinks returns the rows of the compact layout: links that are down, then detours, then those that are behind.
 func groupLinks(links []admin.LinkStatus) (rows []linkGroup) {
 	rank := func(l admin.LinkStatus) int {
-		return slices.Index([]bool{l.Why != "", l.Via != "", l.LagRows != nil && *l.LagRows > maxUsualLag, true}, true)
+		isLagging := l.Congested || (l.LagRows != nil && *l.LagRows > maxUsualLag)
+		return slices.Index([]bool{l.IsDown(), l.Via != "", isLagging, true}, true)
 	}
 	compare := func(a, b admin.LinkStatus) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a.Via, b.Via)) }
 	for rest := slices.SortedStableFunc(slices.Values(links), compare); len(rest) > 0; {

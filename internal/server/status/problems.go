@@ -202,8 +202,13 @@ func (l *problemList) addLinks(s *admin.Status) {
 	for _, link := range s.Links {
 		if link.Why != "" {
 			l.add(link.Region, "%s", link.Why)
+		} else if link.Congested {
+			l.add(link.Region, "the link is congested, so messages arrive late: if this lasts, add bandwidth")
 		} else if link.NotProbed != "" {
 			l.add(link.Region, "not probed: %s", link.NotProbed)
+		}
+		if link.DropsLargePackets {
+			l.add(link.Region, "the direct link drops large packets: check the MTU of tunnels on the way")
 		}
 		if link.Via != "" {
 			l.add(link.Region, "the direct link is down or slow, so traffic takes a detour via %s: check the network",

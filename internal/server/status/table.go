@@ -178,7 +178,7 @@ func printLinks(w io.Writer, rows []linkGroup) {
 		if first.Via != "" {
 			path = "via " + first.Via
 		}
-		if first.Why != "" {
+		if first.IsDown() {
 			state = "NOT READY"
 		}
 		trip := rangeCell(trips, func(ms uint64) string { return fmt.Sprint(ms, " ms") })

@@ -212,7 +212,7 @@ func (w *World) CheckLinks(ctx context.Context) error {
 			if link.Err != nil {
 				return fmt.Errorf("%s reads %s: %w", r.Name, link.Region, link.Err)
 			}
-			if link.Node == "" || link.Lag > 0 {
+			if link.Node == "" || link.Lag > 0 || link.IsCongested {
 				return fmt.Errorf("%s is %d rows behind %s, or has no response from it", r.Name, link.Lag, link.Region)
 			}
 		}
