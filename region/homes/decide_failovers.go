@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/clock"
@@ -133,7 +134,7 @@ func (fs *Failovers) forgetRemovedRegions(ctx context.Context, known []*logpb.Fa
 type watchedRegion struct {
 	local      *local
 	name       string
-	answeredAt time.Time // when the region last answered
+	answeredAt time.Time // when the region last answered, or a check last waited behind its data
 	askedAt    time.Time // when the latest check began
 	isSilent   bool      // it has not answered that check
 	// remoteRows and localRows are the last rows of both regions' logs at the first answer of the lost region, by
@@ -159,12 +160,17 @@ func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSile
 		return true
 	}
 	timeout := min(max(time.Until(w.answeredAt.Add(maxSilence)), minCheckTimeout), maxCheckTimeout, maxSilence)
+	var queuedAt atomic.Pointer[time.Time] // when the check last waited behind data from the region
+	ctx = progress.WithObserver(ctx, func() { queuedAt.Store(new(time.Now())) })
 	ctx, cancel := progress.WithTimeout(ctx, timeout)
 	defer cancel()
 	w.askedAt = time.Now()
 	at, err := w.local.peers.Positions(ctx, w.name) // needs a leader of each shard there
 	w.isSilent = err != nil
 	if err != nil {
+		if heardAt := queuedAt.Load(); heardAt != nil {
+			w.answeredAt = *heardAt
+		}
 		w.remoteRows, w.localRows = nil, nil
 		return isServing || w.isLost(maxSilence)
 	}
