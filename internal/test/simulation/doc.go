@@ -7,8 +7,8 @@
 // # Promises
 //
 // A scenario has three to five regions with their users, owners and administrators, and requests of every kind that
-// changes state. Between the requests come faults: cut links, isolation in the middle of a request, crashes, wrong
-// clocks, standby takeovers, moves of users, and the loss or rollback of a region's disks. A run checks these
+// changes state. Between the requests come faults: cut and narrow links, isolation in the middle of a request, crashes,
+// wrong clocks, standby takeovers, moves of users, and the loss or rollback of a region's disks. A run checks these
 // promises:
 //
 //   - regions-agree: All users and operators see the same members, settings, history and accounts.

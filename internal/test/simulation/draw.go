@@ -32,6 +32,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 		}
 		d.drawEpisode(most)
 	}
+	d.drawNarrowLinks(seed)
 	d.drawJourney(seed)
 	return d.s
 }

@@ -17,6 +17,7 @@ type faults struct {
 	clocks        map[*worldtest.Node]time.Duration // how far each is ahead
 	backups       map[string]backup                 // the latest of each region
 	snapshots     map[string]snapshot               // likewise
+	isNarrow      bool                              // some links are
 	held          map[string]bool                   // the regions whose failover an operator has touched
 	evacuated     map[string]bool                   // those that may send their new users elsewhere
 	interruption  *interruption                     // for the next step; may be nil
@@ -71,6 +72,7 @@ var faultVerbs = []verb{
 		}
 		return nil
 	}},
+	{"narrow", topicBandwidth, 0, byNobody, args(argRegion, argKbit), narrow},
 	{"stop", topicRestarts, 1, byNobody, args(argRegion), func(c *call) error {
 		c.world.Region(c.arg(0)).Stop()
 		return nil
@@ -177,8 +179,10 @@ func (r *run) correctClocks(region *worldtest.Region) {
 
 // repair heals the network, corrects the clocks, and starts all nodes with their database.
 func (r *run) repair() {
+	r.checkNarrowLinks()
 	r.world.Heal()
 	clear(r.faults.cuts)
+	r.faults.isNarrow = false
 	for _, region := range r.world.Regions {
 		r.correctClocks(region)
 		if region.Configure != nil {
@@ -219,10 +223,15 @@ func (r *run) isWhole(region *worldtest.Region) bool {
 
 var errFaulty = errors.New("a fault is still there")
 
+// hasOutage reports whether a link is cut or about to be, or a region isn't whole.
+func (r *run) hasOutage() bool {
+	isBroken := func(region *worldtest.Region) bool { return !r.isWhole(region) }
+	return len(r.faults.cuts) > 0 || r.faults.interruption != nil || slices.ContainsFunc(r.world.Regions, isBroken)
+}
+
 // settle waits until all regions have everything. That is impossible during a fault.
 func (r *run) settle() error {
-	isBroken := func(region *worldtest.Region) bool { return !r.isWhole(region) }
-	if len(r.faults.cuts) > 0 || r.faults.interruption != nil || slices.ContainsFunc(r.world.Regions, isBroken) {
+	if r.hasOutage() || r.faults.isNarrow {
 		return errFaulty
 	}
 	if err := worldtest.Poll(r.t.Context(), r.checkQuiet); err != nil {

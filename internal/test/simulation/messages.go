@@ -111,6 +111,9 @@ func (p *post) root() event.ID {
 func (c *call) message(conv string) wire.Send {
 	name := c.arg(len(c.step.Args) - 1)
 	c.content = fmt.Sprintf("%s %s in %s.", searchWord, name, conv)
+	if c.faults.isNarrow { // so that a few messages fill the links
+		return wire.Send{Key: name, Text: c.content + strings.Repeat(".", event.MaxText-len(c.content))}
+	}
 	return wire.Send{Key: name, Text: c.content}
 }
 

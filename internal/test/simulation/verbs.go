@@ -37,10 +37,11 @@ const (
 	topicNames      topic = "names"
 	topicTravel     topic = "travel" // see drawJourney
 
-	topicNetwork  topic = "network"
-	topicRestarts topic = "restarts"
-	topicClocks   topic = "clocks"
-	topicRecovery topic = "recovery"
+	topicNetwork   topic = "network"
+	topicRestarts  topic = "restarts"
+	topicClocks    topic = "clocks"
+	topicRecovery  topic = "recovery"
+	topicBandwidth topic = "bandwidth" // see drawNarrowLinks
 )
 
 // verbs has all verbs.
@@ -138,6 +139,7 @@ const (
 	argWait          argument = "DURATION"
 	argMoment        argument = "short DURATION" // a few times the delay between regions
 	argClockStep     argument = "signed DURATION"
+	argKbit          argument = "24|64|256"
 	argRole          argument = "owner|member"
 	argOnOff         argument = "on|off"
 	argRecovery      argument = "with-backup|without-backup|without-database"
