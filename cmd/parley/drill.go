@@ -51,6 +51,7 @@ Faults, most of which last for --outage:
   cut            two regions cannot reach each other, so a third must relay
   one-way        the same, in one direction only
   slow, flap     a link has a delay of 1 s each way, or fails every other second
+  narrow         a link carries only 32 kbit/s
   isolate        a region cannot reach any other
 
 Faults marked * require root on Linux, ip and nft; power also requires loop devices and mkfs.ext4.

@@ -127,6 +127,7 @@ var faults = []fault{
 		retry.Sleep(ctx, w.outage)
 		return w.wan.Reset(a, b)
 	})},
+	{name: "narrow", needs: twoRegions, choose: anyLink, cause: onLink(narrowLink)},
 	{name: "flap", needs: twoRegions, choose: anyLink, cause: onLink(func(ctx context.Context, w *world, a, b string) error {
 		for end := time.Now().Add(w.outage); time.Now().Before(end) && ctx.Err() == nil; {
 			if err := w.wan.Cut(a, b); err != nil {
@@ -157,6 +158,15 @@ var faults = []fault{
 		retry.Sleep(ctx, w.outage)
 		return each(w.wan.Reset)
 	})},
+}
+
+// narrowLink leaves a link less bandwidth than the users' messages need.
+func narrowLink(ctx context.Context, w *world, a, b string) error {
+	if err := w.wan.SetBandwidth(a, b, 32*wan.Kbit); err != nil {
+		return err
+	}
+	retry.Sleep(ctx, w.outage)
+	return w.wan.Reset(a, b)
 }
 
 func namesOf(faults []fault) []string {

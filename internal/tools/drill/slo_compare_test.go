@@ -59,7 +59,7 @@ var incidentKinds = map[string]string{
 	"database": slo.KindDatabase, "restart": slo.KindDrain, "voters": slo.KindDrain,
 	"majority": slo.KindOutage, "region": slo.KindOutage, "power": slo.KindOutage,
 	"cut": slo.KindLinkDown, "one-way": slo.KindLinkDown, "isolate": slo.KindLinkDown,
-	"slow": slo.KindLinkSlow, "flap": slo.KindLinkFlapping,
+	"slow": slo.KindLinkSlow, "narrow": slo.KindLinkSlow, "flap": slo.KindLinkFlapping,
 }
 
 // comparison is a recording, and what its report claims.
