@@ -175,6 +175,10 @@ SAVE   ?=
 check-reports: ## compare SLO reports with what clients see during each fault of the drill (15 minutes, as root on Linux)
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
+.PHONY: check-narrow
+check-narrow: ## replicate over links that the kernel narrows, or that drop large packets (6 minutes, as root on Linux)
+	$(SLOW) check-narrow -timeout 20m
+
 # The commits that count as released: everything written for them, and by them, keeps working.
 RELEASED := 4fd94ec 824251b0 9ac2b742 d6bc2d4f
 # The version of the log's entries that each of them writes.

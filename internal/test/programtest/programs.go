@@ -74,9 +74,9 @@ var Programs = []Program{
 	{Name: "amqp-consume", Debian: "amqp-tools", Only: "check-export"},
 	{Name: "rabbitmq-server", Debian: "rabbitmq-server", Only: "check-export"},
 
-	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-package check-reports"},
+	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-narrow check-package check-reports"},
 	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports"},
-	{Name: "nft", Debian: "nftables", Only: "check-reports"},
+	{Name: "nft", Debian: "nftables", Only: "check-narrow check-reports"},
 	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-pages check-slo"},
 	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws"},
 	{Name: "strace", Debian: "strace", Only: "check-incidents"},
