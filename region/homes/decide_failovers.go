@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -61,9 +62,13 @@ func (fs *Failovers) Decide(
 		return
 	}
 	leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
-		watched, checkedAt := make(map[string]*watchedRegion), time.Time{}
-		for wait := time.Duration(0); retry.Sleep(ctx, wait); {
-			wait = clock.UntilTick(failoverInterval)
+		var (
+			watched   sync.Map // the names of the regions for which decideFor runs
+			watching  sync.WaitGroup
+			checkedAt time.Time
+		)
+		defer watching.Wait()
+		for wait := time.Duration(0); retry.Sleep(ctx, wait); wait = clock.UntilTick(failoverInterval) {
 			known, err := fs.shards[0].Failovers(ctx)
 			if err != nil {
 				continue
@@ -74,31 +79,59 @@ func (fs *Failovers) Decide(
 				checkedAt = time.Now()
 			}
 			for _, f := range known {
-				w := watched[f.GetRegion()]
-				if w == nil {
-					w = newWatchedRegion(fs.local, f.GetRegion())
-					watched[f.GetRegion()] = w
-				}
-				active := w.shouldServe(ctx, f.GetActive(), maxSilence)
-				if !active {
-					wait = min(wait, w.nextCheck(maxSilence))
-				}
-				if f.GetHeld() || active == f.GetActive() {
-					continue
-				}
-				if err := fs.recordFailover(ctx, &logpb.Failover{Region: w.name, Active: active}); err != nil {
-					log.Warn("cannot record a failover: retrying", "region", w.name, "err", err)
-					continue
-				}
-				if active {
-					log.Warn("a region is unreachable: serving its users as their standby",
-						"region", w.name, "after", maxSilence)
-				} else {
-					log.Info("a region is back and has caught up: returning its users to it", "region", w.name)
+				if _, isWatched := watched.LoadOrStore(f.GetRegion(), nil); !isWatched {
+					watching.Go(func() { // so that a narrow link to one region delays no takeover of another
+						defer watched.Delete(f.GetRegion())
+						fs.decideFor(ctx, f.GetRegion(), maxSilence, log)
+					})
 				}
 			}
 		}
 	})
+}
+
+// decideFor is Decide for one region. It returns when ctx is done, or this region is no longer that one's standby.
+func (fs *Failovers) decideFor(ctx context.Context, name string, maxSilence time.Duration, log *slog.Logger) {
+	w := newWatchedRegion(fs.local, name)
+	for wait := time.Duration(0); retry.Sleep(ctx, wait); {
+		wait = clock.UntilTick(failoverInterval)
+		f, err := fs.decisionFor(ctx, name)
+		if err != nil {
+			continue
+		}
+		if f == nil {
+			return
+		}
+		active := w.shouldServe(ctx, f.GetActive(), maxSilence)
+		if !active {
+			wait = min(wait, w.nextCheck(maxSilence))
+		}
+		if f.GetHeld() || active == f.GetActive() {
+			continue
+		}
+		if latest, _ := fs.decisionFor(ctx, name); latest == nil || latest.GetHeld() {
+			continue // it has changed during the check
+		}
+		switch err := fs.recordFailover(ctx, &logpb.Failover{Region: name, Active: active}); {
+		case err != nil:
+			log.Warn("cannot record a failover: retrying", "region", name, "err", err)
+		case active:
+			log.Warn("a region is unreachable: serving its users as their standby", "region", name, "after", maxSilence)
+		default:
+			log.Info("a region is back and has caught up: returning its users to it", "region", name)
+		}
+	}
+}
+
+// decisionFor returns the recorded decision for a region, or nil.
+func (fs *Failovers) decisionFor(ctx context.Context, name string) (*logpb.Failover, error) {
+	known, err := fs.shards[0].Failovers(ctx)
+	for _, f := range known {
+		if f.GetRegion() == name {
+			return f, err
+		}
+	}
+	return nil, err
 }
 
 // updateStandbys records the regions whose standby this region has become, and removes those that have another one now.
@@ -168,7 +201,7 @@ func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSile
 	at, err := w.local.peers.Positions(ctx, w.name) // needs a leader of each shard there
 	w.isSilent = err != nil
 	if err != nil {
-		if heardAt := queuedAt.Load(); heardAt != nil {
+		if heardAt := queuedAt.Load(); heardAt != nil && w.hasLinkPausedAt(*heardAt) {
 			w.answeredAt = *heardAt
 		}
 		w.remoteRows, w.localRows = nil, nil
@@ -176,6 +209,12 @@ func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSile
 	}
 	w.answeredAt = time.Now()
 	return isServing && !w.hasCaughtUp(ctx, at)
+}
+
+// hasLinkPausedAt reports whether a check has failed because the data ahead of it stopped at a time. If the region has
+// refused the check, or has answered something else since, it is the region's commit log that doesn't respond.
+func (w *watchedRegion) hasLinkPausedAt(heardAt time.Time) bool {
+	return time.Since(heardAt) >= minCheckTimeout/2 && !w.local.peers.Info(w.name).AnsweredAt.After(heardAt)
 }
 
 // isLost reports whether the region, which has not answered the latest check, has been silent for maxSilence, and that
