@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"encoding/binary"
 	"iter"
 	"net"
 	"sync/atomic"
@@ -16,6 +17,16 @@ func Arrivals(conn net.Conn) (sum uint64) {
 		}
 	}
 	return sum + uint64(countersOf(conn).outOfOrder)
+}
+
+// IsInsideRecord reports whether a dialed connection has received only a part of its latest TLS record.
+func IsInsideRecord(conn net.Conn) bool {
+	for layer := range layersOf(conn) {
+		if counter, ok := layer.(*arrivalCounter); ok {
+			return counter.isInsideRecord.Load()
+		}
+	}
+	return false
 }
 
 // layersOf yields a connection, and those that it wraps.
@@ -35,7 +46,12 @@ func layersOf(conn net.Conn) iter.Seq[net.Conn] {
 type arrivalCounter struct {
 	net.Conn
 
-	reads atomic.Uint64
+	reads          atomic.Uint64
+	isInsideRecord atomic.Bool
+
+	// Only for Read.
+	header []byte // the beginning of the next record's header
+	left   int    // how many bytes of the current record are still to come
 }
 
 // Read implements net.Conn.
@@ -43,8 +59,24 @@ func (c *arrivalCounter) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 {
 		c.reads.Add(1)
+		c.scan(p[:n])
 	}
 	return n, err
+}
+
+// scan follows the boundaries of TLS records. Each header ends with the record's length.
+func (c *arrivalCounter) scan(data []byte) {
+	const headerBytes = 5
+	for len(data) > c.left {
+		c.header = append(c.header, data[c.left])
+		data, c.left = data[c.left+1:], 0
+		if len(c.header) == headerBytes {
+			c.left = int(binary.BigEndian.Uint16(c.header[headerBytes-2:]))
+			c.header = c.header[:0]
+		}
+	}
+	c.left -= len(data)
+	c.isInsideRecord.Store(c.left > 0 || len(c.header) > 0)
 }
 
 // Arrivals returns the number of reads that have returned data.

@@ -99,7 +99,7 @@ func (c *monitoredConn) takeTraffic() traffic {
 	t := traffic{hasSentLarge: c.hasSentLarge.Swap(false)}
 	arrivals := transport.Arrivals(c.Conn)
 	if c.hasRead.Swap(false) {
-		t.hasReceived, t.isReceiving = true, c.isInsideMessage.Load()
+		t.hasReceived, t.isReceiving = true, c.isInsideMessage.Load() || transport.IsInsideRecord(c.Conn)
 	} else if arrivals != c.arrivals {
 		t.hasReceived, t.isReceiving = true, true
 	}

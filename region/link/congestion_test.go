@@ -1,0 +1,39 @@
+package link
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/progress"
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
+
+// TLS hides both that a large record is arriving, and that more small ones are queued.
+func TestARequestWaitsBehindTLSRecordsOfAnySize(t *testing.T) {
+	for _, size := range []int{1000, 200_000} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			w := startDetourWorld(t, us, eu)
+			p := w.nodes[us].allPeers()[eu]
+			stream, err := p.client.Travel(t.Context())
+			require.NoError(t, err)
+			require.NoError(t, stream.Send(&linkpb.RelayedFrames{EntryPoint: &linkpb.EntryPoint{}}))
+			for range 200_000 / size {
+				require.NoError(t, stream.Send(&linkpb.RelayedFrames{Frames: [][]byte{make([]byte, size)}}))
+				time.Sleep(100 * time.Microsecond) // virtual time; each is echoed in a record of its own
+			}
+			require.NoError(t, w.SetBandwidth(us, eu, 32*wan.Kbit)) // only the echoes have yet to leave
+			time.Sleep(time.Second)                                 // virtual time
+
+			ctx, cancel := progress.WithTimeout(t.Context(), 2*time.Second)
+			defer cancel()
+			start := time.Now()
+			_, err = p.greet(ctx)
+			require.NoError(t, err, "behind frames of %d bytes", size)
+			require.Greater(t, time.Since(start), 30*time.Second)
+		})
+	}
+}
