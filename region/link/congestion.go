@@ -5,6 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc/connectivity"
+
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/link/linkpb"
@@ -28,10 +30,16 @@ var errLagUnknown = errors.New("the link is congested, and its lag has not been 
 type congestion struct {
 	noted chan struct{} // wakes watchLag; has room for one signal
 
-	mu        sync.Mutex
-	notedAt   time.Time
-	positions *linkpb.GreetReply // the latest response during this congestion, or nil
-	roundTrip time.Duration      // of that response
+	mu      sync.Mutex
+	notedAt time.Time
+	sample  lagSample // the latest one during this congestion
+}
+
+// lagSample is the result of a request for a region's positions.
+type lagSample struct {
+	positions *linkpb.GreetReply
+	roundTrip time.Duration
+	err       error
 }
 
 // NoteCongestion implements rpc.Pace.
@@ -39,7 +47,7 @@ func (c *congestion) NoteCongestion() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Since(c.notedAt) > lagMemory {
-		c.positions, c.roundTrip = nil, 0
+		c.sample = lagSample{err: errLagUnknown}
 	}
 	c.notedAt = time.Now()
 	select {
@@ -56,16 +64,16 @@ func (c *congestion) wasCongestedWithin(period time.Duration) bool {
 	return time.Since(c.notedAt) <= period
 }
 
-func (c *congestion) setPositions(positions *linkpb.GreetReply, roundTrip time.Duration) {
+func (c *congestion) setSample(sample lagSample) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.positions, c.roundTrip = positions, roundTrip
+	c.sample = sample
 }
 
-func (c *congestion) latestPositions() (_ *linkpb.GreetReply, roundTrip time.Duration) {
+func (c *congestion) latestSample() lagSample {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.positions, c.roundTrip
+	return c.sample
 }
 
 // watchLag asks for the region's positions while the link is congested.
@@ -76,11 +84,21 @@ func (p *peer) watchLag() {
 		case <-p.ctx.Done():
 			return
 		}
-		ctx, cancel := progress.WithTimeout(p.ctx, askTimeout)
-		start := time.Now()
-		positions, _ := p.requestPositions(ctx) // nil makes the lag unknown
-		cancel()
-		p.conn.pace.setPositions(positions, time.Since(start))
+		p.conn.pace.setSample(p.sampleLag())
 		retry.Sleep(p.ctx, lagInterval)
 	}
+}
+
+func (p *peer) sampleLag() lagSample {
+	ctx, cancel := progress.WithTimeout(p.ctx, askTimeout)
+	defer cancel()
+	start, route := time.Now(), p.conn.route()
+	positions, err := p.requestPositions(ctx)
+	switch {
+	case err == nil:
+		return lagSample{positions: positions, roundTrip: time.Since(start)}
+	case route != p.conn.route() || route.conn.GetState() != connectivity.Ready:
+		return lagSample{err: errLagUnknown}
+	}
+	return lagSample{err: plainError(err, noRemoteLeader)}
 }

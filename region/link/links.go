@@ -436,7 +436,7 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 	ctx, stop := progress.WithTimeout(ctx, pageTimeout)
 	defer stop()
 	if len(q.AskedRegions) > 1 {
-		q.Bytes = min(q.Bytes, maxForwardedBytes)
+		q.Bytes = min(cmp.Or(q.Bytes, maxForwardedBytes), maxForwardedBytes)
 	}
 	request := &linkpb.PageRequest{
 		Conv: conv[:], Forward: q.Forward, After: logpb.FromCursor(q.After), Upto: logpb.FromCursor(q.Upto), Bounded: q.Upto != nil,

@@ -18,7 +18,7 @@ const (
 	// packetTestPause is the minimum time between two tests of a link.
 	packetTestPause = 5 * time.Second
 	// packetPatience is how long a test waits for a connection, and for the bytes of a padded probe.
-	packetPatience = 3 * time.Second
+	packetPatience = 5 * time.Second
 	// maxPacketTests is how many tests a node runs at a time, for the same reason as maxSearches.
 	maxPacketTests = 2
 )
@@ -51,7 +51,12 @@ func (r *router) watchPacketSize(ctx context.Context) {
 				return
 			}
 		}
-		switch verdict := r.testPacketSize(ctx); {
+		r.isTestingPackets.Store(true)
+		verdict := r.testPacketSize(ctx)
+		if verdict == packetsDropped && !wasDropping {
+			verdict = r.testPacketSize(ctx) // a single connection may fail for other reasons
+		}
+		switch {
 		case verdict == packetsDropped && !wasDropping:
 			r.direct.dropsLargePackets.Store(true)
 			r.pace.Suspect()
@@ -61,6 +66,7 @@ func (r *router) watchPacketSize(ctx context.Context) {
 			r.direct.dropsLargePackets.Store(false)
 			r.log.Info("link carries large packets again")
 		}
+		r.isTestingPackets.Store(false)
 	}
 }
 

@@ -198,9 +198,9 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	q.Region, _ = p.ownRegion()
 	reply, err := p.client.Greet(ctx, q)
 	if err != nil {
-		isCongested := p.conn.pace.isCongested() // then the caller had too little time, and the region isn't silent
+		wasImpatient := ctx.Err() != nil && p.conn.pace.isCongested() // then the region isn't silent
 		p.mu.Lock()
-		if p.info.SilentSince.IsZero() && !isCongested {
+		if p.info.SilentSince.IsZero() && !wasImpatient {
 			p.info.SilentSince = silentSince
 		}
 		p.mu.Unlock()

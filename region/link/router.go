@@ -53,6 +53,8 @@ type router struct {
 	tried     triedDetours
 	isWatched atomic.Bool // watchQuality needs probes, even if no detour is possible
 	running   sync.WaitGroup
+	// isTestingPackets keeps traffic from returning to a direct link whose verdict is still open.
+	isTestingPackets atomic.Bool
 
 	// Only for the goroutine of run.
 	hold       time.Duration // see minHold
@@ -161,7 +163,7 @@ func (r *router) hasDirectRecovered(detour pathHealth) bool {
 	if r.goodSince.IsZero() {
 		r.goodSince = time.Now()
 	}
-	return time.Since(r.goodSince) >= r.hold
+	return time.Since(r.goodSince) >= r.hold && !r.isTestingPackets.Load()
 }
 
 // replaceBroken looks for a path that answers. Without one the direct link remains, on which calls fail.
@@ -236,6 +238,9 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 	for _, d := range detours {
 		add(d.newPath(r.to, len(addresses), r.pace))
 		timeout = max(timeout, minSearchTime+searchRoundTrips*d.roundTrip)
+	}
+	if len(detours) > 0 && r.tried.hasAll(detours) {
+		timeout *= 3 // the handshakes may need longer on a narrow link
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -72,20 +72,27 @@ func (p *peer) checkVersion(ctx context.Context, version uint32) error {
 	return nil
 }
 
-const noAnswer = "no node is responding"
+const (
+	noAnswer       = "no node is responding"
+	noRemoteLeader = "the remote commit log has no leader"
+)
 
 func (l *Links) status(ctx context.Context, p *peer) Status {
 	s := l.measure(ctx, p)
-	isLate := s.Err != nil && ctx.Err() != nil && !p.conn.isUnreachable()
+	isLate := s.Err != nil && !s.IsCongested && ctx.Err() != nil && !p.conn.isUnreachable()
 	if isLate && p.conn.pace.wasCongestedWithin(lagMemory) {
-		p.recallStatus(&s)
-		s.Err = errLagUnknown
+		_, err := p.recallStatus(&s)
+		s.Err = cmp.Or(err, errLagUnknown)
+	}
+	if s.Err != nil && !errors.Is(s.Err, errLagUnknown) {
+		s.IsCongested = false // that isn't what is wrong
 	}
 	return s
 }
 
 func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
-	s.Via, s.DropsLargePackets = p.conn.route().via, p.conn.direct.dropsLargePackets.Load()
+	s.Via = p.conn.route().via
+	s.DropsLargePackets = p.conn.direct.dropsLargePackets.Load() && !p.conn.direct.addresses.isUnreachable()
 	p.mu.Lock()
 	s.Region, s.URL, s.Err = p.name, p.url, p.refusal
 	p.mu.Unlock()
@@ -94,12 +101,11 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 	}
 	var reply *linkpb.GreetReply
 	if p.conn.pace.isCongested() {
-		reply = p.recallStatus(&s)
+		reply, s.Err = p.recallStatus(&s)
 	} else {
 		reply, s.Err = p.askForStatus(ctx, &s)
 	}
-	if reply == nil {
-		s.Err = cmp.Or(s.Err, errLagUnknown)
+	if s.Err != nil {
 		return s
 	}
 	shards := l.region.Shards()
@@ -145,18 +151,18 @@ func (p *peer) askForStatus(ctx context.Context, s *Status) (*linkpb.GreetReply,
 	}
 	s.Node, s.RoundTrip = reply.GetNode(), roundTrip
 	if positionsErr != nil {
-		return nil, cmp.Or(p.rollbackError(ctx), plainError(positionsErr, "the remote commit log has no leader"))
+		return nil, cmp.Or(p.rollbackError(ctx), plainError(positionsErr, noRemoteLeader))
 	}
 	return positions, nil
 }
 
-// recallStatus is askForStatus for a congested link. It sends no request, and may return nil.
-func (p *peer) recallStatus(s *Status) *linkpb.GreetReply {
-	positions, roundTrip := p.conn.pace.latestPositions()
+// recallStatus is askForStatus for a congested link. It sends no request.
+func (p *peer) recallStatus(s *Status) (*linkpb.GreetReply, error) {
+	sample := p.conn.pace.latestSample()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	s.IsCongested, s.Node, s.RoundTrip = true, p.node, max(roundTrip, p.roundTrip)
-	return positions
+	s.IsCongested, s.Node, s.RoundTrip = true, p.node, max(sample.roundTrip, p.roundTrip)
+	return sample.positions, sample.err
 }
 
 // plainError replaces ErrUnavailable with a description of what is unavailable.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -50,7 +51,7 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 		return nil, refusal(state.NotFound, "Message %s doesn't exist in this conversation.", f.Root)
 	}
 	if views[0].GetFirst() == nil {
-		ctx, cancel := context.WithTimeout(ctx, olderThreadTimeout)
+		ctx, cancel := progress.WithTimeout(ctx, olderThreadTimeout)
 		defer cancel()
 		q := history.Query{Thread: f.Root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
 		if page, err := s.Region.History.Page(ctx, f.Conv, q); err == nil && len(page.Threads) > 0 {
