@@ -137,7 +137,7 @@ func (n *Node) create(ctx context.Context) error {
 	dev.Listeners.Admin, errs[1] = n.host.Listen(ctx, cfg.Admin.Listen)
 	dev.Listeners.Peer, errs[2] = n.host.Listen(ctx, cfg.Peer.Listen)
 	if cfg.Gossip.Enabled() {
-		dev.Gossip, errs[3] = w.packets.listen(ctx, n.host, cfg.Gossip.Listen)
+		dev.Gossip, errs[3] = w.packets.Listen(ctx, n.host, cfg.Gossip.Listen, n.host.reaches)
 	}
 	if err := errors.Join(errs[:]...); err != nil {
 		return fmt.Errorf("listen: %w", err)

@@ -68,7 +68,7 @@ type World struct {
 	cfg     Config
 	dir     string
 	network transport.Network // below the WAN
-	packets *packets
+	packets *transporttest.Gossip
 	users   []*User
 }
 
@@ -108,7 +108,7 @@ func New(t testing.TB, cfg Config) *World {
 		cfg:     cfg,
 		dir:     t.TempDir(),
 		network: transporttest.NewMemory(),
-		packets: newPackets(),
+		packets: transporttest.NewGossip(),
 	}
 	w.WAN = wan.New(w.network, delays, wan.Config{Logger: cfg.Logger})
 	w.HTTP = &http.Client{Transport: &http.Transport{DialContext: w.Dial, DisableKeepAlives: true}}

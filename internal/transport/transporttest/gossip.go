@@ -1,4 +1,4 @@
-package worldtest
+package transporttest
 
 import (
 	"bytes"
@@ -9,23 +9,27 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // packetBuffer is how many packets wait at a port. Like UDP, it drops further ones.
 const packetBuffer = 256
 
-// packets carries the gossip packets of a World. memberlist's own mock is not safe for nodes that come and go.
-type packets struct {
+// Gossip carries gossip packets in memory. memberlist's own mock is not safe for nodes that come and go.
+type Gossip struct {
 	mu    sync.Mutex
 	ports map[string]*gossipTransport // by address
 }
 
-func newPackets() *packets { return &packets{ports: make(map[string]*gossipTransport)} }
+// NewGossip returns a Gossip without ports.
+func NewGossip() *Gossip { return &Gossip{ports: make(map[string]*gossipTransport)} }
 
-// gossipTransport is the gossip port of a node. Its streams are connections of the node's host.
+// gossipTransport is the gossip port of a node. Its streams are connections of the node's network.
 type gossipTransport struct {
-	all      *packets
-	host     *host
+	all      *Gossip
+	network  transport.Network
+	reaches  func(address string) bool
 	address  *net.UDPAddr
 	listener net.Listener
 	packets  chan *memberlist.Packet
@@ -33,15 +37,18 @@ type gossipTransport struct {
 	closed   chan struct{}
 }
 
-// listen opens a gossip port. Its Shutdown method closes it.
-func (p *packets) listen(ctx context.Context, h *host, address string) (*gossipTransport, error) {
-	listener, err := h.Listen(ctx, address)
+// Listen opens a gossip port, whose packets go only to the addresses that it reaches. Its Shutdown method closes it.
+func (p *Gossip) Listen(
+	ctx context.Context, network transport.Network, address string, reaches func(address string) bool,
+) (memberlist.Transport, error) {
+	listener, err := network.Listen(ctx, address)
 	if err != nil {
 		return nil, err
 	}
 	g := &gossipTransport{
 		all:      p,
-		host:     h,
+		network:  network,
+		reaches:  reaches,
 		address:  net.UDPAddrFromAddrPort(netip.MustParseAddrPort(address)),
 		listener: listener,
 		packets:  make(chan *memberlist.Packet, packetBuffer),
@@ -80,7 +87,7 @@ func (g *gossipTransport) WriteTo(packet []byte, address string) (time.Time, err
 	to := g.all.ports[address]
 	g.all.mu.Unlock()
 	now := time.Now()
-	if to != nil && g.host.reaches(address) {
+	if to != nil && g.reaches(address) {
 		select {
 		case to.packets <- &memberlist.Packet{Buf: bytes.Clone(packet), From: g.address, Timestamp: now}:
 		default:
@@ -96,7 +103,7 @@ func (g *gossipTransport) PacketCh() <-chan *memberlist.Packet { return g.packet
 func (g *gossipTransport) DialTimeout(address string, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	return g.host.Dial(ctx, address)
+	return g.network.Dial(ctx, address)
 }
 
 // StreamCh implements memberlist.Transport.
