@@ -47,6 +47,8 @@ func (s *Shard) truncateBySize(trailingEntries uint64) {
 		failures.Record(err, "bytes", written)
 		if err == nil {
 			s.store.written.Add(unapplied - written)
+		}
+		if err == nil && unapplied < s.store.maxWritten { // otherwise another snapshot wouldn't help yet
 			delays.Reset()
 			continue
 		}
