@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -21,7 +22,7 @@ import (
 // the response. Batches are numbered, so the reader applies them in the order of the feed, whichever way they came.
 
 const (
-	// attachTimeout bounds a call of Attach.
+	// attachTimeout is how long a call of Attach may make no progress.
 	attachTimeout = 10 * time.Second
 	// maxAttachFeeds bounds the feeds in a request.
 	maxAttachFeeds = 256
@@ -64,7 +65,7 @@ func attach(client clusterpb.NodeClient, feeds []*remoteFeed, user string) error
 	for i, f := range feeds {
 		request.Feeds[i] = f.id
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), attachTimeout)
+	ctx, cancel := progress.WithTimeout(context.Background(), attachTimeout)
 	defer cancel()
 	reply, err := client.Attach(ctx, request)
 	for _, b := range reply.GetBatches() {

@@ -4,18 +4,24 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/util/progress"
 )
 
-// copyChunkBytes is the size of the messages in which a copy is sent.
-const copyChunkBytes = 1 << 20
+const (
+	// copyChunkBytes is the size of the messages in which a copy is sent.
+	copyChunkBytes = 1 << 20
+	// copyStall is how long a leader that is still connected may send nothing of a copy. It flushes its state first.
+	copyStall = 2 * time.Minute
+)
 
 // Copy returns a copy of the current state of a shard, and its size in bytes. The caller reads and closes it.
 func (c *Cluster) Copy(ctx context.Context, shard int) (parts io.ReadCloser, size int64, err error) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, timer := progress.WithTimer(ctx, copyStall)
 	var stream grpc.ServerStreamingClient[clusterpb.CopyReply]
 	err = c.callLeader(ctx, c.callTimeout(), shard, func(leader clusterpb.NodeClient) error {
 		copyStream, err := leader.Copy(ctx, &clusterpb.CopyRequest{Shard: uint32(shard)})
@@ -27,23 +33,26 @@ func (c *Cluster) Copy(ctx context.Context, shard int) (parts io.ReadCloser, siz
 		return fromStatus(err)
 	})
 	if err != nil {
-		cancel()
+		timer.Cancel()
 		return nil, 0, err
 	}
-	return &copyReader{stream: stream, cancel: cancel}, size, nil
+	timer.Pause()
+	return &copyReader{stream: stream, timer: timer}, size, nil
 }
 
 // copyReader reads a copy from a stream.
 type copyReader struct {
 	stream   grpc.ServerStreamingClient[clusterpb.CopyReply]
-	cancel   context.CancelFunc
+	timer    *progress.Timer // runs while Read waits
 	buffered []byte
 }
 
 // Read implements io.Reader.
 func (c *copyReader) Read(p []byte) (int, error) {
 	for len(c.buffered) == 0 {
+		c.timer.Restart()
 		part, err := c.stream.Recv()
+		c.timer.Pause()
 		if errors.Is(err, io.EOF) {
 			return 0, io.EOF
 		}
@@ -59,7 +68,7 @@ func (c *copyReader) Read(p []byte) (int, error) {
 
 // Close implements io.Closer.
 func (c *copyReader) Close() error {
-	c.cancel()
+	c.timer.Cancel()
 	return nil
 }
 

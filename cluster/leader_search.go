@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/shard"
@@ -127,7 +128,7 @@ const askAgainAfter = 100 * time.Millisecond
 // In a placed region it begins with the shard's replicas. The table may be outdated, so it asks the other voters too if
 // none of these leads or one is silent.
 func (c *Cluster) findLeader(ctx context.Context, shardNum int) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.leaderTimeout()/5)
+	ctx, cancel := progress.WithTimeout(ctx, c.leaderTimeout()/5)
 	defer cancel()
 	if local, err := c.localShard(shardNum); err == nil {
 		go func() { // ends with ctx

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -97,7 +98,7 @@ func (c *Cluster) fetchTable(ctx context.Context, node string, asLeader bool) er
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.leaderTimeout()/5)
+	ctx, cancel := progress.WithTimeout(ctx, c.leaderTimeout()/5)
 	defer cancel()
 	reply, err := client.Table(ctx, &clusterpb.TableRequest{AsLeader: asLeader})
 	if err != nil {
