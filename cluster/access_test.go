@@ -151,7 +151,7 @@ func TestPeersAreServedByTheirCertificates(t *testing.T) {
 			_, err = told.Recv()
 			check(node.speaks, err)
 
-			voter := &raftLayer{network: network, region: "us-east", bootstrappedAt: func() int64 { return 0 }, find: func(string) (string, error) { return g.address, nil }}
+			voter := &raftLayer{window: openWindow, network: network, region: "us-east", bootstrappedAt: func() int64 { return 0 }, find: func(string) (string, error) { return g.address, nil }}
 			raft, err := voter.Dial("us-east-1", transport.DialTimeout)
 			require.NoError(t, err)
 			defer raft.Close()
@@ -218,7 +218,7 @@ func TestOnlyVotersTakePartInTheLog(t *testing.T) {
 				require.ErrorContains(t, err, "it gives node us-east-6 in region us-east the role edge, want voter")
 			}
 
-			l := &raftLayer{network: g.network(t, node.name), region: "us-east", bootstrappedAt: func() int64 { return 0 }, find: func(string) (string, error) { return g.address, nil }}
+			l := &raftLayer{window: openWindow, network: g.network(t, node.name), region: "us-east", bootstrappedAt: func() int64 { return 0 }, find: func(string) (string, error) { return g.address, nil }}
 			raft, err := l.Dial("us-east-1", transport.DialTimeout)
 			require.NoError(t, err)
 			defer raft.Close()

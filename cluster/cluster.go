@@ -91,6 +91,7 @@ type Cluster struct {
 	log           *commitlog.Log          // of this node, or nil if it is not a voter
 	changed       chan struct{}           // closed and replaced when log or its set of shards changes
 	conns         map[string]*conn        // by name and address
+	windows       map[string]*sendWindow  // by name
 	bootstrapping map[int]*shardBootstrap // shards without a log, by number
 	declinedUntil map[int]time.Time       // by shard, see declineLeadership
 }
@@ -115,6 +116,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		moving:        make(chan struct{}, 1),
 		changed:       make(chan struct{}),
 		conns:         make(map[string]*conn),
+		windows:       make(map[string]*sendWindow),
 		bootstrapping: make(map[int]*shardBootstrap),
 		declinedUntil: make(map[int]time.Time),
 	}
@@ -344,12 +346,12 @@ var _ commitlog.Peers = raftPeers{}
 // Transport implements commitlog.Peers.
 func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.Transport {
 	l := &raftLayer{portListener: newPortListener(nodeAddr(p.cluster.cfg.Node)), region: p.cluster.cfg.Log.Region, shard: byte(shard), bootstrappedAt: bootstrappedAt, network: p.cluster.cfg.Network, find: p.cluster.address}
-	l.segments = &p.cluster.segments
+	l.segments, l.window = &p.cluster.segments, p.cluster.windowTo
 	p.cluster.port.mu.Lock()
 	p.cluster.port.rafts[l.shard] = l
 	p.cluster.port.mu.Unlock()
 	pace := func(to string, snapshot io.Reader) io.Reader { return p.cluster.paceCopy(shard, to, snapshot) }
 	return newRaftTransport(pace, raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: l, MaxPool: 3, Timeout: 5 * time.Second, Logger: commitlog.Logger(p.cluster.cfg.Logger.With("shard", shard)),
+		Stream: l, MaxPool: 3, Timeout: raftTimeout, Logger: commitlog.Logger(p.cluster.cfg.Logger.With("shard", shard)),
 	}))
 }

@@ -38,7 +38,8 @@
 // The first voter by name bootstraps a new log (bootstrap.go). Later starts need only a majority. An election takes a
 // second or two, and append_queue.go then resends the unanswered commands. Heartbeats bypass the Raft library's fast
 // path (raft_transport.go), so a leader steps down if the disks of a majority stall for longer than its lease of 600
-// ms.
+// ms. A voter that catches up over a narrow link gets its entries and snapshots as slowly as necessary
+// (raft_conn.go), and they leave room for heartbeats (send_window.go).
 //
 // # Placement
 //

@@ -153,6 +153,15 @@ func (l *portListener) Close() error {
 	return nil
 }
 
+func (l *portListener) isClosed() bool {
+	select {
+	case <-l.done:
+		return true
+	default:
+		return false
+	}
+}
+
 // Addr implements net.Listener.
 func (l *portListener) Addr() net.Addr { return l.addr }
 
@@ -174,6 +183,16 @@ type raftLayer struct {
 	network        transport.Network
 	segments       *transport.Segments
 	find           func(name string) (address string, err error)
+	window         func(name string) *sendWindow
+}
+
+// Accept implements raft.StreamLayer.
+func (l *raftLayer) Accept() (net.Conn, error) {
+	conn, err := l.portListener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return &incomingRaftConn{Conn: conn, port: l.portListener}, nil
 }
 
 // Dial implements raft.StreamLayer.
@@ -194,5 +213,6 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	if _, err := conn.Write(binary.BigEndian.AppendUint64([]byte{raftMark, l.shard}, uint64(l.bootstrappedAt()))); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	return conn, nil
+	transport.LimitUnsent(conn, raftPieceBytes) // so that a finished write shows progress
+	return &outgoingRaftConn{Conn: conn, window: l.window(string(to)), port: l.portListener, timeout: timeout}, nil
 }

@@ -65,5 +65,6 @@ func (t *raftTransport) awaitHeartbeats() {
 // Close implements raft.WithClose.
 func (t *raftTransport) Close() error {
 	t.closeOnce.Do(func() { close(t.closed) })
+	defer t.CloseStreams() // the idle connections, which the library leaves open
 	return t.NetworkTransport.Close()
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/memberlist"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
@@ -41,6 +42,8 @@ type nodes struct {
 	change    func(name string, cfg *commitlog.Config) // may be nil
 	configure func(*Config)                            // may be nil
 	replicas  int
+	// connect returns the networks of a node. Nil means real sockets.
+	connect func(name string) (transport.Network, memberlist.Transport)
 }
 
 func startNodes(t *testing.T, founders ...string) *nodes { return startNodesWith(t, nil, founders...) }
@@ -96,10 +99,14 @@ func (r *nodes) start(names ...string) {
 	ready := make(chan started, len(names))
 	for _, name := range names {
 		logger := slog.New(slog.DiscardHandler)
-		port, err := transport.TCP().Listen(r.ctx, "127.0.0.1:0")
+		network, packets := transport.TCP(), memberlist.Transport(nil)
+		if r.connect != nil {
+			network, packets = r.connect(name)
+		}
+		port, err := network.Listen(r.ctx, "127.0.0.1:0")
 		require.NoError(r.t, err)
 		cfg := gossip.Config{
-			Region: "us-east", Listen: "127.0.0.1:0", Logger: logger,
+			Region: "us-east", Listen: "127.0.0.1:0", Transport: packets, Logger: logger,
 			Node: gossip.Node{Name: name, Peer: port.Addr().String(), Version: "test", MaxEntryVersion: state.Version, Replicas: r.replicas},
 		}
 		for _, m := range r.found {
@@ -115,7 +122,7 @@ func (r *nodes) start(names ...string) {
 			r.change(name, &log)
 		}
 		node := Config{
-			Node: name, Members: m, Network: transport.TCP(), Listener: port, Server: rpc.NewServer(), Voters: r.first,
+			Node: name, Members: m, Network: network, Listener: port, Server: rpc.NewServer(), Voters: r.first,
 			Replicas: r.replicas, Log: log, ManageInterval: 50 * time.Millisecond, Logger: logger,
 		}
 		if r.configure != nil {

@@ -1,7 +1,6 @@
 package commitlog
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -165,7 +164,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 func raftConfig(cfg Config) *raft.Config {
 	timeout := soloTimeout
 	if cfg.Peers != nil {
-		timeout = cmp.Or(cfg.ElectionTimeout, DefaultElectionTimeout)
+		timeout = cfg.Lease()
 	}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(cfg.Node)

@@ -1,0 +1,82 @@
+package cluster
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+)
+
+// sendWindow limits how much the shards of this node have in flight to another voter. TCP alone fills the queue in
+// front of a narrow link. Heartbeats then wait there for longer than a leader's lease, even those to other voters.
+//
+// Data is sent in rounds. A ping follows each round through the same queue, and so shows when the round has arrived.
+// At most two rounds are in flight, and their size adapts so that each arrives within the target.
+type sendWindow struct {
+	ping   func() // waits for a round trip, for a limited time
+	target time.Duration
+
+	turn       chan struct{} // has an element while a sender uses the fields below; the others wait in order
+	began      time.Time     // the current round
+	sent, size int           // its bytes so far, and in all
+	nextSize   chan int      // has the size of the next round once the previous one has arrived
+}
+
+// The limits of a round.
+const minRoundBytes, maxRoundBytes = raftPieceBytes, 16 << 20
+
+func newSendWindow(target time.Duration, ping func()) *sendWindow {
+	w := &sendWindow{
+		ping:     ping,
+		target:   target,
+		turn:     make(chan struct{}, 1),
+		began:    time.Now(),
+		size:     minRoundBytes,
+		nextSize: make(chan int, 1),
+	}
+	w.nextSize <- minRoundBytes
+	return w
+}
+
+// reserve waits until some more bytes may be sent.
+func (w *sendWindow) reserve(bytes int) {
+	w.turn <- struct{}{}
+	defer func() { <-w.turn }()
+	if w.sent >= w.size {
+		measured := make(chan int, 1)
+		go w.measure(w.began, w.size, measured)
+		w.size = <-w.nextSize
+		w.began, w.sent, w.nextSize = time.Now(), 0, measured
+	}
+	w.sent += bytes
+}
+
+// measure waits until a round has arrived, and sends the size that would have met the target, up to twice its own.
+func (w *sendWindow) measure(began time.Time, size int, result chan<- int) {
+	w.ping()
+	growth := float64(w.target) / float64(max(time.Since(began), w.target/2))
+	result <- min(max(int(growth*float64(size)), minRoundBytes), maxRoundBytes)
+}
+
+// windowTo returns the window for another voter.
+func (c *Cluster) windowTo(node string) *sendWindow {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.windows[node] == nil {
+		c.windows[node] = newSendWindow(c.cfg.Log.Lease()/4, func() { c.ping(node) })
+	}
+	return c.windows[node]
+}
+
+// ping waits for any response from a node, for a lease at most.
+func (c *Cluster) ping(node string) {
+	client, err := c.client(node)
+	if err != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), c.cfg.Log.Lease())
+	defer cancel()
+	_, _ = client.Time(ctx, &clusterpb.TimeRequest{}, grpc.WaitForReady(true)) // only the wait matters
+}

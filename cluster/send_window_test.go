@@ -1,0 +1,34 @@
+package cluster
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+)
+
+func TestSendWindowFillsTheLinkButNotItsQueue(t *testing.T) {
+	const target, duration = 150 * time.Millisecond, 10 * time.Second
+	for _, speed := range []wan.Bandwidth{narrow, 1000 * wan.Mbit} {
+		for _, roundTrip := range []time.Duration{time.Millisecond, 30 * time.Millisecond} {
+			clocktest.Bubble(t, func(t *testing.T) {
+				began := time.Now()
+				var busyUntil atomic.Int64 // since began
+				queued := func() time.Duration { return max(0, time.Duration(busyUntil.Load())-time.Since(began)) }
+				w := newSendWindow(target, func() { time.Sleep(queued() + roundTrip) }) // virtual time
+				sent := 0
+				for ; time.Since(began) < duration; sent += raftPieceBytes {
+					w.reserve(raftPieceBytes)
+					busyUntil.Store(int64(time.Since(began) + queued() + speed.TimeFor(raftPieceBytes)))
+					require.Less(t, queued(), 2*target, "%d bit/s, %v", speed, roundTrip)
+				}
+				require.Greater(t, speed.TimeFor(sent), duration*3/4, "%d bit/s, %v", speed, roundTrip)
+				time.Sleep(time.Second) // virtual time, for the last ping
+			})
+		}
+	}
+}
