@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"region"},
 	{"internal/util/share", "region/job", "region/shard", "region/querypb"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
-	{"config", "docs", "internal/slo", "internal/transport", "region/keyring"},
+	{"config", "docs", "internal/slo", "internal/transport", "internal/util/s3", "region/keyring"},
 	{"region/commitlog/logpb", "region/storage"},
 	{"internal/test/programtest", "internal/text", "internal/util", "region/event"},
 }

@@ -21,6 +21,8 @@ type Config struct {
 	CredentialsFile string
 	// IAMRole selects the credentials of the machine's or the pod's role in AWS instead.
 	IAMRole bool
+	// Dial replaces the machine's network, for tests. It may be nil.
+	Dial DialFunc
 }
 
 // Bucket is a prefix in a bucket of an S3-compatible store.
@@ -66,7 +68,12 @@ func Open(cfg Config) (*Bucket, error) {
 				"want a credentials file such as ~/.aws/credentials, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 		}
 	}
-	client, err := minio.New(endpoint.Host, &minio.Options{Creds: secrets, Secure: endpoint.Scheme == "https"})
+	isSecure := endpoint.Scheme == "https"
+	transport, err := newTransport(isSecure, cfg.Dial)
+	if err != nil {
+		return nil, err
+	}
+	client, err := minio.New(endpoint.Host, &minio.Options{Creds: secrets, Secure: isSecure, Transport: transport})
 	if err != nil {
 		return nil, err
 	}

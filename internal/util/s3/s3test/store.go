@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"slices"
 	"strings"
 	"sync"
@@ -104,6 +105,22 @@ func (s *Store) RoundTrip(r *http.Request) (*http.Response, error) {
 	response := w.Result()
 	response.Request = r
 	return response, r.Context().Err()
+}
+
+// ServeHTTP implements http.Handler, for clients without TLS. They send bodies in signed chunks.
+func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Header.Get("X-Amz-Decoded-Content-Length") != "" {
+		r = r.Clone(r.Context())
+		r.Body = io.NopCloser(httputil.NewChunkedReader(r.Body))
+	}
+	response, err := s.RoundTrip(r)
+	if err != nil {
+		panic(http.ErrAbortHandler)
+	}
+	defer response.Body.Close()
+	maps.Copy(w.Header(), response.Header)
+	w.WriteHeader(response.StatusCode)
+	_, _ = io.Copy(w, response.Body) // the client may have left
 }
 
 func (s *Store) serve(w http.ResponseWriter, r *http.Request, body []byte) {
