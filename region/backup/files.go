@@ -8,7 +8,9 @@ import (
 	"io/fs"
 	"path"
 	"strings"
+	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
 )
@@ -26,13 +28,13 @@ const listDir = "lists/"
 const manualList = "manual"
 
 // backUpFiles copies the files for the latest backup unless that was done, and then removes those that no backup needs.
-// It stops in time for the next backup of the log, and continues after it.
+// When the next backup of the log is due, it finishes the files that it is copying, and continues after that backup.
 func (s *Schedule) backUpFiles(ctx context.Context, name string) error {
 	pool, err := s.cfg.Target.Files(s.cfg.Region, s.cfg.CopyFiles != nil)
 	if err != nil || pool == nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.Every)
+	ctx, cancel := progress.WithTimeout(ctx, s.cfg.Every)
 	defer cancel()
 	if _, err = readList(ctx, pool, name); errors.Is(err, fs.ErrNotExist) {
 		err = s.copyFiles(ctx, pool, name)
@@ -50,7 +52,7 @@ func (s *Schedule) copyFiles(ctx context.Context, pool files.Bucket, name string
 	if s.cfg.CopyFiles == nil {
 		return nil
 	}
-	ids, err := s.cfg.CopyFiles(ctx, pool)
+	ids, err := s.cfg.CopyFiles(ctx, files.AcceptingUntil(pool, time.Now().Add(s.cfg.Every)))
 	if err != nil {
 		return err
 	}

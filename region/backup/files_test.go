@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"strings"
@@ -15,6 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/progress"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/files"
 )
@@ -197,4 +201,47 @@ func TestAManualBackupAmongScheduledOnesHasItsOwnFiles(t *testing.T) {
 	_, err = ReceiveFiles(t.Context(), &stream, dir+"/"+Folder(manual.Name), "us-east")
 	require.NoError(t, err)
 	require.Equal(t, map[string]string{"us-east.2": "newer"}, restored(t, dir))
+}
+
+// slowTarget is a folder that takes half a minute for each byte of a file's content.
+type slowTarget struct{ Folder }
+
+func (s slowTarget) Files(region string, create bool) (files.Bucket, error) {
+	pool, err := s.Folder.Files(region, create)
+	return slowPool{pool}, err
+}
+
+type slowPool struct{ files.Bucket }
+
+func (p slowPool) Put(ctx context.Context, name string, content io.Reader, size int64) error {
+	if files.IsBackupName(name) && !strings.HasSuffix(name, ".json") {
+		for range size {
+			retry.Sleep(ctx, 30*time.Second)
+			progress.Report(ctx)
+		}
+	}
+	return p.Bucket.Put(ctx, name, content, size)
+}
+
+func TestFilesThatTakeLongerThanTheIntervalAreBackedUp(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		const count = 20
+		storage, dir := newFileStorage(t), Folder(t.TempDir())
+		for i := range count {
+			storage.add(fmt.Sprint("us-east.", i), strings.Repeat("a", 6+i%2))
+		}
+		s := New(Config{
+			Region: "us-east", Log: logNamed(ownLog), Target: slowTarget{dir}, Every: time.Minute, Keep: time.Hour,
+			Shards: 1, Copy: (&source{}).copy, CopyFiles: storage.copyFiles, Logger: slog.New(slog.DiscardHandler),
+		})
+		began := time.Now()
+		_, err := s.backUpIfDue(t.Context())
+		require.ErrorContains(t, err, "the next attempt copies the remaining files")
+		require.Equal(t, 7*30*time.Second, time.Since(began), "the files in progress are finished, and no others")
+		for attempts := 1; err != nil; attempts++ {
+			require.Less(t, attempts, count)
+			_, err = s.backUpIfDue(t.Context())
+		}
+		require.Len(t, restored(t, dir), count)
+	})
 }

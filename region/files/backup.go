@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -25,6 +26,24 @@ import (
 type Sink interface {
 	Put(ctx context.Context, name string, content io.Reader, size int64) error
 	List(ctx context.Context, prefix string) iter.Seq2[Stored, error]
+}
+
+// AcceptingUntil returns a backup to which BackUp begins to copy no file after a time. It finishes those that it has
+// begun, because a file that takes longer would otherwise never be copied.
+func AcceptingUntil(backup Bucket, end time.Time) Bucket { return closingBackup{backup, end} }
+
+type closingBackup struct {
+	Bucket
+
+	end time.Time
+}
+
+// Put implements Bucket.
+func (b closingBackup) Put(ctx context.Context, name string, content io.Reader, size int64) error {
+	if time.Now().After(b.end) && !strings.HasSuffix(name, infoSuffix) {
+		return errors.New("out of time: the next attempt copies the remaining files")
+	}
+	return b.Bucket.Put(ctx, name, content, size)
 }
 
 // IsInFolder reports whether the files are in a folder. An object store has its own means of backup.
@@ -71,7 +90,7 @@ func (f *Files) copyMissing(ctx context.Context, to Sink, mayHold func(*logpb.Zo
 	}
 	ids := wholeFiles(kept)
 	missingKeys := make([]error, len(ids))
-	copying, ctx := errgroup.WithContext(ctx)
+	copying, failed := errgroup.WithContext(ctx) // after a failure, the copies in progress are still finished
 	copying.SetLimit(maxSettling)
 	for i, id := range ids {
 		info, was := kept[id+infoSuffix], have[id+infoSuffix]
@@ -81,6 +100,9 @@ func (f *Files) copyMissing(ctx context.Context, to Sink, mayHold func(*logpb.Zo
 			continue
 		}
 		copying.Go(func() error {
+			if failed.Err() != nil {
+				return failed.Err()
+			}
 			d, err := f.describe(ctx, fileDir+id)
 			if d.isHeld() {
 				err = ErrNotFound

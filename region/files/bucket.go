@@ -9,6 +9,7 @@ import (
 
 // Bucket stores objects by name. A name has letters, digits, dots, hyphens and slashes. All errors except fs.ErrNotExist
 // mean that the bucket is away. Methods return when their context ends. A change may then still take effect.
+// A bucket calls progress.Report while it reads or writes content.
 type Bucket interface {
 	// Put writes an object, whole or not at all. It replaces an earlier one.
 	Put(ctx context.Context, name string, content io.Reader, size int64) error

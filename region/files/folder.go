@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/parley-chat/parley/internal/util/progress"
 )
 
 // Folder is a bucket in a folder. The folder has to exist, so that nothing is written below the mount point while the disk
@@ -176,6 +178,9 @@ func (l *localFile) transfer(call func() (int, error)) (int, error) {
 	if err := l.calls.run(l.ctx, func() error { n, failure = call(); return nil }, nil); err != nil {
 		l.buffer = nil
 		return 0, err
+	}
+	if n > 0 {
+		progress.Report(l.ctx)
 	}
 	return n, failure
 }
