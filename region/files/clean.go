@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -113,7 +114,7 @@ func (f *Files) removeIfUnneeded(ctx context.Context, x *findings) error {
 
 // settleSoon lists a file among those that the sweeper settles next, and again until it succeeds.
 func (f *Files) settleSoon(ctx context.Context, id string) error {
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+id, newBytes(nil), 0))
 }
@@ -129,7 +130,7 @@ func (f *Files) remove(ctx context.Context, id string) error {
 // removeFrom removes a file from one folder of the bucket. The description names the charge, so it goes after the
 // content. A rotation may write the content again in between: see rotate.go.
 func (f *Files) removeFrom(ctx context.Context, dir, id string) error {
-	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
 	if dir == fileDir {
 		f.forget(id)

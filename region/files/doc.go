@@ -24,6 +24,7 @@
 //   - An upload begins only if it fits its user's quota, with all uploads and files that the user and their bots have
 //     in the bucket.
 //   - The bucket takes no content while the region has pinned rooms that it may not hold.
+//   - A transfer takes as long as its bytes keep arriving, and fails when they stop.
 //   - Decoding an image takes bounded memory and time. One that needs more gets no preview or thumbnail.
 //   - With a primary key, all content and descriptions are written encrypted, and tied to their names (see vault.go).
 //     Regions send each other plaintext, so each has its own keys.

@@ -8,14 +8,15 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
-	// fetchTimeout bounds the time to fetch a file from another region.
-	fetchTimeout = 10 * time.Minute
+	// evictTimeout bounds the time to remove the oldest cached copies.
+	evictTimeout = 10 * time.Minute
 	// maxOpenFetches is how often Open fetches a file whose copy is removed before it can be opened.
 	maxOpenFetches = 2
 )
@@ -88,7 +89,7 @@ func (f *Files) Fetch(ctx context.Context, id string) error {
 
 // cache stores a copy of a file that this region may have, unless it is too large, and returns the description.
 func (f *Files) cache(ctx context.Context, x *findings) (event.File, error) {
-	return f.share(ctx, copyDir+x.id, fetchTimeout, func(ctx context.Context) (event.File, error) { return f.fetch(ctx, x) })
+	return f.share(ctx, copyDir+x.id, func(ctx context.Context) (event.File, error) { return f.fetch(ctx, x) })
 }
 
 // errFetchAbandoned means that a fetch has ended with the request that began it.
@@ -96,14 +97,16 @@ var errFetchAbandoned = fmt.Errorf("%w: the request for the file was canceled", 
 
 // share runs the fetch of an object. Several requests for the same object share the work, which continues when they end,
 // for up to maxDetachedFetches objects.
-func (f *Files) share(ctx context.Context, name string, timeout time.Duration, fetch func(context.Context) (event.File, error)) (event.File, error) {
+func (f *Files) share(
+	ctx context.Context, name string, fetch func(context.Context) (event.File, error),
+) (event.File, error) {
 	done := f.fetches.DoChan(name, func() (any, error) {
 		parent := ctx
 		if f.detachedFetches.TryAcquire(1) {
 			defer f.detachedFetches.Release(1)
 			parent = context.WithoutCancel(ctx)
 		}
-		ctx, cancel := context.WithTimeout(parent, timeout)
+		ctx, cancel := progress.WithTimeout(parent, fileTimeout)
 		defer cancel()
 		file, err := fetch(ctx)
 		if err != nil && parent.Err() != nil {
@@ -114,7 +117,7 @@ func (f *Files) share(ctx context.Context, name string, timeout time.Duration, f
 	select {
 	case r := <-done:
 		if errors.Is(r.Err, errFetchAbandoned) && ctx.Err() == nil { // by another request
-			return f.share(ctx, name, timeout, fetch)
+			return f.share(ctx, name, fetch)
 		}
 		file, _ := r.Val.(event.File)
 		return file, r.Err
@@ -167,7 +170,7 @@ func (f *Files) countCopy(ctx context.Context, size int64) {
 	}
 	f.copied.Store(0)
 	go func() { // ends with the timeout
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), fetchTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evictTimeout)
 		defer cancel()
 		if err := f.cleanCopies(ctx); err != nil { // Run repeats it, and warns if the failure lasts
 			f.logger.Info("cannot evict the oldest cached files: retrying later", "err", err)

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/util/picture"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
@@ -230,15 +231,18 @@ func (f *Files) describe(ctx context.Context, name string) (d description, err e
 }
 
 const (
-	// smallTimeout is how long the bucket may take for a small object, and pieceTimeout for a piece of an upload or
-	// the removal of a file. Clients of an S3-compatible store otherwise repeat a request for longer than users wait.
+	// smallTimeout is how long the bucket may make no progress with a small object, and pieceTimeout with a piece of an
+	// upload or the removal of a file. Clients of an S3-compatible store otherwise repeat a request for longer than
+	// users wait.
 	smallTimeout = 5 * time.Second
 	pieceTimeout = 20 * time.Second
+	// fileTimeout is the same for a whole file. The bucket may have to flush much of a large one in that time.
+	fileTimeout = 5 * time.Minute
 )
 
 // read reads an object with JSON.
 func (f *Files) read(ctx context.Context, name string, into any) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	_, err = f.vault().readJSON(ctx, name, into)
 	return f.bucketError(err)
@@ -269,7 +273,7 @@ func (f *Files) write(ctx context.Context, name string, content any) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	return f.bucketError(f.vault().put(ctx, name, newBytes(data), int64(len(data))))
 }

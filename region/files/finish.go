@@ -5,14 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/shard"
 )
-
-// stalledAssembly is how long an assembly may take to reach its next piece, or its end after the last one. The bucket
-// may have to flush much of a large file in that time.
-const stalledAssembly = 5 * time.Minute
 
 // Finish implements Uploads. A large file can take longer to assemble than a client or a proxy waits, so the assembly
 // outlives ctx, and a repeated call waits for the one that is running.
@@ -41,11 +37,9 @@ func (l localUploads) assembleDetached(ctx context.Context, user, id string) (_ 
 		return Upload{}, fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 	}
 	defer l.assembling.Release(user)
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := progress.WithTimeout(ctx, fileTimeout)
 	defer cancel()
-	stalled := time.AfterFunc(stalledAssembly, cancel)
-	defer stalled.Stop()
-	u, err := l.assemble(ctx, user, id, func() { stalled.Reset(stalledAssembly) })
+	u, err := l.assemble(ctx, user, id)
 	if errors.Is(err, ErrNotFound) || errors.Is(err, errPiecesChanged) { // another node may have been first
 		if file, missing := l.findFinished(ctx, user, id); missing == nil || errors.Is(err, ErrNotFound) {
 			return file, missing

@@ -75,7 +75,7 @@ func finishLater(ctx context.Context, home Uploads, id string) <-chan error {
 
 func TestAssemblyOutlivesItsRequests(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		b, home, id := slowUpload(t, 3, stalledAssembly-time.Second)
+		b, home, id := slowUpload(t, 3, fileTimeout-time.Second)
 		for range 3 {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			require.ErrorIs(t, <-finishLater(ctx, home, id), shard.ErrUnavailable)
@@ -100,7 +100,7 @@ func TestPanicDuringAssemblyFailsOnlyThatUpload(t *testing.T) {
 
 func TestStalledAssemblyEnds(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		b, home, id := slowUpload(t, 1, stalledAssembly+time.Second)
+		b, home, id := slowUpload(t, 1, fileTimeout+time.Second)
 		require.ErrorIs(t, <-finishLater(t.Context(), home, id), shard.ErrUnavailable)
 		b.perByte = 0
 		require.NoError(t, <-finishLater(t.Context(), home, id))

@@ -23,8 +23,9 @@ import (
 const (
 	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
 	versionHandover = 4
-	// minKeepRate is the slowest transfer for which a keeper waits, in bytes per second.
-	minKeepRate = 256 << 10
+	// minKeepRate is the slowest transfer for which a region waits for a keeper, in bytes per second. Many
+	// transfers may share a narrow link.
+	minKeepRate = 1 << 10
 )
 
 // homes is a user's home region and their next home, which is their standby unless they are moving. The zero value
@@ -182,7 +183,7 @@ func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKee
 	case own.GetIsKept():
 		err = f.recordConvs(ctx, x)
 	case isKeeper:
-		_, err = f.share(ctx, fileDir+x.id, x.keepTimeout(), func(ctx context.Context) (event.File, error) {
+		_, err = f.share(ctx, fileDir+x.id, func(ctx context.Context) (event.File, error) {
 			return event.File{}, f.keep(ctx, x)
 		})
 	case own != nil && x.isUsed() && !x.allows(self) && x.isKeptOutside(self, f.regions()):
@@ -194,13 +195,14 @@ func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKee
 	return isKeeper && err == nil, err
 }
 
-// keepTimeout returns how long a keeper may take to fetch the file.
+// keepTimeout returns how long to wait for a keeper that fetches the file. Only the keeper sees the progress, and it
+// responds when that stops.
 func (x *findings) keepTimeout() time.Duration {
 	size := int64(0)
 	for _, h := range x.holdings {
 		size = max(size, h.GetFile().GetSize())
 	}
-	return fetchTimeout + time.Duration(size/minKeepRate)*time.Second
+	return 2*fileTimeout + time.Duration(size/minKeepRate)*time.Second
 }
 
 // keep stores a file among those that this region keeps, from its cached copy or from another region. The file counts

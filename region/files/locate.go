@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
@@ -264,7 +265,7 @@ func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*fi
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	bucket, err := f.BucketID(ctx)
 	if err == nil {

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -67,7 +68,7 @@ func (f *Files) bucketMarker(ctx context.Context) (*marker, error) {
 }
 
 func (f *Files) readMarker(ctx context.Context) (m marker, err error) {
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	key, err := f.vault().readJSON(ctx, markerName, &m)
 	if m.storedWith = key; err == nil && (m.ID == "" || len(m.Key) < 32) {
@@ -90,7 +91,7 @@ func (f *Files) createMarker(ctx context.Context) error {
 // reencryptMarker stores the marker with the primary key. A signing key that was stored as plaintext is replaced:
 // whoever has read it could otherwise have a node decrypt any file.
 func (v vault) reencryptMarker(ctx context.Context, primary keyring.ID, now time.Time) error {
-	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
 	var m marker
 	key, err := v.readJSON(ctx, markerName, &m)

@@ -75,11 +75,10 @@ var errPiecesChanged = fmt.Errorf("%w: another request is modifying the upload",
 
 // pieceReader reads the pieces of an upload one after the other.
 type pieceReader struct {
-	ctx     context.Context // of the assembly that reads it
-	vault   vault
-	pieces  []piece
-	onPiece func() // called for each piece that it begins
-	open    Object // or nil
+	ctx    context.Context // of the assembly that reads it
+	vault  vault
+	pieces []piece
+	open   Object // or nil
 }
 
 // Read implements io.Reader.
@@ -119,7 +118,6 @@ func (r *pieceReader) openNext() error {
 		return errors.Join(err, object.Close())
 	}
 	r.open, r.pieces = object, r.pieces[1:]
-	r.onPiece()
 	return nil
 }
 

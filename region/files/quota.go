@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -59,7 +60,7 @@ func parseCharge(name string) (day, bytes int64, id string) {
 // charge counts a new upload toward its user's quota, or returns errOverQuota. It also counts while there is no quota, so
 // that an operator can set one later.
 func (f *Files) charge(ctx context.Context, d description) error {
-	ctx, cancel := context.WithTimeout(ctx, chargeTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, chargeTimeout)
 	defer cancel()
 	// One at a time for each user, so that parallel uploads on this node don't refuse each other while one of them fits.
 	if err := f.charging.Acquire(ctx, d.User); err != nil {
@@ -80,14 +81,14 @@ func (f *Files) charge(ctx context.Context, d description) error {
 }
 
 func (f *Files) putCharge(ctx context.Context, d description) error {
-	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	return f.bucketError(f.cfg.Bucket.Put(ctx, chargeName(d), newBytes(nil), 0))
 }
 
 // refund removes a charge. A failure must not stop the removal of content: auditCharges finds the charge later.
 func (f *Files) refund(ctx context.Context, d description) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), smallTimeout)
+	ctx, cancel := progress.WithTimeout(context.WithoutCancel(ctx), smallTimeout)
 	defer cancel()
 	_ = f.bucketError(f.cfg.Bucket.Remove(ctx, chargeName(d))) // which counts and logs it
 }

@@ -6,10 +6,20 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
+)
+
+const (
+	// partBytes is the size of the messages in which a file is sent. The receiver sees no progress while the sender
+	// reads one from its bucket.
+	partBytes = 64 << 10
+	// partTimeout is how long a region that is still connected may send nothing of a file.
+	partTimeout = time.Minute
 )
 
 // sources returns the other regions, first those that probably have a file.
@@ -51,10 +61,11 @@ func (f *Files) readFrom(ctx context.Context, home string, q *filespb.ReadReques
 	if err != nil {
 		return file, nil, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, timer := progress.WithTimer(ctx, partTimeout)
 	defer func() {
+		timer.Pause()
 		if err != nil {
-			cancel()
+			timer.Cancel()
 		}
 	}()
 	stream, err := client.Read(ctx, q)
@@ -72,13 +83,19 @@ func (f *Files) readFrom(ctx context.Context, home string, q *filespb.ReadReques
 	if first.GetOffset() != q.GetOffset() {
 		return file, nil, refusalf("region %s does not support range requests yet", home)
 	}
-	return file, &parts{cancel: cancel, next: func() ([]byte, error) {
+	return file, &parts{cancel: timer.Cancel, next: func() ([]byte, error) {
+		timer.Restart()
+		defer timer.Pause() // the reader may take its time
 		part, err := stream.Recv()
 		if errors.Is(err, io.EOF) {
 			return nil, io.EOF
 		}
+		if err != nil {
+			return nil, remoteError(home, err)
+		}
+		progress.Report(ctx)
 		f.metrics.fetched.Add(float64(len(part.GetData())))
-		return part.GetData(), remoteError(home, err)
+		return part.GetData(), nil
 	}}, nil
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/keyring"
 )
@@ -232,7 +233,7 @@ func (p *Pass) rewriteFile(ctx context.Context, name string, done func(former ke
 	if err != nil {
 		return err
 	}
-	ctx, cancel = context.WithTimeout(ctx, fetchTimeout+time.Duration(d.Size/minKeepRate)*time.Second)
+	ctx, cancel = progress.WithTimeout(ctx, fileTimeout)
 	defer cancel()
 	if stored, err = v.open(ctx, name, d.Size); err != nil {
 		return err
@@ -243,7 +244,7 @@ func (p *Pass) rewriteFile(ctx context.Context, name string, done func(former ke
 // rewriteOrphan rewrites content that has no description, because its write was interrupted or is under way. Such
 // content is never served, so it does no harm if it returns.
 func (p *Pass) rewriteOrphan(ctx context.Context, name string, done func(former keyring.ID)) error {
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, fileTimeout)
 	defer cancel()
 	content, err := p.vault.openByHeader(ctx, name) // an imitated header is an error, which changes nothing
 	if err != nil {

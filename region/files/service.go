@@ -127,7 +127,7 @@ func (s *service) Read(q *filespb.ReadRequest, to grpc.ServerStreamingServer[fil
 		return nil
 	}
 	for {
-		data := make([]byte, 256<<10) // gRPC may keep it
+		data := make([]byte, partBytes) // gRPC may keep it
 		n, err := io.ReadFull(content, data)
 		if n > 0 {
 			if err := to.Send(&filespb.Part{Data: data[:n]}); err != nil {

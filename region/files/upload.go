@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -204,14 +205,14 @@ func (l localUploads) Append(ctx context.Context, user, id string, offset int64,
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, pieceTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
 	size := int64(len(data))
 	return l.bucketError(l.vault().put(ctx, pieceName(d, offset, size), newBytes(data), size))
 }
 
-// assemble checks a complete upload, and makes it a file. It calls onPiece for each piece that it begins to copy.
-func (l localUploads) assemble(ctx context.Context, user, id string, onPiece func()) (Upload, error) {
+// assemble checks a complete upload, and makes it a file.
+func (l localUploads) assemble(ctx context.Context, user, id string) (Upload, error) {
 	d, r, err := l.find(ctx, user, id)
 	if err != nil {
 		return Upload{}, err
@@ -219,7 +220,7 @@ func (l localUploads) assemble(ctx context.Context, user, id string, onPiece fun
 	if r.bytes != d.Size {
 		return Upload{}, refusalf("content: received %d bytes: want %d", r.bytes, d.Size)
 	}
-	content := &pieceReader{ctx: ctx, vault: l.vault(), pieces: r.pieces, onPiece: onPiece}
+	content := &pieceReader{ctx: ctx, vault: l.vault(), pieces: r.pieces}
 	defer content.Close()
 	head := make([]byte, min(d.Size, sniffBytes))
 	if _, err := io.ReadFull(content, head); err != nil {
