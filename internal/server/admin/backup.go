@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
@@ -64,14 +66,14 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 	req := copyRequest{Zone: zone, Began: time.Now()}
 	log, err := commitlog.WriteBackup(unfinished, info.Region, info.Shards, func(i int) (io.ReadCloser, int64, error) {
 		req.Shard = i
-		body, err := c.post(ctx, copyShardRoute, req)
+		body, err := c.download(ctx, copyShardRoute, req)
 		return body, -1, err
 	})
 	if err != nil {
 		return result, err
 	}
 	if info.HasFiles {
-		body, err := c.post(ctx, copyFilesRoute, req)
+		body, err := c.download(ctx, copyFilesRoute, req)
 		if err == nil {
 			result.Bytes, err = backup.ReceiveFiles(ctx, body, backup.Folder(unfinished), info.Region)
 			err = errors.Join(err, body.Close())
@@ -84,6 +86,27 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 		result.Bytes += size
 	}
 	return result, commitlog.PublishBackup(unfinished, dir)
+}
+
+// backupStall is how long a node may send nothing of a backup, and its operator read nothing. A node lists all files
+// before it sends the first one, and verifies each that is encrypted.
+const backupStall = 5 * time.Minute
+
+// download is post for a response that takes any time, but must not stall.
+func (c *Client) download(ctx context.Context, r route, req any) (io.ReadCloser, error) {
+	watched, web := *c, *cmp.Or(c.HTTP, directClient)
+	web.Transport = progress.RoundTripper{Base: cmp.Or(web.Transport, http.DefaultTransport), Timeout: backupStall}
+	watched.HTTP = &web
+	return watched.post(ctx, r, req)
+}
+
+// backupWriter ends a response that is no longer read, because the copy of a shard takes up disk space.
+type backupWriter struct{ response http.ResponseWriter }
+
+// Write implements io.Writer.
+func (w backupWriter) Write(piece []byte) (int, error) {
+	_ = http.NewResponseController(w.response).SetWriteDeadline(time.Now().Add(backupStall)) // fails as the write does
+	return w.response.Write(piece)
 }
 
 func (b *Backend) backupInfo(context.Context, struct{}) (backupInfo, error) {
@@ -119,7 +142,7 @@ func (b *Backend) copyShard(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Length", strconv.FormatInt(size, 10))
-	if _, err := io.Copy(w, stored); err != nil {
+	if _, err := io.Copy(backupWriter{w}, stored); err != nil {
 		panic(http.ErrAbortHandler) // makes the client see an incomplete response
 	}
 }
@@ -144,7 +167,7 @@ func (b *Backend) copyFiles(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	err = backup.SendFiles(r.Context(), w, func(ctx context.Context, to files.Sink) ([]string, error) {
+	err = backup.SendFiles(r.Context(), backupWriter{w}, func(ctx context.Context, to files.Sink) ([]string, error) {
 		return b.Files.BackUp(ctx, to, place.MayHold)
 	})
 	if err != nil {
