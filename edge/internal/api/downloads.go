@@ -36,7 +36,8 @@ type downloads struct {
 	active map[*download]struct{}
 }
 
-// download is a http.ResponseWriter that extends its deadline with each piece of a file.
+// download is a http.ResponseWriter with a deadline for each piece of a file. It has none while it waits for the bucket
+// or another region, which have their own limits.
 type download struct {
 	http.ResponseWriter
 	all     *downloads
@@ -68,6 +69,7 @@ func (a *downloads) begin(w http.ResponseWriter, r *http.Request, timeout time.D
 			return nil
 		}
 	}
+	d.setDeadline(time.Time{})
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.active[d] = struct{}{}
@@ -80,8 +82,7 @@ func (a *downloads) endStalled(address string, ofAll bool) {
 	defer a.mu.Unlock()
 	for d := range a.active {
 		if (ofAll || d.address == address) && !d.writingSince.IsZero() && time.Since(d.writingSince) >= yieldAfter {
-			// This fails only with the connection.
-			_ = http.NewResponseController(d.ResponseWriter).SetWriteDeadline(time.Now())
+			d.setDeadline(time.Now())
 		}
 	}
 }
@@ -91,15 +92,21 @@ func (d *download) end() {
 	delete(d.all.active, d)
 	d.all.mu.Unlock()
 	d.all.places.Release(d.address)
+	d.setDeadline(time.Now().Add(d.timeout)) // for what the server has buffered
 }
 
 // Write implements http.ResponseWriter.
 func (d *download) Write(piece []byte) (int, error) {
 	now := time.Now()
-	_ = http.NewResponseController(d.ResponseWriter).SetWriteDeadline(now.Add(d.timeout)) // fails as the write does
+	d.setDeadline(now.Add(d.timeout))
+	defer d.setDeadline(time.Time{})
 	d.setWritingSince(now)
 	defer d.setWritingSince(time.Time{})
 	return d.ResponseWriter.Write(piece)
+}
+
+func (d *download) setDeadline(t time.Time) {
+	_ = http.NewResponseController(d.ResponseWriter).SetWriteDeadline(t) // fails only with the connection
 }
 
 func (d *download) setWritingSince(t time.Time) {

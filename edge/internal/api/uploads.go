@@ -16,6 +16,7 @@ import (
 	xslog "golang.org/x/exp/slog"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 )
@@ -23,8 +24,12 @@ import (
 // Uploads use version 1.0 of the tus protocol. Package tusd speaks it, and uploadStore passes the content on to the
 // home region of the user.
 
-// stalledUpload is how long a client may send nothing.
-const stalledUpload = 30 * time.Second
+const (
+	// stalledUpload is how long a client may send nothing.
+	stalledUpload = 30 * time.Second
+	// stalledPiece is how long the home region may take to write a piece to its bucket, which this node can't watch.
+	stalledPiece = 10 * time.Minute
+)
 
 func newUploads(f Files) *tus.UnroutedHandler {
 	if f.Files == nil {
@@ -274,7 +279,7 @@ func (u *upload) WriteChunk(ctx context.Context, offset int64, from io.Reader) (
 	for {
 		n, readErr := io.ReadFull(from, piece[:])
 		if n > 0 {
-			if err := u.store.Append(ctx, u.user, u.id, offset+written, piece[:n]); err != nil {
+			if err := u.storePiece(ctx, offset+written, piece[:n]); err != nil {
 				return written, u.tusError(err)
 			}
 			written += int64(n)
@@ -283,6 +288,19 @@ func (u *upload) WriteChunk(ctx context.Context, offset int64, from io.Reader) (
 			return written, nil
 		}
 	}
+}
+
+// storePiece passes a piece on, which takes minutes if the link to the bucket or the home region is narrow. The client
+// isn't stalled meanwhile. If it gives up, the piece is still stored, so that its next request gets further.
+func (u *upload) storePiece(ctx context.Context, offset int64, piece []byte) error {
+	// These fail only with the connection.
+	_, _ = u.connection.SetReadDeadline(time.Time{}), u.connection.SetWriteDeadline(time.Time{})
+	ctx, cancel := progress.WithTimeout(context.WithoutCancel(ctx), stalledPiece)
+	defer cancel()
+	err := u.store.Append(ctx, u.user, u.id, offset, piece)
+	deadline := time.Now().Add(stalledUpload)
+	_, _ = u.connection.SetReadDeadline(deadline), u.connection.SetWriteDeadline(deadline.Add(stalledUpload))
+	return err
 }
 
 // FinishUpload implements tus.Upload. It waits as long as the client does. The assembly has its own limit, and
