@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -33,7 +34,9 @@ const (
 //
 // The copy may be newer than the mark, but is sent with the mark's index, term and voters. The receiver then gets the
 // entries after the mark from the log, so that its Raft sees every change of the voters; its state skips entries that
-// it has applied. So the log must not be truncated further while a copy is sent.
+// it has applied. So the log must not be truncated further while a copy is sent. On a narrow link, the receiver
+// also needs time for the entries that were written meanwhile, or it would get one copy after another. So the log is
+// kept for as long again as a slow copy took.
 //
 // A received snapshot becomes valid when it has replaced the state. Until then the previous mark is valid, and Raft
 // has not changed the log that belongs to it.
@@ -42,11 +45,12 @@ type snapshots struct {
 	dir   string
 	state *state.State
 
-	mu       sync.Mutex
-	mark     *flushMark         // nil before the first one
-	received *raft.SnapshotMeta // metadata of receivedFile, or nil
-	sending  int                // number of copies being sent
-	sent     int                // number of copies made, for their names
+	mu        sync.Mutex
+	mark      *flushMark         // nil before the first one
+	received  *raft.SnapshotMeta // metadata of receivedFile, or nil
+	sending   int                // number of copies being sent
+	keepUntil time.Time          // until when the receivers of finished copies need the log
+	sent      int                // number of copies made, for their names
 }
 
 var _ raft.SnapshotStore = (*snapshots)(nil)
@@ -186,30 +190,48 @@ func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 
 	archive, err := s.state.Archive(dir)
 	if err != nil {
-		s.copySent()
+		s.copySent(0)
 		return nil, nil, fmt.Errorf("open snapshot %s: %w", id, err)
 	}
 	meta.Size = archive.Size
-	return &meta, &sentCopy{Archive: archive, done: sync.OnceFunc(s.copySent)}, nil
+	sent := &sentCopy{Archive: archive, began: time.Now()}
+	sent.done = sync.OnceFunc(func() { s.copySent(sent.took) })
+	return &meta, sent, nil
 }
 
-func (s *snapshots) copySent() {
+// slowCopy is the duration from which the log is also kept after a copy.
+const slowCopy = 5 * time.Second
+
+func (s *snapshots) copySent(took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sending--
+	if until := time.Now().Add(took); took >= slowCopy && until.After(s.keepUntil) {
+		s.keepUntil = until
+	}
 }
 
-// isSending reports whether a copy is being sent.
+// isSending reports whether a copy is being sent, or the entries that follow it.
 func (s *snapshots) isSending() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.sending > 0
+	return s.isSendingLocked()
 }
+
+func (s *snapshots) isSendingLocked() bool { return s.sending > 0 || time.Now().Before(s.keepUntil) }
 
 // sentCopy is a copy of the state that is sent to another voter.
 type sentCopy struct {
 	*state.Archive
-	done func()
+	done  func()
+	began time.Time
+	took  time.Duration // until the latest read, so that the wait for an unreachable voter doesn't count
+}
+
+// Read implements io.Reader.
+func (c *sentCopy) Read(p []byte) (int, error) {
+	c.took = time.Since(c.began)
+	return c.Archive.Read(p)
 }
 
 // Close removes the copy.
@@ -391,7 +413,7 @@ func (s *snapshots) flushAndMark(meta raft.SnapshotMeta) error {
 			"discarded: a snapshot up to entry %d arrived while this one (up to entry %d) was being taken",
 			s.mark.Meta.Index, meta.Index)
 	}
-	if s.sending > 0 {
+	if s.isSendingLocked() {
 		return errors.New("a snapshot is being sent: Raft log compaction is postponed")
 	}
 	return s.writeMarkLocked(&flushMark{Meta: meta, Applied: now.GetApplied()})

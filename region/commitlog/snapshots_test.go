@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/internal/raftlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -387,4 +388,26 @@ func TestPowerFailureDuringRestoreLeavesAWholeState(t *testing.T) {
 	require.Len(t, found, 2, "%v", found)
 	require.NotZero(t, found[before])
 	require.NotZero(t, found[after])
+}
+
+func TestLogIsKeptForTheReceiverOfSlowCopy(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		fs, logger := vfs.NewMem(), slog.New(slog.DiscardHandler)
+		st, err := state.Open(state.Config{Dir: "state", Region: "us-east", FS: fs, Logger: logger})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, st.Close()) }()
+		s, err := openSnapshots(fs, "snapshots", st, raft.NewInmemStore(), logger)
+		require.NoError(t, err)
+		require.NoError(t, s.flushAndMark(raft.SnapshotMeta{Index: 1}))
+
+		_, sent, err := s.Open("")
+		require.NoError(t, err)
+		time.Sleep(time.Minute) // virtual time
+		_, err = io.Copy(io.Discard, sent)
+		require.NoError(t, errors.Join(err, sent.Close()))
+		time.Sleep(time.Minute - time.Second) // virtual time
+		require.ErrorContains(t, s.flushAndMark(raft.SnapshotMeta{Index: 2}), "postponed")
+		time.Sleep(time.Second) // virtual time
+		require.NoError(t, s.flushAndMark(raft.SnapshotMeta{Index: 2}))
+	})
 }
