@@ -48,7 +48,7 @@ type Config struct {
 	TLS *tls.Config
 	// Binary requests frames as protobuf, which are smaller. Handlers.Frame still receives them as JSON.
 	Binary bool
-	// Compression offers permessage-deflate.
+	// Compression offers permessage-deflate, for large frames without a token.
 	Compression bool
 	// Logger logs lost connections and violations. The default logs nothing.
 	Logger *slog.Logger

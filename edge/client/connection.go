@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -356,15 +357,17 @@ func (l *connection) read() error {
 }
 
 func (l *connection) send(msg []byte) error {
+	// Other frames may have a token, which their compressed size could reveal.
+	mayCompress := bytes.HasPrefix(msg, []byte(`{"t":"`+wire.TypeSend+`"`))
 	if !l.binary {
-		return l.to.write(msg)
+		return l.to.write(msg, mayCompress)
 	}
 	binary, err := wire.ClientBinary(msg)
 	if err != nil {
 		l.c.cfg.Logger.Warn("dropped a frame that cannot be encoded", "err", err)
 		return nil
 	}
-	return l.to.write(binary)
+	return l.to.write(binary, mayCompress)
 }
 
 // write sends queued requests until the connection ends.

@@ -101,7 +101,7 @@ func (s *eventStream) open(hello []byte) error {
 	return nil
 }
 
-func (s *eventStream) write(msg []byte) error {
+func (s *eventStream) write(msg []byte, _ bool) error {
 	isFirst := false
 	var err error
 	s.once.Do(func() {

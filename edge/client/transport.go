@@ -12,12 +12,15 @@ import (
 // returns a *websocket.CloseError.
 type transport interface {
 	read() ([]byte, error)
-	write(msg []byte) error
+	write(msg []byte, mayCompress bool) error
 	setReadDeadline(at time.Time)
 	// onPing sets the function that is called for each ping of the server. Pings are not frames.
 	onPing(handle func())
 	close()
 }
+
+// minCompressedBytes is the size from which frames are compressed. Smaller ones fit in a packet anyway.
+const minCompressedBytes = 1000
 
 // socket is a WebSocket.
 type socket struct {
@@ -52,8 +55,9 @@ func (r *partReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func (s socket) write(msg []byte) error {
+func (s socket) write(msg []byte, mayCompress bool) error {
 	_ = s.ws.SetWriteDeadline(time.Now().Add(writeTimeout)) // only sets a field
+	s.ws.EnableWriteCompression(mayCompress && len(msg) >= minCompressedBytes)
 	return s.ws.WriteMessage(s.kind, msg)
 }
 
