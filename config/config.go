@@ -77,7 +77,7 @@ type Edge struct {
 	// Proxies are the addresses and networks of load balancers, which send the client's address by the PROXY protocol. From other
 	// addresses, the protocol is refused.
 	Proxies []string `yaml:"proxies"`
-	// Compression enables permessage-deflate for clients that offer it. It reduces traffic, and costs memory and processor time.
+	// Compression compresses large frames for the WebSocket clients that support it.
 	Compression bool `yaml:"compression"`
 }
 

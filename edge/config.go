@@ -141,7 +141,7 @@ type Config struct {
 	MaxQueuedEvents int
 	// QueueBudget bounds the bytes in the queues of all sessions: see sendqueue.Group. 0 means 128 MiB.
 	QueueBudget int64
-	// Compression enables permessage-deflate for clients that offer it.
+	// Compression compresses large frames for the WebSocket clients that support it.
 	Compression bool
 	// CheckHealth returns an error while this node must not serve clients for a reason outside the server. It may be
 	// nil.

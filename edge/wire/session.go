@@ -12,6 +12,9 @@ import (
 const (
 	SubprotocolJSON  = "parley.v1.json"
 	SubprotocolProto = "parley.v1.proto"
+	// SubprotocolPieces is SubprotocolJSON, except that the server sends large frames as several binary messages. It is
+	// for browsers, which show no progress within a message, and can't exempt a token from permessage-deflate.
+	SubprotocolPieces = "parley.v1.json.pieces"
 )
 
 // Size limits of Hello.Token and Hello.Device, in bytes.

@@ -10,7 +10,7 @@ import { idOf } from '../js/order.mjs';
 
 const { PARLEY_URL: url, PARLEY_TOKEN: token } = process.env;
 const env = {
-  WebSocket: globalThis.WebSocket, fetch, setTimeout, clearTimeout,
+  WebSocket: globalThis.WebSocket, DecompressionStream, fetch, setTimeout, clearTimeout,
   now: () => performance.now(), date: Date.now, random: Math.random, uuid: randomUUID,
 };
 const store = new Store();

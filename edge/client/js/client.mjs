@@ -13,6 +13,7 @@ const LATER = new Set(['rate_limited', 'unavailable']);
 // system is what the client uses of a browser or of Node.js.
 const system = {
   get WebSocket() { return globalThis.WebSocket; }, // a polyfill may be installed after this module is loaded
+  get DecompressionStream() { return globalThis.DecompressionStream; },
   fetch: (...args) => fetch(...args),
   now: () => performance.now(),
   setTimeout: (f, ms) => setTimeout(f, ms),

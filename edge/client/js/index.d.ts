@@ -363,7 +363,9 @@ export interface ConnectionOptions extends Pick<Options, 'url' | 'token' | 'devi
   };
   /** The platform's network, timers and monotonic clock. */
   env: {
-    WebSocket?: new (url: string, protocol: string) => unknown;
+    WebSocket?: new (url: string, protocols: any) => unknown;
+    /** With this, `WebSocket` gets a list of subprotocols, and receives large frames as binary pieces. */
+    DecompressionStream?: new (format: any) => unknown;
     fetch(url: string, init: any): Promise<any>;
     now(): number;
     setTimeout(f: () => void, ms: number): unknown;

@@ -2,6 +2,7 @@
 // has the interface of a WebSocket.
 
 import { EventStream } from './event_stream.mjs';
+import { canReadPieces, PIECES, Pieces } from './pieces.mjs';
 
 export const OPEN_WITHIN = 5000; // ms for a WebSocket; some proxies never answer
 
@@ -15,13 +16,20 @@ export class Transport {
       this.#stream();
       return;
     }
-    const socket = new env.WebSocket(`${new URL(base).origin.replace(/^http/, 'ws')}/v1/ws`, 'parley.v1.json');
+    const protocols = canReadPieces(env) ? ['parley.v1.json', PIECES] : 'parley.v1.json';
+    const socket = new env.WebSocket(`${new URL(base).origin.replace(/^http/, 'ws')}/v1/ws`, protocols);
     this.timer = env.setTimeout(fail, OPEN_WITHIN);
-    this.#use(socket);
+    this.carrier = socket;
+    this.pieces = new Pieces(env.DecompressionStream, {
+      frame: (data) => this.onmessage?.({ data }),
+      damaged: () => this.#end(),
+    });
+    socket.binaryType = 'arraybuffer';
+    socket.onmessage = ({ data }) => this.pieces.add(data);
     socket.onopen = () => {
       env.clearTimeout(this.timer);
       socket.onerror = null;
-      socket.onclose = (close) => this.onclose?.(close);
+      socket.onclose = (close) => this.pieces.afterFrames(() => this.onclose?.(close));
       this.onopen?.();
     };
     socket.onclose = socket.onerror = fail; // a script is not told why. Node.js 20 has no close after an error
@@ -39,11 +47,6 @@ export class Transport {
   close() {
     this.onopen = this.onmessage = this.onclose = null;
     this.#leave();
-  }
-
-  #use(carrier) {
-    this.carrier = carrier;
-    carrier.onmessage = (message) => this.onmessage?.(message);
   }
 
   #leave() {
@@ -64,7 +67,8 @@ export class Transport {
     this.#leave();
     this.isStream = true;
     const stream = new EventStream(this.base, this.env);
-    this.#use(stream);
+    this.carrier = stream;
+    stream.onmessage = (message) => this.onmessage?.(message);
     stream.onopen = () => this.onopen?.();
     stream.onclose = (close) => this.onclose?.(close);
   }

@@ -15,6 +15,9 @@ const (
 	// writePiece is the number of bytes after which a writer waits for the client. It is the size of a TLS record, and
 	// bounds what an outlet copies.
 	writePiece = 16 << 10
+	// smallRecord is the size of TLS records for a browser, which sees nothing of a record before its end. It takes 2 s
+	// at 16 kbit/s.
+	smallRecord = 4 << 10
 )
 
 // bufferedConn is the connection below a WebSocket. The client has chunkTimeout to read each writeChunk, and up to a
@@ -27,6 +30,8 @@ type bufferedConn struct {
 	metrics      *Metrics
 	isWriting    atomic.Bool // a write is in progress
 	writeTurn    sync.Mutex  // serializes writes; taken before mu
+
+	hasSmallRecords bool // set before the first message
 
 	mu               sync.Mutex
 	hasEnded         bool      // no message may follow
@@ -139,11 +144,21 @@ func (c *bufferedConn) flush(p []byte) error {
 	}
 }
 
-// writeOut makes one write. The caller holds writeTurn.
+// writeOut writes at most writeChunk bytes. The caller holds writeTurn.
 func (c *bufferedConn) writeOut(p []byte) error {
-	n, err := c.out.Write(p)
-	c.metrics.BytesWritten.Add(float64(n))
-	return c.fail(err)
+	size := writeChunk
+	if c.hasSmallRecords {
+		size = smallRecord
+	}
+	for len(p) > 0 {
+		n, err := c.out.Write(p[:min(size, len(p))])
+		c.metrics.BytesWritten.Add(float64(n))
+		if err != nil {
+			return c.fail(err)
+		}
+		p = p[n:]
+	}
+	return nil
 }
 
 // extendDeadline sets the deadline for the next chunk.

@@ -59,26 +59,61 @@ func releaseFrames(frames *[]byte) {
 	}
 }
 
-// appendFrame appends a message as one frame of RFC 6455: text or binary, and compressed, as the client has chosen.
+// appendFrame appends a message in the form that the client has chosen.
 func (s *Socket) appendFrame(dst []byte, m *sendqueue.Message) []byte {
-	const final, compressed, length16, length64 = 0x80, 0x40, 126, 127
-	head, data := byte(final|websocket.TextMessage), m.Text()
+	const compressed = 0x40
+	kind, data := byte(websocket.TextMessage), m.Text()
 	if s.binary {
-		head, data = final|websocket.BinaryMessage, m.Binary()
+		kind, data = websocket.BinaryMessage, m.Binary()
 	}
-	if data == nil {
+	isCompressed := s.compress && len(data) >= minCompressedBytes && mayCompress(m.Text())
+	switch {
+	case data == nil:
 		return dst
+	case s.takesPieces && isCompressed:
+		return appendPieces(dst, compressedPiece, m.Compressed(false))
+	case s.takesPieces && len(data) > pieceBytes:
+		return appendPieces(dst, 0, data)
+	case isCompressed:
+		kind, data = kind|compressed, m.Compressed(s.binary)
 	}
-	if s.compress && len(data) >= minCompressedBytes {
-		head, data = head|compressed, m.Compressed(s.binary)
+	return append(appendHeader(dst, kind, len(data)), data...)
+}
+
+// pieceBytes is how much of a frame a piece has. It takes a second at 16 kbit/s.
+const pieceBytes = 2 << 10
+
+// The flags in the first byte of a piece.
+const (
+	lastPiece = 1 << iota
+	compressedPiece
+)
+
+// deflateEnd turns a payload of RFC 7692 into a whole DEFLATE stream. It completes the flush, and adds a final block.
+const deflateEnd = "\x00\x00\xff\xff\x03\x00"
+
+// appendPieces appends a frame as binary messages of wire.SubprotocolPieces.
+func appendPieces(dst []byte, flags byte, data []byte) []byte {
+	for ; len(data) > pieceBytes; data = data[pieceBytes:] {
+		dst = append(appendHeader(dst, websocket.BinaryMessage, 1+pieceBytes), flags)
+		dst = append(dst, data[:pieceBytes]...)
 	}
-	switch n := len(data); {
+	end := ""
+	if flags&compressedPiece != 0 {
+		end = deflateEnd
+	}
+	dst = append(appendHeader(dst, websocket.BinaryMessage, 1+len(data)+len(end)), flags|lastPiece)
+	return append(append(dst, data...), end...)
+}
+
+// appendHeader appends the header of an unfragmented message of RFC 6455 with n bytes.
+func appendHeader(dst []byte, kind byte, n int) []byte {
+	const final, length16, length64 = 0x80, 126, 127
+	switch {
 	case n < length16:
-		dst = append(dst, head, byte(n))
+		return append(dst, final|kind, byte(n))
 	case n <= math.MaxUint16:
-		dst = binary.BigEndian.AppendUint16(append(dst, head, length16), uint16(n))
-	default:
-		dst = binary.BigEndian.AppendUint64(append(dst, head, length64), uint64(n))
+		return binary.BigEndian.AppendUint16(append(dst, final|kind, length16), uint16(n))
 	}
-	return append(dst, data...)
+	return binary.BigEndian.AppendUint64(append(dst, final|kind, length64), uint64(n))
 }

@@ -25,6 +25,7 @@ import (
 type writeSetup struct {
 	hasTLS, compresses bool
 	stalledTimeout     time.Duration
+	subprotocols       []string
 }
 
 // forEachWriteSetup runs a test with and without TLS.
@@ -53,7 +54,7 @@ func (w writeSetup) connect(t testing.TB) (*Socket, *websocket.Conn) {
 		assert.NoError(t, err)
 		sockets <- s
 	}))
-	dialer := websocket.Dialer{EnableCompression: true}
+	dialer := websocket.Dialer{EnableCompression: true, Subprotocols: w.subprotocols}
 	if w.hasTLS {
 		server.Listener = BelowTLS(server.Listener)
 		server.StartTLS()
@@ -74,7 +75,7 @@ func (w writeSetup) connect(t testing.TB) (*Socket, *websocket.Conn) {
 func randomMessage(n, size int) *sendqueue.Message {
 	random := make([]byte, size/2)
 	_, _ = rand.NewChaCha8([32]byte{byte(n), byte(n >> 8)}).Read(random)
-	return sendqueue.Encoded(hex.AppendEncode(nil, random))
+	return sendqueue.Encoded(hex.AppendEncode([]byte(`{"t":"event"`), random)[:size])
 }
 
 // fillSocket writes inline until a write is partial, and returns the messages.
@@ -118,7 +119,7 @@ func TestPartialWriteIsCompleted(t *testing.T) {
 // A shared message is compressed in the form that each client has chosen.
 func TestFramesAreCompressedByForm(t *testing.T) {
 	t.Parallel()
-	m := &sendqueue.Message{Frame: &wire.Error{Re: 1, Code: wire.CodeInternal, Message: strings.Repeat("x", 1000)}}
+	m := &sendqueue.Message{Frame: &wire.Welcome{Re: 1, Session: strings.Repeat("x", 1000)}}
 	s, client := writeSetup{stalledTimeout: time.Minute, compresses: true}.connect(t)
 	for wantKind, want := range map[int][]byte{websocket.TextMessage: m.Text(), websocket.BinaryMessage: m.Binary()} {
 		s.binary = wantKind == websocket.BinaryMessage

@@ -7,7 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strings"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,8 +23,6 @@ import (
 const (
 	// bufferBytes is the size of the buffers for reading from a client and for writing a frame.
 	bufferBytes = 512
-	// minCompressedBytes is the size from which compression saves more than it costs.
-	minCompressedBytes = 256
 	// sendBufferBytes is how much the kernel stores for a client that reads nothing; the system's default limit is 4
 	// MiB. A page of history with messages of a usual size fits. At a round trip of 100 ms it allows 1.3 MB/s.
 	sendBufferBytes = 128 << 10
@@ -36,7 +34,8 @@ type Socket struct {
 	conn           *bufferedConn
 	reader         *bufio.Reader // of ws; has no buffer while the client is idle
 	binary         bool          // frames are protobuf
-	compress       bool          // the client supports compression
+	takesPieces    bool          // see wire.SubprotocolPieces
+	compress       bool          // large frames are compressed
 	limit          int64         // maximum size of a message, in bytes
 	now            func() time.Time
 	lastReceivedAt clock.AtomicTime // when the client last sent anything
@@ -57,7 +56,7 @@ type Socket struct {
 
 // Upgrader turns HTTP requests into sockets.
 type Upgrader struct {
-	// Compression enables permessage-deflate for clients that offer it.
+	// Compression compresses large frames for clients that take pieces or offer permessage-deflate.
 	Compression bool
 	// StalledTimeout is how long a client may read nothing before it is disconnected.
 	StalledTimeout time.Duration
@@ -75,16 +74,17 @@ func (u *Upgrader) Close() { u.poller.close() }
 // client. If Upgrade fails, it has responded to the request.
 func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes int) (*Socket, error) {
 	h := &hijacker{ResponseWriter: w, upgrader: u}
-	compress := u.Compression && offersCompression(r.Header)
-	if compress { // the library ignores the parameters, and must come to the same result
+	takesPieces := slices.Contains(websocket.Subprotocols(r), wire.SubprotocolPieces)
+	hasExtension := u.Compression && !takesPieces && offersCompression(r.Header)
+	if hasExtension { // the library ignores the parameters, and must come to the same result
 		r.Header.Set(extensionsHeader, deflateExtension)
 	}
 	upgrader := websocket.Upgrader{
 		HandshakeTimeout:  sendqueue.CloseTimeout,
 		WriteBufferSize:   bufferBytes,
 		WriteBufferPool:   &writeBuffers,
-		Subprotocols:      []string{wire.SubprotocolJSON, wire.SubprotocolProto},
-		EnableCompression: compress,
+		Subprotocols:      []string{wire.SubprotocolPieces, wire.SubprotocolJSON, wire.SubprotocolProto},
+		EnableCompression: hasExtension,
 		CheckOrigin:       func(*http.Request) bool { return true },
 	}
 	ws, err := upgrader.Upgrade(h, r, nil)
@@ -92,18 +92,20 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 		return nil, err
 	}
 	ws.SetReadLimit(int64(frameBytes))
+	h.conn.hasSmallRecords = takesPieces && h.source.isTLS
 	k := &Socket{
-		ws:       ws,
-		conn:     h.conn,
-		reader:   h.reader,
-		binary:   ws.Subprotocol() == wire.SubprotocolProto,
-		compress: compress,
-		limit:    int64(frameBytes),
-		now:      u.Now,
-		done:     make(chan struct{}),
-		workers:  u.Workers,
-		source:   h.source,
-		poller:   &u.poller,
+		ws:          ws,
+		conn:        h.conn,
+		reader:      h.reader,
+		binary:      ws.Subprotocol() == wire.SubprotocolProto,
+		takesPieces: takesPieces,
+		compress:    hasExtension || (u.Compression && takesPieces),
+		limit:       int64(frameBytes),
+		now:         u.Now,
+		done:        make(chan struct{}),
+		workers:     u.Workers,
+		source:      h.source,
+		poller:      &u.poller,
 	}
 	k.recordReceipt()
 	answerClose := ws.CloseHandler()
@@ -121,18 +123,6 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 		return nil
 	})
 	return k, nil
-}
-
-const extensionsHeader, deflateExtension = "Sec-WebSocket-Extensions", "permessage-deflate"
-
-// offersCompression reports whether a client's handshake offers the extension of RFC 7692.
-func offersCompression(h http.Header) bool {
-	for offer := range strings.SplitSeq(strings.Join(h.Values(extensionsHeader), ","), ",") {
-		if name, _, _ := strings.Cut(offer, ";"); strings.TrimSpace(name) == deflateExtension {
-			return true
-		}
-	}
-	return false
 }
 
 func (s *Socket) recordReceipt() { s.lastReceivedAt.Store(s.now()) }

@@ -46,7 +46,7 @@ function instrument() {
   window.WebSocket = class extends WebSocket {
     constructor(...args) {
       super(...args);
-      this.addEventListener('message', ({ data }) => note('log', 'event', data));
+      this.addEventListener('message', ({ data }) => typeof data === 'string' && note('log', 'event', data));
     }
   };
 }

@@ -32,6 +32,7 @@ async function open(name, options = WIDE, tamper = null) {
       navigator.storage.persist = async () => { globalThis.hasAskedToPersist = true; };
     });
     if (tamper) {
+      await page.addInitScript(() => delete window.DecompressionStream); // so that frames arrive whole, as text
       await page.routeWebSocket(/./, (socket) => socket.connectToServer()
         .onMessage((text) => socket.send(JSON.stringify(JSON.parse(text, (_, value) => tamper(value))))));
     }

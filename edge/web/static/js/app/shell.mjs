@@ -138,6 +138,7 @@ export class Shell {
     };
     const env = {
       WebSocket,
+      DecompressionStream: globalThis.DecompressionStream,
       now: () => performance.now(),
       date: () => Date.now(),
       setTimeout: (/** @type {() => void} */ f, /** @type {number} */ ms) => setTimeout(f, ms),
