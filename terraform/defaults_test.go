@@ -108,3 +108,13 @@ func TestStandbyCountsOnlyWhileItCanServe(t *testing.T) {
 		require.ErrorContains(t, err, "standby must be the name of another region")
 	}
 }
+
+func TestFramesAreCompressedOnlyIfTheWorldSaysSo(t *testing.T) {
+	inputs := region(t, "us-east")
+	want := loadedConfig(t, open(t, "modules/region", inputs)).Edge
+	require.False(t, want.Compression)
+	inputs["world"] = with(inputs["world"], "compression", cty.True)
+	got := loadedConfig(t, open(t, "modules/region", inputs)).Edge
+	require.True(t, got.Compression)
+	require.Equal(t, want.Advertise, got.Advertise)
+}

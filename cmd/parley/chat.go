@@ -83,7 +83,9 @@ anyone who can list processes on the machine.`,
 			var chat interface{ Run(context.Context) error }
 			if in != nil && out != nil && !plain && !frames && os.Getenv("TERM") != "dumb" {
 				chat, err = screen.New(screen.Config{
-					Client:    client.Config{URLs: []string{url}, Roam: true, Token: signIn, Device: "terminal"},
+					Client: client.Config{
+						URLs: []string{url}, Roam: true, Token: signIn, Device: "terminal", Compression: true,
+					},
 					With:      with,
 					Encrypted: encrypted,
 					KeysDir:   chate2e.DefaultDir(url),

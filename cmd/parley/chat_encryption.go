@@ -105,7 +105,7 @@ func canAsk(cmd *cobra.Command, out io.Writer) bool {
 func runEncryption(
 	cmd *cobra.Command, url string, token func(context.Context) (string, error), conv event.Conv, words []string,
 ) error {
-	c, err := client.New(client.Config{URLs: []string{url}, Token: token, Device: "terminal"})
+	c, err := client.New(client.Config{URLs: []string{url}, Token: token, Device: "terminal", Compression: true})
 	if err != nil {
 		return &usageError{err}
 	}

@@ -42,7 +42,9 @@ func signOutOfChat(cmd *cobra.Command, url string) error {
 
 // retireDevice prepares the deletion of a user's keys. It fails if the user wants to keep them.
 func retireDevice(cmd *cobra.Command, url, user, token string) error {
-	c, err := client.New(client.Config{URLs: []string{url}, Token: client.StaticToken(token), Device: "terminal"})
+	c, err := client.New(client.Config{
+		URLs: []string{url}, Token: client.StaticToken(token), Device: "terminal", Compression: true,
+	})
 	if err != nil {
 		return &usageError{err}
 	}

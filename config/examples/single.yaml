@@ -14,7 +14,7 @@ edge:                 # clients
   # listen: ":443"
   # advertise: "https://chat.example.net"
   # tls: { cert_file: edge.pem, key_file: edge.key }
-  # compression: true   # saves bandwidth, costs memory and CPU
+  compression: true   # of large frames
   # Load balancers that pass on the client's address with the PROXY protocol:
   # proxies: ["10.0.0.9"]
   # Other web origins that may connect:

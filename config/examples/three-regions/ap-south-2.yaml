@@ -7,6 +7,7 @@ edge:                         # clients
   listen: ":443"
   advertise: "https://ap-south.example.net"     # shared by all nodes in the region
   tls: { cert_file: /etc/parley/edge.pem, key_file: /etc/parley/edge.key }
+  compression: true
 
 admin:                        # operators on this machine
   listen: "127.0.0.1:9080"

@@ -232,7 +232,9 @@ func (d *deployment) connect(n *Node) {
 		n.Auth.Accounts.PasskeyDomain = n.passkeyDomain(d.nodes)
 		n.Auth.Accounts.RegistrationOnly = d.RegistrationOnly
 		n.Homes.FollowUsers = true // later nodes inherit it, so an existing installation keeps its choice
+		n.Edge.Compression = true
 	} else {
+		n.Edge.Compression = n.Model.Edge.Compression
 		n.Log.Shards, n.Peer.TLS.RequireRegion = n.Model.Log.Shards, n.Model.Peer.TLS.RequireRegion
 		maps.Copy(n.Links, n.Model.Links) // it may have regions that are set up elsewhere
 		delete(n.Links, n.Region)

@@ -253,7 +253,7 @@ func TestNewNodesFollowAnEditedNode(t *testing.T) {
 	replace(t, model,
 		"shards: 4", "shards: 8",
 		"secret_file: secret", "secret_file: secret-2",
-		"\nedge:\n", "\nedge:\n  compression: true\n",
+		"\nedge:\n", "\nedge:\n  origins: [https://app.example.net]\n",
 		"\nlinks:\n",
 		"\nlinks:\n  far: [\"10.9.0.1:7946\"]\n# Our bucket.\nfiles:\n# a comment\n  to: s3://bucket/files\n",
 		"\nnotifications:\n", "\nnotifications:\n  content: false\n",
@@ -269,7 +269,7 @@ func TestNewNodesFollowAnEditedNode(t *testing.T) {
 	require.Equal(t, "us-east-4", n.Node)
 	require.True(t, n.IsPackaged())
 	require.Equal(t, model.Log.Voters, n.Log.Voters)
-	require.Equal(t, []string{"edge.compression"}, n.NotCopied)
+	require.Equal(t, []string{"edge.origins"}, n.NotCopied)
 	require.Contains(t, read(t, n.Dir, ConfigFile), "# Our bucket.\nfiles:\n# a comment\n  to: s3://bucket/files\n")
 	for _, name := range []string{"secret-2", "gossip.key", "edge.pem", "edge.key", "push.key"} {
 		require.Equal(t, "changed", read(t, n.Dir, name))

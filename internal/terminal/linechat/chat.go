@@ -91,11 +91,12 @@ func New(cfg Config) (*Chat, error) {
 	handlers.State = c.signalingLoss(handlers.State)
 	var err error
 	c.client, err = client.New(client.Config{
-		URLs:     []string{cfg.URL},
-		Roam:     true,
-		Token:    cfg.Token,
-		Device:   "terminal",
-		Handlers: handlers,
+		URLs:        []string{cfg.URL},
+		Roam:        true,
+		Token:       cfg.Token,
+		Device:      "terminal",
+		Handlers:    handlers,
+		Compression: true,
 	})
 	c.encryption = chate2e.New(c.client, chate2e.Config{Dir: cfg.KeysDir, Prefix: EncryptionCommand, Changed: changed})
 	return c, err

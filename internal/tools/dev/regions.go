@@ -49,6 +49,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.Log.Shards, c.Log.Keep = d.cfg.Shards, d.cfg.Keep
 	c.Log.FinalizeAfter = 0 // all nodes are upgraded together
 	c.Users.Directory = "all"
+	c.Edge.Compression = true
 	c.Homes = config.Homes{FollowUsers: true, Period: cmp.Or(d.cfg.HomesPeriod, c.Homes.Period)}
 	c.Store = config.Store{URL: d.cfg.Database, Zone: r.Name}
 	c.Files.To, c.Files.Zone, c.Files.UserBytes = d.filesDir(r), r.Name, 0

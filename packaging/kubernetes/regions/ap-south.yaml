@@ -11,5 +11,6 @@ cpu: 500m
 memoryMiB: 2048
 disk: { size: 50Gi }
 config:
+  edge: { compression: true }
   limits: { connections_per_user: 20 }
   log: { level: warn }

@@ -10,3 +10,5 @@ links:
 replicas: 5
 disk: { size: 200Gi }
 peers: { sourceRanges: [10.0.0.0/8] }
+config:
+  edge: { compression: true }

@@ -10,6 +10,7 @@ links:
 memoryMiB: 8192
 disk: { size: 500Gi, storageClass: gp3 }
 config:
+  edge: { compression: true }
   store: { url: "postgres://parley@db.us-east.example.net/parley" }
 env:
   - { name: PGPASSWORD, valueFrom: { secretKeyRef: { name: us-east-database, key: password } } }

@@ -17,6 +17,7 @@ locals {
     local.common,
     var.objectives ? { admin = { objectives_file = "slo.yaml" } } : {},
     var.follow_users ? { homes = { follow_users = true } } : {}, # earlier versions reject the key
+    { for key in var.compression ? ["edge"] : [] : key => merge(local.common.edge, { compression = true }) },
     var.standby == null ? {} : { standby = var.standby },
     {
       for key, bucket in var.buckets == null ? {} : { files = var.buckets.files, backup = var.buckets.backups } :

@@ -89,6 +89,12 @@ variable "turn_urls" {
   default     = []
 }
 
+variable "compression" {
+  description = "Whether large frames are compressed: edge.compression."
+  type        = bool
+  default     = false
+}
+
 variable "follow_users" {
   description = "Whether homes follow their users: homes.follow_users."
   type        = bool

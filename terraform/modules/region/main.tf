@@ -38,6 +38,7 @@ module "config" {
   settings    = var.settings
 
   metrics_listen = length(var.metrics_from) == 0 ? null : ":9081"
+  compression    = var.world.compression
   follow_users   = var.world.follow_users
   buckets        = local.own_buckets
   s3_endpoint    = "https://s3.${local.self.aws}.amazonaws.com"

@@ -16,6 +16,7 @@ variable "world" {
     link   = string # how regions reach each other: peering or internet
 
     follow_users = optional(bool, false) # homes.follow_users of all regions
+    compression  = optional(bool, false) # edge.compression of all regions
     storage      = optional(bool, false) # each region has buckets for its files and scheduled backups
     accounts     = optional(bool, false) # built-in accounts. Replace voters from earlier modules first: they would log the setup link
 
