@@ -28,8 +28,9 @@ type bufferedConn struct {
 	out          net.Conn // where to write: Conn, or outlet
 	chunkTimeout time.Duration
 	metrics      *Metrics
-	isWriting    atomic.Bool // a write is in progress
-	writeTurn    sync.Mutex  // serializes writes; taken before mu
+	isWriting    atomic.Bool  // a write is in progress
+	written      atomic.Int64 // bytes since the latest heartbeat
+	writeTurn    sync.Mutex   // serializes writes; taken before mu
 
 	hasSmallRecords bool // set before the first message
 
@@ -152,6 +153,7 @@ func (c *bufferedConn) writeOut(p []byte) error {
 	}
 	for len(p) > 0 {
 		n, err := c.out.Write(p[:min(size, len(p))])
+		c.written.Add(int64(n))
 		c.metrics.BytesWritten.Add(float64(n))
 		if err != nil {
 			return c.fail(err)

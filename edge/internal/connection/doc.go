@@ -14,6 +14,7 @@
 //   - The poller never reads, and never calls a handler: a worker does. So half a frame, a blocked handler or a flood
 //     delays no other client. While its handler blocks, nothing is read from a client.
 //   - The kernel buffers little for a client that does not read, and the Socket closes after Upgrader.StalledTimeout.
+//   - A client at 16 kbit/s does not count as silent while it sends a frame, or reads the frames before a ping.
 //
 // # Ownership
 //

@@ -110,7 +110,6 @@ func (s *Socket) readFrame() error {
 	}
 	_, _ = s.reader.Discard(len(frame)) // it is buffered, and stays valid until the next read
 	if isPong {
-		s.recordReceipt()
 		return nil
 	}
 	mask, payload := frame[2:headerBytes], frame[headerBytes:]

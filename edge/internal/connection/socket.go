@@ -39,6 +39,7 @@ type Socket struct {
 	limit          int64         // maximum size of a message, in bytes
 	now            func() time.Time
 	lastReceivedAt clock.AtomicTime // when the client last sent anything
+	pong           pongWait
 	once           sync.Once
 	done           chan struct{} // closed with the connection
 	workers        *workers.Pool
@@ -108,41 +109,13 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 		poller:      &u.poller,
 	}
 	k.recordReceipt()
+	k.source.onReceipt = k.recordReceipt
 	answerClose := ws.CloseHandler()
 	ws.SetCloseHandler(func(code int, reason string) error {
 		k.conn.endMessages()
 		return answerClose(code, reason)
 	})
-	answer := ws.PingHandler()
-	ws.SetPingHandler(func(data string) error {
-		k.recordReceipt()
-		return answer(data)
-	})
-	ws.SetPongHandler(func(string) error {
-		k.recordReceipt()
-		return nil
-	})
 	return k, nil
-}
-
-func (s *Socket) recordReceipt() { s.lastReceivedAt.Store(s.now()) }
-
-// Heartbeat pings the client, or closes the connection if the client has been silent for two intervals. It does not
-// block.
-func (s *Socket) Heartbeat(now time.Time, interval time.Duration) {
-	if now.Sub(s.lastReceivedAt.Load()) > 2*interval && !s.conn.isWriting.Load() {
-		go s.CloseWith(wire.CloseSilent, "no frame received for two heartbeat intervals")
-	} else {
-		go s.ping()
-	}
-}
-
-// ping pings the client, unless a write is in progress.
-func (s *Socket) ping() {
-	if !s.conn.isWriting.Load() {
-		// Heartbeat detects a client that does not respond.
-		_ = s.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(sendqueue.CloseTimeout))
-	}
 }
 
 // writeBuffers keeps the WebSocket library from allocating a buffer for each connection.
@@ -236,7 +209,6 @@ func (s *Socket) readMessage(handle func([]byte) error) error {
 		buf = new(bytes.Buffer)
 	}
 	buf.Reset()
-	s.recordReceipt()
 	// The read limit applies to the compressed size.
 	if n, err := buf.ReadFrom(io.LimitReader(r, s.limit+1)); err != nil {
 		return readError(err)

@@ -12,6 +12,7 @@ import (
 type source struct {
 	conn      net.Conn
 	raw       syscall.RawConn // the TCP socket below conn; nil if there is none
+	onReceipt func()          // called when Read has received bytes, even of half a frame
 	isTLS     bool
 	isDrained bool    // the last Read took all the data that the kernel had
 	first     [1]byte // read ahead, for the next Read
@@ -42,6 +43,9 @@ func (s *source) Read(p []byte) (int, error) {
 	if !s.hasFirst || len(p) == 0 {
 		n, err := s.conn.Read(p)
 		s.isDrained = n < len(p) && !s.isTLS // TLS returns one record at a time
+		if n > 0 {
+			s.onReceipt()
+		}
 		return n, err
 	}
 	p[0], s.hasFirst = s.first[0], false
