@@ -64,11 +64,11 @@ func Token(r *http.Request) string { return callOf(r).token }
 // before it reads the body.
 func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) {
 	deadline, hasBody := time.Now().Add(route.Policy.Deadline), r.ContentLength != 0
-	controller := http.NewResponseController(w)
-	// This fails only with the connection, as the next write does.
-	_ = controller.SetWriteDeadline(deadline.Add(answerTimeout))
+	conn := deadlines{controller: http.NewResponseController(w), timeout: route.Policy.Deadline}
 	if hasBody {
-		_ = controller.SetReadDeadline(deadline) // the HTTP server removes it at the end of the body
+		conn.restartBody()
+	} else {
+		conn.restartResponse()
 	}
 	checksOrigin := route.checksOrigin || route.AllowsApps && h.server.IsAllowedOrigin(r)
 	if checksOrigin && !h.checkOrigin(w, r) {
@@ -105,12 +105,19 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 		}
 		defer h.largeBodies.Release(c.user)
 	}
-	if failure := readBody(limit, r, c); failure != nil {
+	if failure := readBody(limit, r, c, conn); failure != nil {
 		writeError(w, failure)
 		return
 	}
+	if len(c.body) > progressBytes { // it may have taken all the time
+		conn.restartResponse()
+		ctx, cancel = context.WithTimeout(r.Context(), route.Policy.Deadline)
+		defer cancel()
+	}
 	if route.IsLongLived {
 		ctx = r.Context()
+	} else {
+		w = &patientResponse{ResponseWriter: w, deadlines: conn}
 	}
 	route.Serve(w, r.WithContext(context.WithValue(ctx, callKey{}, c)))
 }
@@ -155,14 +162,18 @@ func (h *handler) bodyLimit(p policy.Policy) int {
 	return p.Body
 }
 
-// readBody reads a body of at most limit bytes, unless limit is 0.
-func readBody(limit int, r *http.Request, c *call) *wire.Error {
+// readBody reads a body of at most limit bytes, unless limit is 0. Only a user gains time by making progress.
+func readBody(limit int, r *http.Request, c *call, conn deadlines) *wire.Error {
 	if limit == 0 {
 		return nil
 	}
+	var body io.Reader = r.Body
+	if c.user != "" {
+		body = &patientBody{Reader: body, deadlines: conn}
+	}
 	var err error
 	if r.ContentLength <= int64(limit) {
-		c.body, err = io.ReadAll(io.LimitReader(r.Body, int64(limit)+1))
+		c.body, err = io.ReadAll(io.LimitReader(body, int64(limit)+1))
 	}
 	switch {
 	case r.ContentLength > int64(limit), len(c.body) > limit:

@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -25,6 +28,7 @@ type stream struct {
 	closed   chan struct{}
 	code     int // set before closed is closed
 	reason   string
+	isEnding atomic.Bool // end was called
 
 	mu             sync.Mutex // held while writing
 	w              http.ResponseWriter
@@ -155,6 +159,7 @@ func (s *stream) fail(reason *wire.Error) {
 // end ends the session. Nothing is written afterwards.
 func (s *stream) end() {
 	s.conn.Close()
+	s.isEnding.Store(true)
 	if !s.mu.TryLock() {
 		_ = s.controller.SetWriteDeadline(time.Now()) // ends a write in progress
 		s.mu.Lock()
@@ -233,9 +238,15 @@ func (s *stream) flush() error {
 	if len(s.buf) == 0 || s.isOver {
 		return nil
 	}
-	_ = s.controller.SetWriteDeadline(time.Now().Add(s.stalledTimeout)) // all servers of the program support it
-	if _, err := s.w.Write(s.buf); err != nil {
-		return err
+	for piece := range slices.Chunk(s.buf, recordBytes) {
+		_ = s.controller.SetWriteDeadline(time.Now().Add(s.stalledTimeout)) // all servers of the program support it
+		// That may have replaced the deadline with which end interrupts a write.
+		if s.isEnding.Load() {
+			return net.ErrClosed
+		}
+		if _, err := s.w.Write(piece); err != nil {
+			return err
+		}
 	}
 	return s.controller.Flush()
 }
