@@ -15,12 +15,12 @@ import (
 // resumeTimeout is how long an interrupted download tries to continue.
 const resumeTimeout = 30 * time.Second
 
-// Download returns the content of a file of a conversation. The caller closes it. If the connection breaks, reading
-// tries for 30 seconds to continue where it has stopped.
+// Download returns the content of a file of a conversation. The caller closes it. If the connection breaks or stalls,
+// reading tries for 30 seconds to continue where it has stopped.
 func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	d := &download{
-		ctx: ctx, cancel: cancel, client: c, web: &http.Client{Transport: httpTransport(&c.cfg)},
+		ctx: ctx, cancel: cancel, client: c, web: newFileClient(&c.cfg, firstByteTimeout),
 		path: "/v1/conversations/" + conv.String() + "/files/" + id,
 	}
 	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil)
@@ -64,17 +64,19 @@ func (d *download) Read(p []byte) (int, error) {
 // resume replaces the body with the rest of the file.
 func (d *download) resume() error {
 	d.from = d.offset
-	patience, cancel := context.WithTimeout(d.ctx, resumeTimeout)
-	defer cancel()
-	defer context.AfterFunc(patience, d.cancel)() // ends a request that is never answered
-	return d.client.repeat(patience, func() error {
+	deadline := time.Now().Add(resumeTimeout)
+	giveUp := time.AfterFunc(resumeTimeout, d.cancel) // also ends a request that is never answered
+	defer giveUp.Stop()
+	return d.client.repeat(d.ctx, func() error {
 		rest := fmt.Sprintf("bytes=%d-", d.offset)
 		answer, err := d.client.askForFile(d.ctx, d.web, http.MethodGet, d.path, nil, "Range", rest)
 		if err != nil {
 			return err
 		}
 		if answer.StatusCode != http.StatusPartialContent { // a proxy has ignored the range
+			giveUp.Stop() // while bytes arrive
 			if _, err := io.CopyN(io.Discard, answer.Body, d.offset); err != nil {
+				giveUp.Reset(time.Until(deadline))
 				return &temporary{errors.Join(err, answer.Body.Close()), 0}
 			}
 		}

@@ -27,9 +27,9 @@ type FileError struct {
 func (e *FileError) Error() string { return e.Code + ": " + e.Detail }
 
 // Upload uploads a file and returns its ID for Send.Files. It needs file.Name and file.Size; file.Type may be empty.
-// After an interruption it continues where the server has stopped, until ctx ends. If a proxy limits the size of
-// requests, it sends smaller parts. An upload that fails or is canceled is deleted if possible, so that it doesn't
-// count toward the user's quota.
+// After an interruption or a stall it continues where the server has stopped, until ctx ends. If a proxy limits the
+// size of requests, it sends smaller parts. An upload that fails or is canceled is deleted if possible, so that it
+// doesn't count toward the user's quota.
 func (c *Client) Upload(ctx context.Context, file event.File, content io.ReaderAt) (id string, err error) {
 	return c.UploadFor(ctx, event.Conv{}, file, content)
 }
@@ -40,7 +40,7 @@ func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File
 	if conv.IsEncrypted() && !isAgeStream(content) {
 		return "", plainContentError(conv)
 	}
-	web := &http.Client{Transport: httpTransport(&c.cfg)}
+	web := newFileClient(&c.cfg, 2*stallTimeout)
 	defer web.CloseIdleConnections()
 	encoded := func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
 	metadata := "filename " + encoded(file.Name)
