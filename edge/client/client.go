@@ -27,7 +27,8 @@ type Client struct {
 	dialer    nodeDialer // unless Config.Dial is set
 
 	// Owned by the goroutine of run.
-	dialPatience       time.Duration  // of the next connection; it doubles if that is not enough
+	dialPatience       time.Duration // of the next connection; it doubles if that is not enough
+	handshakes         handshakes
 	refusedToken       string         // the token that the server has refused
 	refusal            error          // why the server has refused it
 	user               string         // this user, as the server knows them
@@ -39,6 +40,8 @@ type Client struct {
 
 	ids    atomic.Uint64
 	runner atomic.Value // the goroutineID of run
+	// arrivingAt is when the latest part of an incomplete frame arrived; nil between frames.
+	arrivingAt atomic.Pointer[time.Time]
 
 	mu       sync.Mutex
 	welcome  *wire.Welcome // of the present connection, or nil
@@ -50,6 +53,8 @@ type Client struct {
 	marked   map[event.Conv]wire.Mark // read marks that the server has not confirmed yet
 	isAway   bool                     // as in the latest Ping
 	patience time.Duration            // how long a probe may take: see minPatience
+	// answeredAt is when the latest request ended, or the first welcome arrived: see LastProgress.
+	answeredAt time.Time
 	// recordHandlers are those of OnRecordsChanged.
 	recordHandlers map[uint64]func(*wire.RecordsChanged)
 	// Only the goroutine of run changes convs, and delivered, isStartKnown and hasLeft of each conversation. It holds
@@ -80,6 +85,7 @@ func New(cfg Config) (*Client, error) {
 		recordHandlers: make(map[uint64]func(*wire.RecordsChanged)),
 
 		patience: minPatience, dialPatience: minPatience,
+		handshakes: handshakes{patience: handshakeTimeout, needsStream: make(map[string]bool)},
 	}
 	c.restore(cfg.Cursors, cfg.Resume)
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
@@ -193,6 +199,9 @@ func (c *Client) run() {
 		end := c.connect(url)
 		if c.ctx.Err() != nil {
 			break
+		}
+		if errors.Is(end.err, errUnblocked) {
+			delete(c.handshakes.needsStream, url)
 		}
 		if errors.Is(end.err, errMoving) || errors.Is(end.err, errUnblocked) {
 			continue

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -17,10 +18,10 @@ import (
 )
 
 const (
-	// handshakeTimeout bounds dialling, the upgrade, and the wait for the welcome.
+	// handshakeTimeout bounds dialling, the upgrade, and the wait for each part of the welcome.
 	handshakeTimeout = 10 * time.Second
-	// writeTimeout bounds one write.
-	writeTimeout = 10 * time.Second
+	// writeTimeout bounds the write of a small frame, which may have to wait for earlier ones.
+	writeTimeout = 30 * time.Second
 	// minSocketDelay and maxSocketDelay bound Config.socketDelay.
 	minSocketDelay, maxSocketDelay = time.Minute, 30 * time.Minute
 	// readLimit bounds one message from a server. A welcome with 200 conversations is much smaller.
@@ -48,8 +49,9 @@ type connection struct {
 	dialPatience time.Duration
 	posted       chan struct{} // wakes watchMessages when a message is sent; has room for one signal
 
-	mu      sync.Mutex
-	heardAt time.Time // of the latest frame or ping; zero while handlers run
+	mu        sync.Mutex
+	heardAt   time.Time // of the latest sign of life; zero before the handshake, and while handlers run
+	uncounted int       // bytes received since then
 }
 
 // connectionEnd describes how a connection has ended.
@@ -74,9 +76,10 @@ func (c *Client) connect(url string) connectionEnd {
 		c.cancel(c.refusal)
 		return connectionEnd{}
 	}
-	l := &connection{c: c, silence: handshakeTimeout, dialPatience: c.dialPatience, posted: make(chan struct{}, 1)}
+	l := &connection{c: c, silence: c.handshakes.patience, dialPatience: c.dialPatience, posted: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancelCause(c.ctx)
 	defer l.cancel(nil)
+	defer c.arrivingAt.Store(nil)
 	dialedAt := time.Now()
 	if l.to, err = l.dial(url); err != nil {
 		if errors.Is(err, errSilent) {
@@ -95,7 +98,7 @@ func (c *Client) connect(url string) connectionEnd {
 		<-closed
 	}()
 
-	welcome, err := l.handshake(token)
+	welcome, err := l.handshake(url, token)
 	if err != nil {
 		refused := c.checkRefusedToken(token, err)
 		return connectionEnd{err: fmt.Errorf("handshake with %s: %w", url, l.errorCause(err)), retry: l.retry, reason: l.reason, tokenRefused: refused}
@@ -105,7 +108,7 @@ func (c *Client) connect(url string) connectionEnd {
 	var others sync.WaitGroup
 	others.Go(l.write)
 	others.Go(l.watchMessages)
-	if _, isStream := l.to.(*eventStream); isStream {
+	if l.isStream() {
 		others.Go(func() { l.awaitSocket(url) })
 	}
 	if c.cfg.Roam {
@@ -120,6 +123,11 @@ func (c *Client) connect(url string) connectionEnd {
 	return connectionEnd{
 		err: err, retry: l.retry, reason: l.reason, lasted: max(time.Since(start), 1), isSentAway: l.isSentAway, tokenRefused: refused,
 	}
+}
+
+func (l *connection) isStream() bool {
+	_, isStream := l.to.(*eventStream)
+	return isStream
 }
 
 // errorCause returns the reason why this client has ended the connection, if it has. Otherwise it returns err.
@@ -144,7 +152,7 @@ func (c *Client) checkRefusedToken(token string, err error) bool {
 	return true
 }
 
-// awaitSocket ends an event stream once a WebSocket can be opened and no request waits for an answer. The next connection uses
+// awaitSocket ends an event stream once a WebSocket works and no request waits for an answer. The next connection uses
 // a WebSocket.
 func (l *connection) awaitSocket(url string) {
 	for delay := l.c.cfg.socketDelay; ; delay = min(2*delay, maxSocketDelay) {
@@ -153,9 +161,7 @@ func (l *connection) awaitSocket(url string) {
 		case <-l.ctx.Done():
 			return
 		}
-		trial := &connection{c: l.c, ctx: l.ctx, dialPatience: handshakeTimeout}
-		if to, _, err := trial.dialSocket(url); err == nil {
-			to.close()
+		if l.trySocket(url) {
 			for !l.c.cancelIfIdle(l, errUnblocked) {
 				select {
 				case <-time.After(time.Second):
@@ -166,6 +172,25 @@ func (l *connection) awaitSocket(url string) {
 			return
 		}
 	}
+}
+
+// trySocket reports whether a WebSocket opens and carries frames. A node answers a ping before the hello with an error.
+func (l *connection) trySocket(url string) bool {
+	ctx, cancel := context.WithTimeout(l.ctx, 2*handshakeTimeout)
+	defer cancel()
+	trial := &connection{c: l.c, ctx: ctx, dialPatience: handshakeTimeout}
+	to, _, err := trial.dialSocket(url)
+	if err != nil {
+		return false
+	}
+	trial.to = to
+	defer to.close()
+	defer context.AfterFunc(ctx, to.close)()
+	if trial.send(wire.AppendClient(nil, &wire.Ping{ID: FirstID})) != nil {
+		return false
+	}
+	_, err = to.read()
+	return err == nil
 }
 
 // cancelIfIdle ends a connection, and reports whether it did. It does not while a request would fail with the connection.
@@ -182,10 +207,19 @@ func (c *Client) cancelIfIdle(l *connection, reason error) bool {
 
 // dial opens a WebSocket, or an event stream if a proxy seems to block WebSockets.
 func (l *connection) dial(url string) (transport, error) {
+	if l.c.handshakes.needsStream[url] {
+		l.c.cfg.Logger.Info("WebSocket carries nothing, falling back to an event stream", "url", url)
+		return newEventStream(l, url), nil
+	}
 	to, isBlocked, err := l.dialSocket(url)
-	if isBlocked {
+	if errors.Is(err, errSilent) || isTimeout(err) {
+		// Some proxies never answer an upgrade. A node that hangs is more likely, so other attempts come first.
+		l.c.handshakes.needsStream[url] = isBlocked && l.dialPatience >= handshakeTimeout
+		return nil, err
+	}
+	if isBlocked && l.ctx.Err() == nil {
 		l.c.cfg.Logger.Info("WebSocket unavailable, falling back to an event stream", "url", url, "err", err)
-		return newEventStream(l.ctx, &l.c.cfg, url), nil
+		return newEventStream(l, url), nil
 	}
 	return to, err
 }
@@ -222,12 +256,14 @@ func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err e
 	d.NetDialContext = func(dialCtx context.Context, network, addr string) (net.Conn, error) {
 		start := time.Now()
 		conn, err := dial(dialCtx, network, addr)
-		if isConnected = err == nil; isConnected {
-			stalled.Reset(l.dialPatience + 3*time.Since(start))
-			// The upgrade does not observe ctx: without this, Close would wait for it.
-			keepOpen = context.AfterFunc(ctx, func() { _ = conn.Close() })
+		if err != nil {
+			return nil, err
 		}
-		return conn, err
+		isConnected = true
+		stalled.Reset(l.dialPatience + 3*time.Since(start))
+		// The upgrade does not observe ctx: without this, Close would wait for it.
+		keepOpen = context.AfterFunc(ctx, func() { _ = conn.Close() })
+		return watchedConn{conn, l.noteBytes}, nil
 	}
 	ws, resp, err := d.DialContext(ctx, url, nil)
 	keepOpen()
@@ -238,30 +274,57 @@ func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err e
 		} else if ctx.Err() != nil {
 			err = context.Cause(ctx)
 		}
-		return nil, ctx.Err() == nil && isConnected && mayBeBlocked(resp), err
+		return nil, isConnected && mayBeBlocked(resp), err
 	}
 	ws.SetReadLimit(readLimit)
 	if l.binary = ws.Subprotocol() == wire.SubprotocolProto; l.binary {
-		return socket{ws, websocket.BinaryMessage, l.extendDeadline}, false, nil
+		return socket{ws, websocket.BinaryMessage}, false, nil
 	}
-	return socket{ws, websocket.TextMessage, l.extendDeadline}, false, nil
+	return socket{ws, websocket.TextMessage}, false, nil
 }
 
 // handshake starts the session: it sends the token and the cursors, and waits for the welcome.
-func (l *connection) handshake(token string) (*wire.Welcome, error) {
+func (l *connection) handshake(url, token string) (*wire.Welcome, error) {
 	c := l.c
-	l.extendDeadline()
+	cursorBytes := c.cfg.helloBytes
+	if c.handshakes.isHelloSmall {
+		cursorBytes = min(cursorBytes, smallHelloBytes)
+	}
 	hello := &wire.Hello{
 		ID:          c.newID(),
 		Token:       token,
 		Device:      c.cfg.Device,
-		Cursors:     c.resume(c.cfg.helloBytes),
+		Cursors:     c.resume(cursorBytes),
 		MergeMarks:  true,
 		Partial:     true,
 		Calls:       c.cfg.Calls,
 		ListeningMS: c.listeningMS(),
 	}
-	if err := l.send(wire.AppendClient(nil, hello)); err != nil {
+	msg, start := wire.AppendClient(nil, hello), time.Now()
+	welcome, err := l.exchangeHello(msg)
+	attempt := handshakeAttempt{
+		url:        url,
+		isStream:   l.isStream(),
+		helloBytes: len(msg),
+		took:       time.Since(start),
+		isPartial:  c.arrivingAt.Load() != nil,
+	}
+	_, isRefused := errors.AsType[*wire.Error](err)
+	if err == nil {
+		c.handshakes.recordWelcome(attempt)
+	} else if !isRefused && !l.isSentAway {
+		c.handshakes.recordFailure(attempt, l.errorCause(err))
+	}
+	return welcome, err
+}
+
+// exchangeHello sends a hello, and waits for its answer.
+func (l *connection) exchangeHello(hello []byte) (*wire.Welcome, error) {
+	l.extendDeadline()
+	stalled := time.AfterFunc(l.silence, func() { l.cancel(os.ErrDeadlineExceeded) })
+	err := l.send(hello)
+	stalled.Stop()
+	if err != nil {
 		return nil, err
 	}
 	for {
@@ -280,7 +343,7 @@ func (l *connection) handshake(token string) (*wire.Welcome, error) {
 		case *wire.Goaway:
 			l.handleGoaway(f)
 		default:
-			c.reportViolation(Violation{Kind: Malformed, Err: fmt.Errorf("%s frame before welcome", f.Type())})
+			l.c.reportViolation(Violation{Kind: Malformed, Err: fmt.Errorf("%s frame before welcome", f.Type())})
 		}
 	}
 }
@@ -298,7 +361,7 @@ func (l *connection) handleGoaway(f *wire.Goaway) {
 func (l *connection) extendDeadline() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.heardAt = time.Now()
+	l.heardAt, l.uncounted = time.Now(), 0
 	l.to.setReadDeadline(l.heardAt.Add(l.silence))
 }
 
@@ -315,6 +378,7 @@ func (l *connection) receive() (wire.ServerFrame, error) {
 		if l.c.ctx.Err() != nil { // the transport may have buffered frames
 			return nil, context.Cause(l.c.ctx)
 		}
+		l.c.arrivingAt.Store(nil)
 		l.extendDeadline()
 		msg, err := l.to.read()
 		if err != nil {

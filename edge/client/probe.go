@@ -27,7 +27,7 @@ func (l *connection) watchMessages() {
 	for {
 		var posted <-chan struct{}
 		var due <-chan time.Time
-		sentAt, patience := l.c.oldestMessage()
+		sentAt, patience := l.c.oldestMessage(l.isStream())
 		since := l.silentSince()
 		if sentAt.After(since) {
 			since = sentAt
@@ -68,15 +68,26 @@ func (l *connection) silentSince() time.Time {
 }
 
 // oldestMessage returns when the oldest unanswered message was sent, or zero without one, and how long a probe may take.
-func (c *Client) oldestMessage() (sentAt time.Time, patience time.Duration) {
+// The probe waits behind the requests. The node answers each as it arrives, unless isBatched says that they arrive
+// together.
+func (c *Client) oldestMessage(isBatched bool) (sentAt time.Time, patience time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	ahead := 0 // bytes
 	for _, r := range c.queue.list {
-		if r.isInFlight && r.isMessage() && (sentAt.IsZero() || r.sentAt.Before(sentAt)) {
+		if !r.isInFlight {
+			continue
+		}
+		if isBatched {
+			ahead += len(r.msg)
+		} else {
+			ahead = max(ahead, len(r.msg))
+		}
+		if r.isMessage() && (sentAt.IsZero() || r.sentAt.Before(sentAt)) {
 			sentAt = r.sentAt
 		}
 	}
-	return sentAt, c.patience
+	return sentAt, c.patience + uploadTime(ahead, c.patience)
 }
 
 func (c *Client) doublePatience() {

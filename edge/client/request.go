@@ -73,6 +73,9 @@ func (c *Client) handleAnswer(f wire.ServerFrame) {
 	if r != nil && r.isMessage() && time.Since(r.sentAt) < probeAfter {
 		c.patience = minPatience
 	}
+	if r != nil {
+		c.noteAnswerLocked(r, f)
+	}
 	c.noteWaitLocked(r, f)
 	c.mu.Unlock()
 	c.wakeWriter() // requests that waited for this answer may be sent now

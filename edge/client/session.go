@@ -12,6 +12,9 @@ import (
 func (c *Client) startSession(url string, w *wire.Welcome) {
 	c.user, c.isIncomplete = w.User, w.Incomplete
 	c.mu.Lock()
+	if c.answeredAt.IsZero() {
+		c.answeredAt = time.Now()
+	}
 	c.queue.outage.Incomplete = w.Incomplete
 	c.waits.noteWelcome(w.Node, c.waits.firstAt.IsZero(), time.Now())
 	c.mu.Unlock()

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -24,8 +25,9 @@ import (
 type eventStream struct {
 	ctx    context.Context // ends with the stream
 	cancel context.CancelCauseFunc
-	web    *http.Client
-	base   string // URL of /v1/stream
+	events *http.Client // for the stream
+	web    *http.Client // for frames
+	base   string       // URL of /v1/stream
 	token  string
 	opened chan struct{} // closed when body or refusal is set
 	once   sync.Once
@@ -42,10 +44,21 @@ type eventStream struct {
 }
 
 // newEventStream returns a stream to the node of a WebSocket URL. It is opened by the first frame, a hello.
-func newEventStream(ctx context.Context, cfg *Config, url string) *eventStream {
+func newEventStream(l *connection, url string) *eventStream {
 	s := &eventStream{base: "http" + strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "ws") + "stream", opened: make(chan struct{}), queue: make(chan []byte, 64), pingHandler: func() {}}
-	s.ctx, s.cancel = context.WithCancelCause(ctx)
-	s.web = &http.Client{Transport: httpTransport(cfg)}
+	s.ctx, s.cancel = context.WithCancelCause(l.ctx)
+	plain, watched := httpTransport(&l.c.cfg), httpTransport(&l.c.cfg)
+	if plain.DialContext == nil {
+		plain.DialContext = l.c.dialer.dial // avoids a node that hangs
+	}
+	watched.DialContext = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := plain.DialContext(ctx, network, addr)
+		if err != nil {
+			return nil, err
+		}
+		return watchedConn{conn, l.noteBytes}, nil
+	}
+	s.web, s.events = &http.Client{Transport: plain}, &http.Client{Transport: watched}
 	return s
 }
 
@@ -58,14 +71,16 @@ func httpTransport(cfg *Config) *http.Transport {
 	return t
 }
 
-func (s *eventStream) post(ctx context.Context, url, kind string, body []byte) (*http.Response, error) {
+func (s *eventStream) post(
+	ctx context.Context, web *http.Client, url, kind string, body []byte,
+) (*http.Response, error) {
 	q, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
 	q.Header.Set("Authorization", "Bearer "+s.token)
 	q.Header.Set("Content-Type", kind)
-	return s.web.Do(q)
+	return web.Do(q)
 }
 
 // open opens the stream with a hello.
@@ -79,7 +94,7 @@ func (s *eventStream) open(hello []byte) error {
 		return errors.New("the first frame must be hello")
 	}
 	s.token = h.Token
-	r, err := s.post(s.ctx, s.base, "application/json", hello)
+	r, err := s.post(s.ctx, s.events, s.base, "application/json", hello)
 	if err != nil {
 		return err
 	}
@@ -149,9 +164,9 @@ func (s *eventStream) send() {
 }
 
 func (s *eventStream) postFrames(body []byte) error {
-	ctx, cancel := context.WithTimeout(s.ctx, writeTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, writeTimeout+uploadTime(len(body), maxPatience))
 	defer cancel()
-	r, err := s.post(ctx, s.frames, "application/x-ndjson", body)
+	r, err := s.post(ctx, s.web, s.frames, "application/x-ndjson", body)
 	if err != nil {
 		return err
 	}
@@ -241,5 +256,6 @@ func (s *eventStream) close() {
 		s.deadline.Stop()
 	}
 	s.mu.Unlock()
+	s.events.CloseIdleConnections()
 	s.web.CloseIdleConnections()
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"io"
 	"net/http"
 	"time"
 
@@ -26,37 +25,15 @@ const minCompressedBytes = 1000
 type socket struct {
 	ws   *websocket.Conn
 	kind int // of its messages
-	// onPart is called for each further part of a long message, which is a sign of life too.
-	onPart func()
 }
 
 func (s socket) read() ([]byte, error) {
-	_, r, err := s.ws.NextReader()
-	if err != nil {
-		return nil, err
-	}
-	return io.ReadAll(&partReader{Reader: r, onPart: s.onPart})
-}
-
-// partReader calls onPart for each part after the first one.
-type partReader struct {
-	io.Reader
-	onPart   func()
-	hasBegun bool
-}
-
-// Read implements io.Reader.
-func (r *partReader) Read(b []byte) (int, error) {
-	n, err := r.Reader.Read(b)
-	if n > 0 && r.hasBegun {
-		r.onPart()
-	}
-	r.hasBegun = true
-	return n, err
+	_, msg, err := s.ws.ReadMessage()
+	return msg, err
 }
 
 func (s socket) write(msg []byte, mayCompress bool) error {
-	_ = s.ws.SetWriteDeadline(time.Now().Add(writeTimeout)) // only sets a field
+	_ = s.ws.SetWriteDeadline(time.Now().Add(writeTimeout + uploadTime(len(msg), maxPatience))) // only sets a field
 	s.ws.EnableWriteCompression(mayCompress && len(msg) >= minCompressedBytes)
 	return s.ws.WriteMessage(s.kind, msg)
 }
