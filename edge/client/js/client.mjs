@@ -56,7 +56,7 @@ export class Client {
       device,
       calls,
       env,
-      cursors: () => this.#delivery.hello(),
+      cursors: (bytes) => this.#delivery.hello(bytes),
       away: () => this.#session.isAway,
       on: {
         state: () => hasStarted && this.#emit('state', { online: this.connection.state === 'online', reason: this.connection.reason }),

@@ -7,6 +7,10 @@
 //
 // If nothing arrives while a send waits for its answer, it probes the node with a ping, and reconnects if that stays silent too.
 //
+// Each part of a frame restarts the deadlines. Where progress is invisible, they grow: with the size of a request, and
+// with each connection that is given up. After a handshake that got no answer, the next has a smaller hello or uses an
+// event stream.
+//
 // States: "connecting" (until welcome), "online", "waiting" (until retryAt), and "closed" (by close(), or because the token is
 // not valid).
 
@@ -20,6 +24,9 @@ const PING_EVERY = 15_000;
 const PING_FIRST = 400; // between the first few pings, which measure the server's clock
 const PING_FIRST_COUNT = 4;
 const ANSWER_WITHIN = 10_000; // for any frame after a ping, and for welcome after connecting
+const ANSWER_MOST = 640_000; // ANSWER_WITHIN doubles up to this, and is reset when a connection has lasted as long
+const UPLOAD_BYTES = 4096; // what 16 kbit/s carry within PATIENCE_LEAST, and so within the server's 5 s for hello
+const SLOW_HANDSHAKE = 4000; // one that fails later has probably missed a deadline
 const PROBE_AFTER = 1000; // of silence while a send is unanswered
 // For any frame after a probe: enough for a link that takes a second each way. It doubles with each connection that is given up,
 // so that a slower link or an overloaded node causes no loop. A send that is answered within PROBE_AFTER resets it.
@@ -42,6 +49,11 @@ const TOKEN_CLOSE = 4001;
 const REVOKED_CLOSE = 4005;
 const SIGN_IN_CODES = new Set(['unauthenticated', 'forbidden']);
 
+// sizeOf returns an upper bound for the bytes of a text in UTF-8.
+function sizeOf(text) {
+  return text.length + 2 * text.replace(/[ -~]+/g, '').length;
+}
+
 // RequestError is the `error` answer to a request. With the code "lost", the connection was lost before the answer, and the
 // outcome is unknown.
 export class RequestError extends Error {
@@ -54,7 +66,8 @@ export class RequestError extends Error {
 
 export class Connection {
   // on: { state(), welcome(frame), frame(frame), answer?(frame), signedOut(message), tokenError?(error) }. token is a string, or a
-  // function that returns one for each connection. cursors() returns the cursors of hello, and away() whether the user is inactive.
+  // function that returns one for each connection. cursors(bytes) returns the cursors of hello that fit, and away()
+  // whether the user is inactive.
   constructor({ url, token, device = '', calls = false, cursors, away = () => false, on, env }) {
     Object.assign(this, { device, calls, cursors, away, on, env });
     this.getToken = typeof token === 'function' ? token : null;
@@ -79,9 +92,13 @@ export class Connection {
     this.socket = null;
     this.timers = new Map(); // name -> timer
     this.due = new Map(); // name -> local time of a check of the present place, which a token renewal doesn't postpone
-    this.requests = new Map(); // id -> {resolve, reject}
+    this.requests = new Map(); // id -> {resolve, reject, bytes}
     this.sends = new Map(); // id of an unanswered send -> local time at which it was sent
     this.patience = PATIENCE_LEAST;
+    this.answerWithin = ANSWER_WITHIN;
+    this.greetedAt = 0; // local time of the latest hello
+    this.cursorBytes = Infinity; // the space for the cursors of hello
+    this.needsStream = new Set(); // URLs whose WebSockets open but carry nothing, as behind some proxies
     this.openWithin = Infinity; // ms for a WebSocket to open, where one has opened before
     this.nextId = 1;
     this.homeEvery = HOME_EVERY;
@@ -126,7 +143,8 @@ export class Connection {
   #dial() {
     let socket;
     try {
-      socket = new Transport(this.places.at.url, this.env);
+      const { url } = this.places.at;
+      socket = new Transport(url, this.env, { mustStream: this.needsStream.has(url) });
     } catch (error) {
       this.#wait(error.message); // the browser refuses connections to this URL
       return;
@@ -151,10 +169,50 @@ export class Connection {
     this.state = 'connecting';
     this.leaving = null; // the goaway frame, once received
     this.socket = socket;
-    this.#timer('answer', ANSWER_WITHIN, () => this.#wait('the server is not responding'));
+    this.#awaitWelcome();
+    socket.onprogress = () => {
+      if (this.state === 'online') this.#clear('answer');
+      else this.#awaitWelcome();
+      this.#watchSends();
+    };
     socket.onmessage = ({ data }) => this.#receive(JSON.parse(data));
     socket.onclose = (close) => this.#closed(close);
     this.on.state();
+  }
+
+  #awaitWelcome() {
+    this.#timer('answer', this.answerWithin, () => {
+      this.#adaptHandshake({ isTimeout: true });
+      this.#giveUp('the server is not responding');
+    });
+  }
+
+  // giveUp leaves a silent connection. If a frame may have been arriving, the next connection waits longer.
+  #giveUp(reason) {
+    const mayBeSlow = this.greeted && (this.socket.isPartial || this.socket.hidesProgress);
+    if (mayBeSlow) this.answerWithin = Math.min(ANSWER_MOST, 2 * this.answerWithin);
+    this.#wait(reason);
+  }
+
+  // adaptHandshake changes the next handshake after one that got no answer. It returns whether time ran out.
+  #adaptHandshake({ isTimeout }) {
+    const { base, isStream, isPartial } = this.socket;
+    this.needsStream.delete(base);
+    if (!this.greeted || this.leaving || this.env.now() - this.greetedAt < SLOW_HANDSHAKE) return false;
+    const canShrink = this.cursorBytes > UPLOAD_BYTES && this.#uploadTime() > 0;
+    if (canShrink) this.cursorBytes = UPLOAD_BYTES;
+    if (!isStream && !isPartial && (isTimeout || !canShrink)) this.needsStream.add(base);
+    return true;
+  }
+
+  // uploadTime returns how much longer than usual the next answer may take, because requests are large. Those of an
+  // event stream arrive together.
+  #uploadTime() {
+    let ahead = 0;
+    for (const { bytes } of this.requests.values()) {
+      ahead = this.socket.isStream ? ahead + bytes : Math.max(ahead, bytes);
+    }
+    return Math.floor(ahead / UPLOAD_BYTES) * this.patience;
   }
 
   close() {
@@ -229,12 +287,13 @@ export class Connection {
   // call sends a request. One of the functions receives the outcome before any later frame is handled.
   #call(frame, resolve, reject) {
     const id = this.nextId++;
-    this.requests.set(id, { resolve, reject });
+    const text = JSON.stringify({ ...frame, id });
+    this.requests.set(id, { resolve, reject, bytes: sizeOf(text) });
     if (frame.t === 'send') {
       this.sends.set(id, this.env.now());
       if (this.sends.size === 1) this.#watchSends();
     }
-    this.socket.send(JSON.stringify({ ...frame, id }));
+    this.socket.send(text);
   }
 
   // watchSends starts to measure the silence anew, if a send is unanswered. A node answers a ping at once, also while the send
@@ -243,7 +302,7 @@ export class Connection {
     this.#clear('probe');
     if (this.sends.size === 0) return;
     this.#timer('probe', PROBE_AFTER, () => {
-      this.#timer('probe', this.patience, () => {
+      this.#timer('probe', this.patience + this.#uploadTime(), () => {
         this.patience = Math.min(PATIENCE_MOST, 2 * this.patience);
         this.#wait('the server stopped responding');
       });
@@ -253,8 +312,12 @@ export class Connection {
 
   #hello() {
     this.greeted = true;
+    this.greetedAt = this.env.now();
     this.waits.noteActive(this.away());
-    const hello = { t: 'hello', token: this.token, device: this.device, cursors: this.cursors(), merge_marks: true, partial: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening() };
+    const hello = {
+      t: 'hello', token: this.token, device: this.device, cursors: this.cursors(this.cursorBytes), merge_marks: true,
+      partial: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening(),
+    };
     this.#call(hello, (welcome) => this.#online(welcome), (error) => this.#refused(error));
   }
 
@@ -298,6 +361,9 @@ export class Connection {
     this.welcome = welcome;
     this.since = this.env.now();
     this.refusals = 0;
+    if (this.since - this.greetedAt < PATIENCE_LEAST) this.cursorBytes = Infinity;
+    if (!this.socket.isStream) this.needsStream.clear();
+    this.#timer('lasted', ANSWER_MOST, () => { this.answerWithin = ANSWER_WITHIN; });
     this.state = 'online';
     this.places.arrived(welcome.region);
     this.clock = new ServerClock();
@@ -332,15 +398,17 @@ export class Connection {
     this.#clear('socket');
     const trial = new Transport(this.places.at.url, env, { canStream: false });
     this.trial = trial;
-    trial.onclose = () => {
+    const fail = () => {
+      trial.close();
       this.trial = null;
-      this.#clear('idle');
+      this.#clear('trial');
       this.#trySocketAfter(next);
     };
+    trial.onclose = fail;
     // Pending requests are answered on the stream. The cursors of hello cover the events that the stream has delivered.
     const move = () => {
       if (this.requests.size > 0 || !stream.isIdle) {
-        this.#timer('idle', IDLE_EVERY, move);
+        this.#timer('trial', IDLE_EVERY, move);
         return;
       }
       this.trial = null;
@@ -348,7 +416,13 @@ export class Connection {
       this.#use(trial);
       if (this.socket === trial) this.#hello(); // unless a listener has closed the connection
     };
-    trial.onopen = move;
+    // Where a WebSocket has carried nothing, this one must first. A node answers a ping before hello with an error.
+    const test = () => {
+      trial.onmessage = move;
+      this.#timer('trial', OPEN_WITHIN, fail);
+      trial.send(JSON.stringify({ t: 'ping', id: this.nextId++ }));
+    };
+    trial.onopen = this.needsStream.has(stream.base) ? test : move;
   }
 
   // ask returns the answer of a place to an HTTP request, or null. In the mode no-cors, the browser only reports that there was one.
@@ -458,7 +532,10 @@ export class Connection {
     const sentAt = this.env.now();
     this.pings++;
     this.waits.noteActive(this.away());
-    this.#timer('answer', ANSWER_WITHIN, () => this.#wait('the server stopped responding'));
+    if (this.pings <= PING_FIRST_COUNT || !this.timers.has('answer')) { // the deadline can exceed PING_EVERY
+      const within = this.answerWithin + this.#uploadTime();
+      this.#timer('answer', within, () => this.#giveUp('the server stopped responding'));
+    }
     this.#timer('ping', this.pings < PING_FIRST_COUNT ? PING_FIRST : PING_EVERY, () => this.#ping());
     try {
       const ping = { t: 'ping' };
@@ -480,6 +557,10 @@ export class Connection {
     }
     if (code === TOKEN_CLOSE && this.state === 'online' && this.getToken) {
       this.#retry(reason || 'the token has expired', this.env.now() - this.since > RETRY_FIRST ? 0 : undefined);
+      return;
+    }
+    if (this.state !== 'online' && this.#adaptHandshake({ isTimeout: false })) {
+      this.#wait(reason || 'the server is not responding');
       return;
     }
     // Before welcome, the first such close may mean that hello was late, for example because the device slept.

@@ -66,9 +66,9 @@ export class Delivery {
     return this.#since ? { cursors, since: { ...this.#since } } : { cursors };
   }
 
-  /** Prepares for a new connection, and returns the cursors for its hello. */
-  hello() {
-    const cursors = fitCursors(this.#cursors().reverse(), HELLO_BYTES);
+  /** Prepares for a new connection, and returns the cursors for its hello that fit in a number of bytes. */
+  hello(bytes = Infinity) {
+    const cursors = fitCursors(this.#cursors().reverse(), Math.min(bytes, HELLO_BYTES));
     this.#isListed = false;
     for (const c of this.#conversations.values()) {
       Object.assign(c, { head: new Map(), isHeadKnown: c.id in cursors, isCatchingUp: false, held: [] });

@@ -6,10 +6,15 @@ import { credentialsFor } from './cookie.mjs';
 
 const LOST = 1006; // the close code of a WebSocket that ended without one
 const MOST = 512 << 10; // characters up to which messages go out in one request
+// A request shows no progress, so its time depends on its size. In ms.
+const POST_WITHIN = 30_000;
+const POST_PER_CHARACTER = 5;
 
 export class EventStream {
-  constructor(base, { fetch }) {
-    this.fetch = fetch;
+  constructor(base, env) {
+    this.env = env;
+    this.timer = null; // of the unanswered request
+    this.isPartial = false; // only a part of a frame has arrived
     this.url = `${new URL(base).origin}/v1/stream`;
     this.frames = ''; // URL for messages, once welcome has named it
     this.hello = null; // the first message
@@ -34,14 +39,15 @@ export class EventStream {
   }
 
   close() {
-    this.onopen = this.onmessage = this.onclose = null;
+    this.onopen = this.onmessage = this.onprogress = this.onclose = null;
+    this.env.clearTimeout(this.timer);
     this.aborted.abort();
   }
 
   #post(url, type, body) {
     const headers = { 'Content-Type': type, Authorization: `Bearer ${this.hello.token}` };
     const credentials = credentialsFor(this.hello.token);
-    return this.fetch(url, { method: 'POST', headers, body, signal: this.aborted.signal, cache: 'no-store', credentials });
+    return this.env.fetch(url, { method: 'POST', headers, body, signal: this.aborted.signal, cache: 'no-store', credentials });
   }
 
   // sendAll sends what waits, one request at a time, so that messages keep their order.
@@ -51,7 +57,11 @@ export class EventStream {
       let size = 0;
       const fitting = this.queue.findIndex((message) => (size += message.length) > MOST);
       const some = this.queue.splice(0, fitting < 0 ? this.queue.length : Math.max(fitting, 1));
-      const answer = await this.#post(this.frames, 'application/x-ndjson', some.join('\n'));
+      const body = some.join('\n');
+      const within = POST_WITHIN + POST_PER_CHARACTER * body.length;
+      this.timer = this.env.setTimeout(() => this.#end({ code: LOST, reason: '' }), within);
+      const answer = await this.#post(this.frames, 'application/x-ndjson', body);
+      this.env.clearTimeout(this.timer);
       if (!answer.ok) throw new Error(`HTTP ${answer.status}`);
     }
     this.sending = false;
@@ -67,7 +77,11 @@ export class EventStream {
       return;
     }
     let type = '';
-    for await (const line of lines(answer.body)) {
+    const onPart = (start) => {
+      this.isPartial = start.startsWith('d'); // data, not a heartbeat
+      if (this.isPartial) this.onprogress?.();
+    };
+    for await (const line of lines(answer.body, onPart)) {
       if (line === '') type = '';
       else if (line.startsWith('event: ')) type = line.slice(7);
       else if (line.startsWith('data: ') && type === 'close') this.#end(JSON.parse(line.slice(6)));
@@ -97,8 +111,9 @@ export class EventStream {
   }
 }
 
-// lines yields the lines of a body, without their ends.
-async function* lines(body) {
+// lines yields the lines of a body, without their ends. After each chunk, it calls onPart with the start of the line
+// that has not ended.
+async function* lines(body, onPart) {
   const reader = body.getReader();
   const decoder = new TextDecoder();
   let parts = []; // of a line that has not ended
@@ -111,5 +126,6 @@ async function* lines(body) {
       yield parts.join('');
       parts = [next];
     }
+    onPart(parts.find(Boolean) ?? '');
   }
 }

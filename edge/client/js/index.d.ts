@@ -347,8 +347,8 @@ export class Client {
 }
 
 export interface ConnectionOptions extends Pick<Options, 'url' | 'token' | 'device' | 'calls'> {
-  /** Returns the cursors for the next `hello`. */
-  cursors(): Record<string, string>;
+  /** Returns the cursors for the next `hello`. On a slow network, they should fit in `bytes`. */
+  cursors(bytes?: number): Record<string, string>;
   /** Reports whether the user is inactive. */
   away?(): boolean;
   on: {

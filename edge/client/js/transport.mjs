@@ -1,5 +1,5 @@
 // Transport carries the messages of one connection: over a WebSocket or, where that cannot be opened, over an event stream. It
-// has the interface of a WebSocket.
+// has the interface of a WebSocket, and calls onprogress when a part of a frame arrives.
 
 import { EventStream } from './event_stream.mjs';
 import { canReadPieces, PIECES, Pieces } from './pieces.mjs';
@@ -8,11 +8,11 @@ export const OPEN_WITHIN = 5000; // ms for a WebSocket; some proxies never answe
 
 export class Transport {
   // base is the base URL of a node or region. env.WebSocket may be missing, as in Node.js 20. With canStream: false, onclose is
-  // called if no WebSocket can be opened.
-  constructor(base, env, { canStream = true } = {}) {
+  // called if no WebSocket can be opened. With mustStream, none is tried.
+  constructor(base, env, { canStream = true, mustStream = false } = {}) {
     Object.assign(this, { base, env, timer: null, isStream: false });
     const fail = () => (canStream ? this.#stream() : this.#end());
-    if (!env.WebSocket) {
+    if (!env.WebSocket || mustStream) {
       this.#stream();
       return;
     }
@@ -25,7 +25,10 @@ export class Transport {
       damaged: () => this.#end(),
     });
     socket.binaryType = 'arraybuffer';
-    socket.onmessage = ({ data }) => this.pieces.add(data);
+    socket.onmessage = ({ data }) => {
+      if (typeof data !== 'string') this.onprogress?.();
+      this.pieces.add(data);
+    };
     socket.onopen = () => {
       env.clearTimeout(this.timer);
       socket.onerror = null;
@@ -40,12 +43,22 @@ export class Transport {
     return !this.isStream || this.carrier.isIdle;
   }
 
+  // isPartial reports whether only a part of a frame has arrived.
+  get isPartial() {
+    return this.isStream ? this.carrier.isPartial : this.pieces.isPartial;
+  }
+
+  // hidesProgress reports whether a frame may be arriving unseen, as from an earlier server.
+  get hidesProgress() {
+    return !this.isStream && this.carrier.protocol !== PIECES;
+  }
+
   send(message) {
     this.carrier.send(message);
   }
 
   close() {
-    this.onopen = this.onmessage = this.onclose = null;
+    this.onopen = this.onmessage = this.onprogress = this.onclose = null;
     this.#leave();
   }
 
@@ -69,6 +82,7 @@ export class Transport {
     const stream = new EventStream(this.base, this.env);
     this.carrier = stream;
     stream.onmessage = (message) => this.onmessage?.(message);
+    stream.onprogress = () => this.onprogress?.();
     stream.onopen = () => this.onopen?.();
     stream.onclose = (close) => this.onclose?.(close);
   }

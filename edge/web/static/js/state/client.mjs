@@ -98,7 +98,7 @@ export class Client {
       calls: true,
       env,
       away,
-      cursors: () => this.cursors(),
+      cursors: (bytes) => this.cursors(bytes),
       on: {
         state: () => this.#state(),
         welcome: (frame) => this.#welcome(this.encrypted.screen(frame)),
@@ -172,12 +172,12 @@ export class Client {
   }
 
   // cursors says what to resume from: the conversation in view first, then the latest active,
-  // as many as fit a frame. How far the others have come is listed after welcome.
-  cursors() {
+  // as many as fit a frame and bytes. How far the others have come is listed after welcome.
+  cursors(bytes = Infinity) {
     const room = (this.connection.welcome?.limits?.frame_bytes ?? 65_536) - this.connection.token.length - 1000;
     const all = this.#latestFirst().sort((a, b) => (b.id === this.open) - (a.id === this.open));
     const held = all.filter((c) => c.member && (!c.restored || c.log.loaded)); // a replay could not continue the others
-    const out = fitCursors(held.map((c) => [c.id, Cursor.format(c.log.cursor)]), room);
+    const out = fitCursors(held.map((c) => [c.id, Cursor.format(c.log.cursor)]), Math.min(bytes, room));
     for (const c of all) c.stale = c.member && !(c.id in out);
     return out;
   }
