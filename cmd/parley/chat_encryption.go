@@ -15,11 +15,12 @@ import (
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/internal/terminal/chatlogin"
 	"github.com/parley-chat/parley/internal/terminal/linechat"
+	"github.com/parley-chat/parley/internal/terminal/stall"
 	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// encryptionTimeout bounds a command of parley chat encryption, from when it connects.
+// encryptionTimeout is how long a command of parley chat encryption may go without progress.
 const encryptionTimeout = time.Minute
 
 func newChatEncryption() *cobra.Command {
@@ -114,7 +115,7 @@ func runEncryption(
 		Dir: chate2e.DefaultDir(url), Prefix: linechat.EncryptionCommand, IsScript: !canAsk(cmd, cmd.OutOrStdout()),
 	})
 	defer session.Close()
-	ctx, cancel := context.WithTimeout(cmd.Context(), encryptionTimeout)
+	ctx, cancel := stall.WithTimeout(cmd.Context(), c, encryptionTimeout)
 	defer cancel()
 	if _, err := c.Connected(ctx); err != nil {
 		return fmt.Errorf("cannot connect to %s: %w", url, err)

@@ -7,4 +7,5 @@
 //	chatlogin  sign-in, through a browser or with a password
 //	chate2e    end-to-end encryption for both modes
 //	roomname   finds the room for --with #NAME
+//	stall      timeouts that start again while requests make progress
 package terminal

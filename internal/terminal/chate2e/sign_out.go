@@ -4,9 +4,12 @@ import (
 	"context"
 	"os"
 	"time"
+
+	"github.com/parley-chat/parley/internal/terminal/stall"
 )
 
-// signOutTimeout bounds each step before a sign-out, which must also work while the server doesn't respond.
+// signOutTimeout is how long a step before a sign-out may go without progress. Signing out must also work while the
+// server doesn't respond.
 const signOutTimeout = 5 * time.Second
 
 // WouldLoseKeys reports whether this machine may have a user's only keys to some messages. If it can't tell, it may.
@@ -14,7 +17,7 @@ func (s *Session) WouldLoseKeys(ctx context.Context, user string) bool {
 	if !isUsedBy(s.cfg.Dir, user) {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, signOutTimeout)
+	ctx, cancel := stall.WithTimeout(ctx, s.client, signOutTimeout)
 	defer cancel()
 	d, err := s.device(ctx)
 	if err != nil {
@@ -29,7 +32,7 @@ func (s *Session) Retire(ctx context.Context, user string) {
 	if !isUsedBy(s.cfg.Dir, user) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, signOutTimeout)
+	ctx, cancel := stall.WithTimeout(ctx, s.client, signOutTimeout)
 	defer cancel()
 	if d, err := s.device(ctx); err == nil {
 		_ = d.Retire(ctx) // the device then stays in the list, where the user can remove it

@@ -18,12 +18,13 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/internal/terminal/roomname"
+	"github.com/parley-chat/parley/internal/terminal/stall"
 	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// responseTimeout is how long chat waits for outstanding responses after its input has ended.
+// responseTimeout is how long chat waits for progress of outstanding responses after its input has ended.
 const responseTimeout = 30 * time.Second
 
 // maxUnanswered is how many messages may be unanswered before the next line is read.
@@ -275,7 +276,7 @@ func clip(line string) string {
 
 // finish waits for the responses to all messages.
 func (c *Chat) finish(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
+	ctx, cancel := stall.WithTimeout(ctx, c.client, responseTimeout)
 	defer cancel()
 	if c.cfg.Frames { // frames without an id get no response, but are processed before this one
 		if err := c.sendFrame(ctx, fmt.Appendf(nil, `{"t":"ping","id":%d}`, lastID)); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/terminal/stall"
 	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -82,7 +83,7 @@ func (c *Chat) printRemark(text string) {
 
 // seal returns the encrypted message for a line. The client resends exactly that until it is answered.
 func (c *Chat) seal(ctx context.Context, line string) (wire.Send, error) {
-	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
+	ctx, cancel := stall.WithTimeout(ctx, c.client, responseTimeout)
 	defer cancel()
 	f, skipped, err := c.encryption.Seal(ctx, e2e.Draft{Conv: c.to, Text: line})
 	if err != nil {

@@ -52,6 +52,8 @@ func (f *fake) Post(s wire.Send, answer func(*wire.Sent, error)) error {
 	return nil
 }
 
+func (*fake) LastProgress() time.Time { return time.Time{} }
+
 func (f *fake) History(_ context.Context, h wire.History) (*wire.Page, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

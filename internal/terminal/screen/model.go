@@ -19,6 +19,7 @@ import (
 
 // clientAPI has the methods of the client that the screen uses.
 type clientAPI interface {
+	LastProgress() time.Time
 	Post(wire.Send, func(*wire.Sent, error)) error
 	History(context.Context, wire.History) (*wire.Page, error)
 	List(context.Context, wire.List) (*wire.Conversations, error)

@@ -62,9 +62,9 @@ func (m *model) quitIfAnswered() tea.Cmd {
 	return nil
 }
 
-// quitAfterTimeout ends the program if no answer has arrived for quitTimeout.
+// quitAfterTimeout ends the program if nothing has advanced for quitTimeout.
 func (m *model) quitAfterTimeout() tea.Cmd {
-	left := quitTimeout - time.Since(m.ending.lastAnswerAt)
+	left := quitTimeout - min(time.Since(m.ending.lastAnswerAt), time.Since(m.client.LastProgress()))
 	if left <= 0 {
 		return tea.Quit
 	}

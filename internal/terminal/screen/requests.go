@@ -9,11 +9,12 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/stall"
 	"github.com/parley-chat/parley/region/event"
 )
 
 const (
-	// requestTimeout bounds the time for an answer.
+	// requestTimeout is how long a request may go without progress.
 	requestTimeout = 30 * time.Second
 	// pingInterval is how often the round trip is measured.
 	pingInterval = 15 * time.Second
@@ -29,7 +30,7 @@ type answerMsg func(*model) tea.Cmd
 // request runs a request on its own goroutine. f returns the function that handles its answer.
 func (m *model) request(f func(ctx context.Context) answerMsg) tea.Cmd {
 	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(m.ctx, requestTimeout)
+		ctx, cancel := stall.WithTimeout(m.ctx, m.client, requestTimeout)
 		defer cancel()
 		return f(ctx)
 	}
