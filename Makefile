@@ -221,8 +221,7 @@ CLIENT ?=
 
 .PHONY: check-client
 check-client: ## run the conformance test on our clients, or on CLIENT="command"
-	@$(SUITE) install check-client
-	REQUIRE_PROGRAMS=1 go test -count=1 -v ./edge/client/conformance -client '$(CLIENT)'
+	$(SLOW) check-client -parallel 12 -client '$(CLIENT)'
 
 .PHONY: check-app
 check-app: ## run the example app in Chromium through a token renewal, a failover and the return (1 minute)

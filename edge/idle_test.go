@@ -47,6 +47,14 @@ const idle = 10_000
 func BenchmarkIdle(b *testing.B) {
 	b.Run("plain", func(b *testing.B) { benchmarkIdle(b, start) })
 	b.Run("TLS", func(b *testing.B) { benchmarkIdle(b, startTLS) })
+	b.Run("compression", func(b *testing.B) {
+		benchmarkIdle(b, func(t testing.TB, change func(*Config)) *node {
+			return start(t, func(c *Config) {
+				change(c)
+				c.Compression = true
+			})
+		})
+	})
 }
 
 func benchmarkIdle(b *testing.B, start func(testing.TB, func(*Config)) *node) {
@@ -102,7 +110,8 @@ func beIdle(url string) error {
 				return err
 			}
 			d := websocket.Dialer{
-				ReadBufferSize: 512, WriteBufferSize: 512,
+				EnableCompression: true,
+				ReadBufferSize:    512, WriteBufferSize: 512,
 				TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // it is the test's server
 			}
 			ws, r, err := d.DialContext(context.Background(), url, nil)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/programtest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
 var command = flag.String("client", "", "the command that runs a client, from the root of the repository")
@@ -130,6 +131,9 @@ func TestClients(t *testing.T) {
 	}
 	all := maps.Clone(situations)
 	maps.Copy(all, roomSituations)
+	if slowtest.Enabled("check-client") {
+		maps.Copy(all, slowSituations)
+	}
 	if *command != "" {
 		clients = map[string]string{"client": *command}
 	}

@@ -13,7 +13,7 @@
 //	client > {"order": ["us-east.k3f9ab/4", "eu-west.k3fa/1"]}
 //	client > {"ended": "the token was revoked"}                  the client does not connect again with this token
 //
-// The client ends when its input does. Its log goes to standard error. situations_test.go and rooms_test.go have the
-// situations. This package also runs the clients of this repository: go_client_test.go, js_client.mjs and
-// web_client.mjs.
+// The client ends when its input does. Its log goes to standard error. situations_test.go, rooms_test.go and
+// slow_test.go have the situations. This package also runs the clients of this repository: go_client_test.go,
+// js_client.mjs and web_client.mjs.
 package conformance

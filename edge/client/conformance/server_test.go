@@ -30,9 +30,10 @@ type frame = map[string]any
 
 // server is a node whose part a test plays. It answers pings, and requests for conversations and their history.
 type server struct {
-	t     *testing.T
-	http  *httptest.Server
-	peers chan *peer
+	t      *testing.T
+	http   *httptest.Server
+	peers  chan *peer
+	stream atomic.Pointer[slowStream] // nil without event streams
 
 	mu      sync.Mutex
 	isDown  bool
@@ -56,11 +57,15 @@ func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	isDown := s.isDown
 	s.mu.Unlock()
+	if stream := s.stream.Load(); stream != nil && strings.HasPrefix(r.URL.Path, "/v1/stream") {
+		stream.ServeHTTP(w, r)
+		return
+	}
 	if isDown || r.URL.Path != "/v1/ws" {
 		http.Error(w, "not here", http.StatusServiceUnavailable)
 		return
 	}
-	up := websocket.Upgrader{Subprotocols: []string{"parley.v1.json"}}
+	up := websocket.Upgrader{Subprotocols: []string{piecesProtocol, "parley.v1.json"}}
 	ws, err := up.Upgrade(w, r, nil)
 	if err != nil {
 		return
@@ -121,11 +126,15 @@ func (s *server) welcome() (p *peer, cursor any) {
 }
 
 func (p *peer) welcome(hello frame, conversations []frame, more bool) {
-	p.send(frame{
+	p.send(welcomeFrame(hello, conversations, more))
+}
+
+func welcomeFrame(hello frame, conversations []frame, more bool) frame {
+	return frame{
 		"t": "welcome", "re": hello["id"], "user": "alice", "session": "S", "region": "us-east", "home": "us-east", "node": "us-east-1", "heartbeat_ms": 30_000,
 		"conversations": conversations, "more": more,
 		"limits": frame{"frame_bytes": 262_144, "text_bytes": 16_384, "data_bytes": 65_536, "sends_per_second": 50, "send_burst": 200},
-	})
+	}
 }
 
 func about() frame {

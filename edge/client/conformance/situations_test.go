@@ -192,8 +192,10 @@ var situations = map[string]func(*testing.T, *server, *client){
 }
 
 // sent accepts a message.
-func (p *peer) sent(f frame, seq int) {
-	p.send(frame{"t": "sent", "re": f["id"], "conv": conv, "origin": us, "seq": seq, "ts": 1_797_707_138_000, "n": 0})
+func (p *peer) sent(f frame, seq int) { p.send(sentFrame(f, seq)) }
+
+func sentFrame(f frame, seq int) frame {
+	return frame{"t": "sent", "re": f["id"], "conv": conv, "origin": us, "seq": seq, "ts": 1_797_707_138_000, "n": 0}
 }
 
 // waited checks that the next frame comes 200 ms after a time at the earliest, and leaves it there.
