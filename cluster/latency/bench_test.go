@@ -40,7 +40,7 @@ func BenchmarkEvent(b *testing.B) {
 	for b.Loop() {
 		n++
 		deliveries.AddPending(n)
-		deliveries.Delivered(n)
+		deliveries.Delivered(n, 0)
 		batch[n%rows].Change.(*state.EventAdded).Trace.AcceptedAt = time.Now().UnixMicro() - 42_000
 		if n%rows == 0 {
 			k.addRows(batch)

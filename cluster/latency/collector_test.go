@@ -208,11 +208,11 @@ func TestDeliveryTimesWaitForTheLastClient(t *testing.T) {
 	d.AddPending(13)
 	d.RowsRead(14)
 	require.True(t, d.HasPending())
-	d.Delivered(13) // 1
+	d.Delivered(13, 0) // 1
 	_, from, times = d.timesAfter(5, 10, nil)
 	require.Equal(t, uint64(10), from, "it knows of nothing before")
 	require.Equal(t, []int64{noClient}, times, "12 is waited for")
-	d.Delivered(12) // 2
+	d.Delivered(12, 0) // 2
 	require.False(t, d.HasPending())
 	_, _, times = d.timesAfter(10, 3, nil)
 	require.Equal(t, []int64{noClient, 2, 1}, times)

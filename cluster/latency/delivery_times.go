@@ -64,17 +64,17 @@ func (d *DeliveryTimes) HasPending() bool {
 	return d.pending > 0
 }
 
-// Delivered records that the last client has received a row that was pending.
-func (d *DeliveryTimes) Delivered(row uint64) {
+// Delivered records how long ago the delivery of a pending row ended.
+func (d *DeliveryTimes) Delivered(row uint64, ago time.Duration) {
 	if d == nil {
 		return
 	}
-	now := d.now().UnixMicro()
+	at := d.now().Add(-ago).UnixMicro()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.pending--
 	if i := row - d.first; row >= d.first && i < uint64(len(d.deliveredAt)) {
-		d.deliveredAt[i] = now
+		d.deliveredAt[i] = at
 	}
 }
 

@@ -8,7 +8,8 @@
 // # Guarantees
 //
 //   - An event counts once in each region with a replica, in the minute in which it was accepted.
-//   - Its delivery ends with the last write to a connected client. Clients that are away or do not read are not included.
+//   - Its delivery ends with the last write to a connected client. Clients that are away are not included, nor is the
+//     wait for a slow client, unless all of several users are slow (see package sendqueue).
 //     If no client is connected, it ends when the region has written the event. After a change of the shard's leader,
 //     that time may be unknown: a remote event then counts until it was read, and a local one is left out.
 //   - An event counts with its real delay, however long. If a node does not report it within a minute, it counts with

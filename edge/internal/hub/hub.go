@@ -176,16 +176,22 @@ func (h *Hub) deliverEventLocked(shard int, row uint64, e *event.Event) {
 		QueuedAt:   time.Now(),
 		Waits:      h.cfg.Overload.AddDelivery(e, len(lc.users)),
 	}
-	queued := int32(0)
+	queued, waitingUsers := int32(0), 0
 	for u := range lc.users {
+		isWaiting := false
 		for _, s := range u.sessions {
-			if s.deliverLocked(lc, previousHead, m) {
+			isQueued := s.deliverLocked(lc, previousHead, m)
+			if isQueued {
 				queued++
 			}
+			isWaiting = isWaiting || isQueued || s.isBehindLocked(lc.id)
 			s.watches.showWriterLocked(e.From)
 		}
+		if isWaiting {
+			waitingUsers++
+		}
 	}
-	m.CountQueued(queued)
+	m.CountQueued(queued, waitingUsers)
 }
 
 // addConversationsLocked handles a shard's answer for the sessions of a user that wait for it.

@@ -80,6 +80,12 @@ func (s *Subscriber) deliverLocked(lc *localConversation, delivered event.Cursor
 	return false
 }
 
+// isBehindLocked reports whether a replay has yet to send events of a conversation.
+func (s *Subscriber) isBehindLocked(id event.Conv) bool {
+	p := s.positions[id]
+	return p != nil && p.isBehind
+}
+
 func (s *Subscriber) setPositionLocked(id event.Conv, p *replayPosition) {
 	if s.positions == nil {
 		s.positions = make(map[event.Conv]*replayPosition)

@@ -142,6 +142,9 @@ func (q *Queue) writeInline() {
 	q.mu.Lock()
 	if !isDone {
 		q.group.Workers.Run(func() {
+			q.mu.Lock()
+			q.writeStarted = time.Now() // the wait for a worker is not the client's
+			q.mu.Unlock()
 			q.writeToClient(rest)
 			q.write()
 		})

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/flate"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/latency"
@@ -26,7 +25,7 @@ type Message struct {
 	Row        uint64
 	QueuedAt   time.Time         // when the hub queued it
 	Waits      *limits.WaitTimes // where the time since QueuedAt is counted
-	unwritten  atomic.Int32      // number of sessions that have yet to write it; below 0 until CountQueued
+	delivery   delivery
 
 	closeAfter   *closing // set instead of a content: the message closes the connection
 	responseSize int      // see newResponse; 0 for other messages
@@ -163,26 +162,4 @@ func (m *Message) isPermitted(scope *policy.Scope) bool {
 		return true
 	}
 	return scope.CanRead() && scope.HasConv(conv)
-}
-
-// The delivery of an event ends when the last session has written it. The hub records which rows the node has read
-// and for how many sessions it has queued an event, and each queue records what it has written. The time that a client
-// takes to read is not included.
-
-// CountQueued records that an event from a row was queued for a number of sessions. Some may have written it already.
-func (m *Message) CountQueued(sessions int32) {
-	if m.Deliveries == nil {
-		return
-	}
-	m.Deliveries.AddPending(m.Row)
-	if m.unwritten.Add(sessions) == 0 {
-		m.Deliveries.Delivered(m.Row)
-	}
-}
-
-// countWritten records that a session has written the message.
-func (m *Message) countWritten() {
-	if m.Deliveries != nil && m.unwritten.Add(-1) == 0 {
-		m.Deliveries.Delivered(m.Row)
-	}
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// blockedAfter is how long a write may take before a pacer assumes that it waits for its client.
+// blockedAfter is how long a write may take before it is assumed to wait for its client.
 const blockedAfter = time.Millisecond
 
 // pace is a kind of messages that has a pacer of its own.

@@ -75,6 +75,7 @@ type Queue struct {
 	// excludedMessages is the number of messages in batch and messages, from the front, that ExcludeIfStalled has
 	// counted as written.
 	excludedMessages int
+	wait             clientWait
 
 	charge charge
 	held   held
@@ -225,6 +226,7 @@ func (q *Queue) write() {
 func (q *Queue) next() (batch []*Message, startsReplay bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.noteWaitLocked(time.Now())
 	if q.to.Context.Err() != nil { // nothing more is written
 		q.batch, q.messages, q.wantsReplay, q.held = append(q.batch, q.messages...), nil, false, held{}
 		q.bytes, q.charge.batch = 0, q.charge.own
@@ -252,6 +254,7 @@ func (q *Queue) becomeIdleLocked() {
 		buffers.Put(q.buffer)
 	}
 	q.messages, q.buffer, q.drained, q.isWriting = nil, nil, nil, false
+	q.wait = clientWait{}
 }
 
 // takeBatchLocked moves the first messages to batch.
@@ -282,7 +285,7 @@ func (q *Queue) takeBatchLocked() []*Message {
 // held back.
 func (q *Queue) finishBatchLocked() {
 	for _, m := range q.batch[min(q.excludedMessages, len(q.batch)):] {
-		m.countWritten()
+		m.countWritten(q.wait)
 	}
 	q.excludedMessages = max(0, q.excludedMessages-len(q.batch))
 	q.chargeLocked(-q.charge.batch)
@@ -333,22 +336,4 @@ func (q *Queue) WaitForSpace() {
 // isStalledLocked reports whether the client has been reading one batch for StallTimeout.
 func (q *Queue) isStalledLocked(now time.Time) bool {
 	return len(q.batch) > 0 && now.Sub(q.writeStarted) >= StallTimeout
-}
-
-// ExcludeIfStalled counts the waiting messages as written, if the client has read nothing for StallTimeout.
-func (q *Queue) ExcludeIfStalled(now time.Time) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if !q.isStalledLocked(now) {
-		return
-	}
-	waiting := len(q.batch) + len(q.messages)
-	for i := q.excludedMessages; i < waiting; i++ {
-		if i < len(q.batch) {
-			q.batch[i].countWritten()
-		} else {
-			q.messages[i-len(q.batch)].countWritten()
-		}
-	}
-	q.excludedMessages = waiting
 }
