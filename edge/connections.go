@@ -27,6 +27,10 @@ const heartbeatParts = 60
 // takes a goroutine.
 func BelowTLS(l net.Listener) net.Listener { return connection.BelowTLS(l) }
 
+// ExposeConns lets the event streams of a server see their connections. Without it, their live events wait behind as
+// much of a replay as the kernel buffers.
+func ExposeConns(s *http.Server) { connection.ExposeConns(s) }
+
 // connectionSet has the open connections of a node. It is guarded by Server.mu.
 type connectionSet struct {
 	sockets  [heartbeatParts]map[*connection.Socket]struct{}

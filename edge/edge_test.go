@@ -95,6 +95,7 @@ func startOn(t testing.TB, l net.Listener, dialer *websocket.Dialer, change func
 	t.Cleanup(cfg.Presence.Close)
 	handler := CloseUnread(n.server.Handler(nil))
 	n.http = &httptest.Server{Listener: l, Config: &http.Server{Handler: handler, ReadHeaderTimeout: time.Minute}}
+	ExposeConns(n.http.Config)
 	if _, ok := l.(secure); ok {
 		n.http.StartTLS()
 	} else {

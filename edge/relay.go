@@ -67,6 +67,7 @@ func (s *Server) relay(
 ) error {
 	defer relay.Close()
 	validity.OnInvalid(conn.CloseWith)
+	relay.OnCheckpoint(conn.Checkpoint)
 	go func() {
 		for {
 			frames, err := relay.Receive()

@@ -28,13 +28,18 @@ type RoamingClient struct {
 	stream  grpc.BidiStreamingServer[linkpb.RelayedFrames, linkpb.RelayedFrames]
 	sending sync.Mutex // a stream allows one Send at a time
 	closed  atomic.Pointer[CloseError]
+
+	hasCheckpoints bool // the entry point returns them
+	onCheckpoint   func(number uint64)
 }
 
 // Context returns a context that ends when the client has disconnected or cannot be reached.
 func (rc *RoamingClient) Context() context.Context { return rc.stream.Context() }
 
 // Receive waits for frames from the client.
-func (rc *RoamingClient) Receive() ([][]byte, error) { return receivedFrames(rc.stream.Recv()) }
+func (rc *RoamingClient) Receive() ([][]byte, error) {
+	return receivedFrames(receiveMessage(rc.stream.Recv, rc.onCheckpoint))
+}
 
 // Send sends frames to the client. It blocks while the client is slow.
 func (rc *RoamingClient) Send(frames [][]byte) error {
@@ -82,6 +87,9 @@ type Relay struct {
 	ctx         context.Context // of the stream
 	cancel      context.CancelFunc
 	firstFrames [][]byte // the answer to the hello, until Receive has returned it
+
+	sending      sync.Mutex // a stream allows one Send at a time
+	onCheckpoint func(number uint64)
 }
 
 // maxRelaySearch is the time after which Relay tries no further node. Clients do not wait much longer for an answer.
@@ -104,7 +112,12 @@ func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, h
 	start := time.Now()
 	for tries := p.conn.direct.relayAddresses.count(); ; tries-- {
 		route := p.conn.route()
-		r, err := p.relay(ctx, &linkpb.EntryPoint{Region: l.region.Name(), Node: entryPoint.Node, Nearest: entryPoint.Nearest}, hello)
+		r, err := p.relay(ctx, &linkpb.EntryPoint{
+			Region:             l.region.Name(),
+			Node:               entryPoint.Node,
+			Nearest:            entryPoint.Nearest,
+			ReturnsCheckpoints: true,
+		}, hello)
 		if err != nil && route != p.conn.route() && ctx.Err() == nil {
 			tries++ // the attempt says nothing about the new path
 			continue
@@ -164,7 +177,13 @@ func (r *Relay) RoundTrip() time.Duration {
 
 // Send sends a frame from the client.
 func (r *Relay) Send(frame []byte) error {
-	return r.stream.Send(&linkpb.RelayedFrames{Frames: [][]byte{frame}})
+	return r.send(&linkpb.RelayedFrames{Frames: [][]byte{frame}})
+}
+
+func (r *Relay) send(m *linkpb.RelayedFrames) error {
+	r.sending.Lock()
+	defer r.sending.Unlock()
+	return r.stream.Send(m)
 }
 
 // Receive waits for frames to the client. After the home region has ended the connection, the error is a *CloseError.
@@ -173,7 +192,7 @@ func (r *Relay) Receive() (frames [][]byte, err error) {
 	if frames, r.firstFrames = r.firstFrames, nil; frames != nil {
 		return frames, nil
 	}
-	if frames, err = receivedFrames(r.stream.Recv()); err == nil {
+	if frames, err = receivedFrames(receiveMessage(r.stream.Recv, r.onCheckpoint)); err == nil {
 		r.peer.conn.pace.Alert()
 		return frames, nil
 	}

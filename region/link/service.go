@@ -333,6 +333,7 @@ func (s *Service) Travel(stream grpc.BidiStreamingServer[linkpb.RelayedFrames, l
 		return status.Error(codes.InvalidArgument, "entry_point: missing from the first message")
 	}
 	rc := &RoamingClient{stream: stream, Region: first.GetEntryPoint().GetRegion(), Node: first.GetEntryPoint().GetNode(), Nearest: first.GetEntryPoint().GetNearest()}
+	rc.hasCheckpoints = first.GetEntryPoint().GetReturnsCheckpoints()
 	s.relayHandler.ServeRoaming(rc)
 	rc.finish()
 	return nil

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -19,6 +20,7 @@ import (
 // stream sends the frames of a session as server-sent events.
 type stream struct {
 	conn    Conn
+	netConn net.Conn
 	holder  string // of the token
 	session string
 	// register makes the session accept frames from requests. It precedes the welcome.
@@ -101,7 +103,7 @@ func (h *handler) streamAfter(w http.ResponseWriter, r *http.Request, info answe
 // stream opens a session with the fields of a hello, and passes the frames of the session to the client until the
 // session or the request ends.
 func (h *handler) stream(w http.ResponseWriter, r *http.Request, hello frameFields, s *stream) {
-	s.holder = callOf(r).holder
+	s.holder, s.netConn = callOf(r).holder, connection.NetConnOf(r.Context())
 	s.w, s.controller, s.opened, s.closed = w, http.NewResponseController(w), make(chan struct{}), make(chan struct{})
 	s.stalledTimeout, s.register = h.server.StalledTimeout(), h.streams.add
 	var err error
@@ -272,6 +274,9 @@ func (s *stream) writeClose() {
 	s.buf = append(append(append(s.buf, ",\"reason\":"...), reason...), "}\n\n"...)
 	_ = s.flush() // the client may have disconnected
 }
+
+// NetConn implements connection.StreamReceiver.
+func (s *stream) NetConn() net.Conn { return s.netConn }
 
 // Closed implements connection.Receiver.
 func (s *stream) Closed(code int, reason string) {

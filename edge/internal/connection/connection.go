@@ -13,7 +13,7 @@ import (
 
 // Conn is a client's connection.
 type Conn interface {
-	sendqueue.Client
+	sendqueue.CheckpointClient
 	// Read passes each frame to handle, as JSON, until handle returns an error or the connection ends. A frame is valid
 	// until handle returns.
 	Read(handle func(frame []byte) error) error

@@ -9,6 +9,8 @@
 //   - Sessions see all frames as JSON, whatever the client sends.
 //   - A Socket writes a batch of messages with as few system calls as possible. On Linux, TryWrite never waits,
 //     even with compression, or with TLS if the listener is from BelowTLS.
+//   - A checkpoint tells when the client has received all earlier writes. A Socket learns that from a pong, a Roaming
+//     connection from its entry point, and a Pipe from TCP's acknowledgments, on Linux.
 //   - An idle Socket needs no buffer. On Linux it needs no goroutine either: one poller waits for all sockets. On other
 //     systems, or if the connection is not TCP, it needs one with a small stack.
 //   - The poller never reads, and never calls a handler: a worker does. So half a frame, a blocked handler or a flood

@@ -17,8 +17,13 @@ import (
 // Write implements Conn, with as few system calls as possible.
 func (s *Socket) Write(batch []*sendqueue.Message) error {
 	frames := s.encode(batch)
-	err := s.conn.writeFrames(*frames)
-	releaseFrames(frames)
+	defer releaseFrames(frames)
+	return s.writeFrames(*frames)
+}
+
+// writeFrames writes encoded frames, and closes the connection if that fails.
+func (s *Socket) writeFrames(frames []byte) error {
+	err := s.conn.writeFrames(frames)
 	if IsTimeout(err) {
 		s.CloseWith(wire.CloseSlowReader, "the client stopped reading for "+s.conn.chunkTimeout.String())
 	} else if err != nil {

@@ -109,12 +109,12 @@ func (s *Socket) readFrame() error {
 		return err
 	}
 	_, _ = s.reader.Discard(len(frame)) // it is buffered, and stays valid until the next read
-	if isPong {
-		return nil
-	}
 	mask, payload := frame[2:headerBytes], frame[headerBytes:]
 	for i := range payload {
 		payload[i] ^= mask[i%len(mask)]
+	}
+	if isPong {
+		return s.handlePong(string(payload))
 	}
 	return s.ws.PingHandler()(string(payload))
 }

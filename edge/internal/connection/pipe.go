@@ -18,6 +18,13 @@ type Receiver interface {
 	Closed(code int, reason string)
 }
 
+// StreamReceiver is a Receiver that writes the frames to a network connection.
+type StreamReceiver interface {
+	Receiver
+	// NetConn returns that connection, or nil if it is unknown.
+	NetConn() net.Conn
+}
+
 // Pipe is a connection in memory, for a client of the HTTP API.
 type Pipe struct {
 	client  Receiver
@@ -25,11 +32,16 @@ type Pipe struct {
 	frames  chan []byte
 	once    sync.Once
 	done    chan struct{}
+	acks    ackWatcher
 }
 
 // NewPipe returns a connection whose frames go to client.
 func NewPipe(client Receiver, m *Metrics) *Pipe {
-	return &Pipe{client: client, metrics: m, frames: make(chan []byte), done: make(chan struct{})}
+	c := &Pipe{client: client, metrics: m, frames: make(chan []byte), done: make(chan struct{})}
+	if stream, ok := client.(StreamReceiver); ok {
+		c.acks.socket, c.acks.done = newSource(stream.NetConn()).raw, c.done
+	}
+	return c
 }
 
 // Send passes a frame from the client to the session. It blocks while the session reads nothing.
@@ -50,6 +62,12 @@ func (c *Pipe) Close() { c.CloseWith(0, "") }
 // Write implements Conn.
 func (c *Pipe) Write(batch []*sendqueue.Message) error {
 	return c.client.Receive(encodeAll(batch))
+}
+
+// Checkpoint implements Conn.
+func (c *Pipe) Checkpoint(onReached func()) error {
+	c.acks.add(onReached)
+	return nil
 }
 
 // CloseWith implements Conn.

@@ -16,12 +16,15 @@ type Roaming struct {
 	once   sync.Once
 	done   chan struct{}
 
-	isDraining atomic.Bool // this node is draining or cut off: the entry point must use another one
+	checkpoints checkpoints
+	isDraining  atomic.Bool // this node is draining or cut off: the entry point must use another one
 }
 
 // NewRoaming returns the connection of a client that another region relays.
 func NewRoaming(c *link.RoamingClient) *Roaming {
-	return &Roaming{client: c, done: make(chan struct{})}
+	conn := &Roaming{client: c, done: make(chan struct{})}
+	c.OnCheckpoint(conn.checkpoints.reach)
+	return conn
 }
 
 // Refuse closes a new connection so that its entry point tries another node.
@@ -39,6 +42,11 @@ func (c *Roaming) GoAway(f *wire.Goaway) {
 // Write implements Conn.
 func (c *Roaming) Write(batch []*sendqueue.Message) error {
 	return c.client.Send(encodeAll(batch))
+}
+
+// Checkpoint implements Conn. The entry point passes it on to the client's connection.
+func (c *Roaming) Checkpoint(onReached func()) error {
+	return c.client.SendCheckpoint(c.checkpoints.add(onReached))
 }
 
 // CloseWith implements Conn.

@@ -43,6 +43,7 @@ type Socket struct {
 	once           sync.Once
 	done           chan struct{} // closed with the connection
 	workers        *workers.Pool
+	checkpoints    checkpoints
 
 	// These belong to the goroutine that reads.
 	source *source // of reader, once the client has been idle
@@ -115,6 +116,7 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 		k.conn.endMessages()
 		return answerClose(code, reason)
 	})
+	ws.SetPongHandler(k.handlePong)
 	return k, nil
 }
 

@@ -19,6 +19,8 @@ const (
 	maxReplayedEvents = 1000
 	// maxStepEvents bounds one page of a replay.
 	maxStepEvents = 100
+	// maxShortReplay is the number of missed events up to which a conversation is replayed before the others.
+	maxShortReplay = 20
 	// readRetryDelay is the delay after a failed read.
 	readRetryDelay = time.Second
 	// maxParallelReplays is how many conversations a session replays in parallel. So a conversation whose events are in
@@ -113,6 +115,22 @@ func (s *Subscriber) endConversationLocked(lc *localConversation) {
 	}
 }
 
+// sortReplaysLocked orders the replays by rank, but puts the short ones first, so that their conversations are soon
+// live again.
+func (s *Subscriber) sortReplaysLocked(rank map[event.Conv]int) {
+	slices.SortStableFunc(s.replayQueue, func(a, b event.Conv) int { return rank[a] - rank[b] })
+	var short, long []event.Conv
+	for _, id := range s.replayQueue {
+		p, lc := s.positions[id], s.hub.conversations[id]
+		if p != nil && lc != nil && p.cursor.Count(lc.head) > maxShortReplay {
+			long = append(long, id)
+		} else {
+			short = append(short, id)
+		}
+	}
+	s.replayQueue = slices.Concat(short, long)
+}
+
 // startReplay starts to read missing events, unless the session does so already.
 func (s *Subscriber) startReplay() {
 	s.hub.mu.Lock()
@@ -132,11 +150,16 @@ func (s *Subscriber) replay() {
 	h := s.hub
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	waitsForClient := false
 	defer func() {
 		s.replays--
-		s.checkCaughtUpLocked()
+		s.checkResumedLocked(waitsForClient)
 	}()
-	for s.Context.Err() == nil && s.queue.HasSpaceForReplay() {
+	for s.Context.Err() == nil {
+		waitsForClient = !s.queue.HasSpaceForReplay()
+		if waitsForClient {
+			return
+		}
 		id, p := s.nextReplayLocked()
 		if p == nil {
 			return
@@ -147,7 +170,7 @@ func (s *Subscriber) replay() {
 			After:       p.cursor,
 			Upto:        p.stopAt,
 			Limit:       knob.ReplayPageSize.Or(maxStepEvents),
-			Bytes:       s.hub.cfg.Queues.PageBytes(),
+			Bytes:       s.queue.ReservePage(),
 			IsForPerson: true,
 		}
 		if p.stopAt == nil {
@@ -188,11 +211,11 @@ func (s *Subscriber) replayFailedLocked(id event.Conv, p *replayPosition, err er
 	p.retryAt = time.Now().Add(readRetryDelay)
 }
 
-// checkCaughtUpLocked calls onCaughtUp once the client was sent everything it had missed.
-func (s *Subscriber) checkCaughtUpLocked() {
-	if s.onCaughtUp != nil && s.replays == 0 && len(s.replayQueue) == 0 {
-		s.onCaughtUp()
-		s.onCaughtUp = nil
+// checkResumedLocked calls onResumed once the client was sent everything it had missed, or as much as it can take.
+func (s *Subscriber) checkResumedLocked(waitsForClient bool) {
+	if s.onResumed != nil && s.replays == 0 && (len(s.replayQueue) == 0 || waitsForClient) {
+		s.onResumed()
+		s.onResumed = nil
 	}
 }
 
@@ -228,8 +251,8 @@ func (s *Subscriber) nextReplayLocked() (event.Conv, *replayPosition) {
 
 // queueReplayedLocked queues the events that were read, and updates the position.
 func (s *Subscriber) queueReplayedLocked(id event.Conv, p *replayPosition, events []*event.Event) {
+	s.queue.PushPage(events)
 	for _, e := range events {
-		s.queue.Push(&sendqueue.Message{Event: e})
 		s.noteQueuedLocked(e)
 		p.cursor = p.cursor.With(e.Origin, e.Seq)
 	}

@@ -28,7 +28,7 @@ type Subscriber struct {
 	isPartial     bool                // see Greeting
 	hasOutage     bool                // the latest outage frame has named conversations
 	welcomed      bool
-	onCaughtUp    func() // see Greeting; nil once it was called
+	onResumed     func() // see Greeting; nil once it was called
 	interruption  interruption
 	positions     map[event.Conv]*replayPosition
 	replayQueue   []event.Conv // conversations with missing events, in the order in which to read them
@@ -118,12 +118,13 @@ type Greeting struct {
 	IsPartial bool
 	// ListeningMS is that of the hello.
 	ListeningMS int64
-	// Rank is the place of each conversation in the user's list. Missed events are replayed in this order.
+	// Rank is the place of each conversation in the user's list. Replays follow this order, short ones first.
 	Rank map[event.Conv]int
 	// NotFound returns the error for a cursor in a conversation that the user is not in.
 	NotFound func(event.Conv) *wire.Error
-	// OnCaughtUp is called once all events after the cursors are queued.
-	OnCaughtUp func()
+	// OnResumed is called once all events after the cursors are queued, or when the replay first waits only for the
+	// client. From then on, its duration depends on the client's network.
+	OnResumed func()
 }
 
 // Welcome sends the welcome, then the events after the client's cursors, and then live events. It returns false if the
@@ -157,13 +158,13 @@ func (s *Subscriber) Welcome(g Greeting) bool {
 			s.replayQueue = append(s.replayQueue, id)
 		}
 	}
-	slices.SortStableFunc(s.replayQueue, func(a, b event.Conv) int { return g.Rank[a] - g.Rank[b] })
-	s.welcomed, s.onCaughtUp = true, g.OnCaughtUp
+	s.sortReplaysLocked(g.Rank)
+	s.welcomed, s.onResumed = true, g.OnResumed
 	if s.hub.outageOver != nil {
 		s.queueOutageLocked()
 	}
 	s.startReplayLocked()
-	s.checkCaughtUpLocked()
+	s.checkResumedLocked(false)
 	return true
 }
 

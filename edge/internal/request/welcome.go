@@ -12,9 +12,9 @@ import (
 )
 
 // Welcome responds to the hello of a session with a Subscriber, and starts its events. It adds the latest of the user's
-// conversations to frame. There may be thousands, so it sorts them before it calls the hub. onCaughtUp is that of
+// conversations to frame. There may be thousands, so it sorts them before it calls the hub. onResumed is that of
 // hub.Greeting. Welcome returns false if the session has ended.
-func (s *Session) Welcome(frame *wire.Welcome, views []*state.View, hello *wire.Hello, onCaughtUp func()) bool {
+func (s *Session) Welcome(frame *wire.Welcome, views []*state.View, hello *wire.Hello, onResumed func()) bool {
 	if frame.Incomplete = s.Subscriber.IsIncomplete(); frame.Incomplete {
 		frame.Now = time.Now().UnixMilli()
 	}
@@ -43,6 +43,6 @@ func (s *Session) Welcome(frame *wire.Welcome, views []*state.View, hello *wire.
 			message := "cursors: conversation " + conv.String() + " doesn't exist, or you aren't a member of it"
 			return &wire.Error{Conv: conv, Code: wire.CodeNotFound, Message: message}
 		},
-		OnCaughtUp: onCaughtUp,
+		OnResumed: onResumed,
 	})
 }

@@ -135,7 +135,7 @@ func (q *Queue) writeInline() {
 		return
 	}
 	q.isWriting = true
-	batch := q.takeBatchLocked() // does not end with a close, which has started a writer
+	batch := q.takeBatchLocked() // does not end with a close or a checkpoint, which have started a writer
 	q.mu.Unlock()
 	q.group.OnWrite(batch)
 	rest, isDone := c.TryWrite(batch)

@@ -27,8 +27,10 @@ type Message struct {
 	Waits      *limits.WaitTimes // where the time since QueuedAt is counted
 	delivery   delivery
 
-	closeAfter   *closing // set instead of a content: the message closes the connection
-	responseSize int      // see newResponse; 0 for other messages
+	isReplayed   bool
+	checkpoint   *checkpoint // follows the message, unless it is nil
+	closeAfter   *closing    // set instead of a content: the message closes the connection
+	responseSize int         // see newResponse; 0 for other messages
 
 	onceText sync.Once
 	text     []byte

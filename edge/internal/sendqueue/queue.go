@@ -77,6 +77,10 @@ type Queue struct {
 	excludedMessages int
 	wait             clientWait
 
+	window        *replayWindow // nil until the first replay
+	replayed      int           // number of replayed events in messages
+	replayedBytes int           // their size
+
 	charge charge
 	held   held
 }
@@ -93,7 +97,7 @@ func (g *Group) NewQueue(to *Recipient, c Client, cancel context.CancelFunc, mer
 }
 
 // OnSpace sets the function that the writer calls once the queue is empty, if PushEvent or HasSpaceForReplay has found
-// it full. It must precede these. The writer holds no lock during the call.
+// it full, or the client has reached a checkpoint. It must precede these. The writer holds no lock during the call.
 func (q *Queue) OnSpace(startReplay func()) { q.startReplay = startReplay }
 
 // Send queues a small frame, even if the queue is full. WaitForSpace limits the requests instead.
@@ -140,19 +144,13 @@ func (q *Queue) PushEvent(m *Message) bool {
 	return q.deferLocked(m)
 }
 
-// HasSpaceForReplay reports whether a replay may read another page. If not, the function of OnSpace is called later.
-func (q *Queue) HasSpaceForReplay() bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if q.isFullLocked() || q.isOverShareLocked() {
-		q.wantsReplay = true
-		return false
-	}
-	return true
+// isFullLocked leaves out replayed events, so that a replay doesn't make other conversations fall behind.
+func (q *Queue) isFullLocked() bool {
+	return q.exceedsLimits(len(q.messages)-q.replayed, q.bytes-q.replayedBytes)
 }
 
-func (q *Queue) isFullLocked() bool {
-	return len(q.messages) >= q.group.MaxEvents || q.bytes >= queueBytes
+func (q *Queue) exceedsLimits(messages, bytes int) bool {
+	return messages >= q.group.MaxEvents || bytes >= queueBytes
 }
 
 // pushLocked queues a message and has it written. It returns false if the session has ended.
@@ -230,6 +228,7 @@ func (q *Queue) next() (batch []*Message, startsReplay bool) {
 	if q.to.Context.Err() != nil { // nothing more is written
 		q.batch, q.messages, q.wantsReplay, q.held = append(q.batch, q.messages...), nil, false, held{}
 		q.bytes, q.charge.batch = 0, q.charge.own
+		q.replayed, q.replayedBytes = 0, 0
 	}
 	q.finishBatchLocked()
 	switch {
@@ -271,7 +270,10 @@ func (q *Queue) takeBatchLocked() []*Message {
 			m.Waits.Add(now.Sub(m.QueuedAt))
 			isMeasured = true
 		}
-		if m.closeAfter != nil {
+		if m.isReplayed {
+			q.replayed, q.replayedBytes = q.replayed-1, q.replayedBytes-m.size()
+		}
+		if m.closeAfter != nil || m.checkpoint != nil {
 			break
 		}
 	}
@@ -297,12 +299,16 @@ func (q *Queue) finishBatchLocked() {
 }
 
 func (q *Queue) writeBatch(batch []*Message) {
-	closeAfter := batch[len(batch)-1].closeAfter
+	last := batch[len(batch)-1]
+	closeAfter := last.closeAfter
 	if closeAfter != nil {
 		batch = batch[:len(batch)-1]
 	}
 	q.group.OnWrite(batch)
 	q.writeToClient(batch)
+	if last.checkpoint != nil {
+		q.writeCheckpoint(*last.checkpoint)
+	}
 	if closeAfter != nil {
 		q.client.CloseWith(closeAfter.code, closeAfter.reason)
 	}

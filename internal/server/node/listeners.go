@@ -106,6 +106,7 @@ func (n *Node) startHTTP() {
 // serve serves a listener until close is called.
 func (h *httpServers) serve(l net.Listener, handler http.Handler, log *slog.Logger) *http.Server {
 	s := newHTTPServer(handler, log)
+	edge.ExposeConns(s)
 	h.all = append(h.all, s)
 	h.serving.Go(func() {
 		if err := s.Serve(l); !errors.Is(err, http.ErrServerClosed) {

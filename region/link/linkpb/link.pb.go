@@ -1812,12 +1812,14 @@ func (x *CompleteConversation) GetHeads() []*logpb.Pos {
 // RelayedFrames has frames between a roaming client and its home region. The first message to the home region has only the
 // entry point.
 type RelayedFrames struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	EntryPoint    *EntryPoint            `protobuf:"bytes,1,opt,name=entry_point,json=entryPoint,proto3" json:"entry_point,omitempty"`
-	Frames        [][]byte               `protobuf:"bytes,2,rep,name=frames,proto3" json:"frames,omitempty"`
-	Close         uint32                 `protobuf:"varint,3,opt,name=close,proto3" json:"close,omitempty"` // closes the connection with this code of the client protocol
-	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
-	Draining      bool                   `protobuf:"varint,90,opt,name=draining,proto3" json:"draining,omitempty"` // the node drains: another one of the region can serve the client
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	EntryPoint *EntryPoint            `protobuf:"bytes,1,opt,name=entry_point,json=entryPoint,proto3" json:"entry_point,omitempty"`
+	Frames     [][]byte               `protobuf:"bytes,2,rep,name=frames,proto3" json:"frames,omitempty"`
+	Close      uint32                 `protobuf:"varint,3,opt,name=close,proto3" json:"close,omitempty"` // closes the connection with this code of the client protocol
+	Reason     string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	Draining   bool                   `protobuf:"varint,90,opt,name=draining,proto3" json:"draining,omitempty"` // the node drains: another one of the region can serve the client
+	// Stands alone. The entry point returns this number once the client has received all earlier frames.
+	Checkpoint    uint64 `protobuf:"varint,870,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1887,14 +1889,22 @@ func (x *RelayedFrames) GetDraining() bool {
 	return false
 }
 
+func (x *RelayedFrames) GetCheckpoint() uint64 {
+	if x != nil {
+		return x.Checkpoint
+	}
+	return 0
+}
+
 // EntryPoint is the region and node to which the client is connected.
 type EntryPoint struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
-	Node          string                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
-	Nearest       string                 `protobuf:"bytes,360,opt,name=nearest,proto3" json:"nearest,omitempty"` // the region to which the client should move, or empty
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	Region             string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	Node               string                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
+	Nearest            string                 `protobuf:"bytes,360,opt,name=nearest,proto3" json:"nearest,omitempty"` // the region to which the client should move, or empty
+	ReturnsCheckpoints bool                   `protobuf:"varint,870,opt,name=returns_checkpoints,json=returnsCheckpoints,proto3" json:"returns_checkpoints,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *EntryPoint) Reset() {
@@ -1946,6 +1956,13 @@ func (x *EntryPoint) GetNearest() string {
 		return x.Nearest
 	}
 	return ""
+}
+
+func (x *EntryPoint) GetReturnsCheckpoints() bool {
+	if x != nil {
+		return x.ReturnsCheckpoints
+	}
+	return false
 }
 
 var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
@@ -2095,19 +2112,23 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\bcomplete\x18\x03 \x03(\v2$.parley.link.v1.CompleteConversationR\bcomplete\"T\n" +
 	"\x14CompleteConversation\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xae\x01\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xcf\x01\n" +
 	"\rRelayedFrames\x12;\n" +
 	"\ventry_point\x18\x01 \x01(\v2\x1a.parley.link.v1.EntryPointR\n" +
 	"entryPoint\x12\x16\n" +
 	"\x06frames\x18\x02 \x03(\fR\x06frames\x12\x14\n" +
 	"\x05close\x18\x03 \x01(\rR\x05close\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x1a\n" +
-	"\bdraining\x18Z \x01(\bR\bdraining\"S\n" +
+	"\bdraining\x18Z \x01(\bR\bdraining\x12\x1f\n" +
+	"\n" +
+	"checkpoint\x18\xe6\x06 \x01(\x04R\n" +
+	"checkpoint\"\x85\x01\n" +
 	"\n" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
-	"\anearest\x18\xe8\x02 \x01(\tR\anearest2\x99\f\n" +
+	"\anearest\x18\xe8\x02 \x01(\tR\anearest\x120\n" +
+	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints2\x99\f\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +

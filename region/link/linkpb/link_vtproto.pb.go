@@ -1821,6 +1821,13 @@ func (m *RelayedFrames) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Checkpoint != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Checkpoint))
+		i--
+		dAtA[i] = 0x36
+		i--
+		dAtA[i] = 0xb0
+	}
 	if m.Draining {
 		i--
 		if m.Draining {
@@ -1896,6 +1903,18 @@ func (m *EntryPoint) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.ReturnsCheckpoints {
+		i--
+		if m.ReturnsCheckpoints {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x36
+		i--
+		dAtA[i] = 0xb0
 	}
 	if len(m.Nearest) > 0 {
 		i -= len(m.Nearest)
@@ -2648,6 +2667,9 @@ func (m *RelayedFrames) SizeVT() (n int) {
 	if m.Draining {
 		n += 3
 	}
+	if m.Checkpoint != 0 {
+		n += 2 + protohelpers.SizeOfVarint(uint64(m.Checkpoint))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -2669,6 +2691,9 @@ func (m *EntryPoint) SizeVT() (n int) {
 	l = len(m.Nearest)
 	if l > 0 {
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.ReturnsCheckpoints {
+		n += 3
 	}
 	n += len(m.unknownFields)
 	return n
@@ -7274,6 +7299,25 @@ func (m *RelayedFrames) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Draining = bool(v != 0)
+		case 870:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Checkpoint", wireType)
+			}
+			m.Checkpoint = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Checkpoint |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -7421,6 +7465,26 @@ func (m *EntryPoint) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Nearest = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 870:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReturnsCheckpoints", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.ReturnsCheckpoints = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -1,0 +1,59 @@
+package connection
+
+import (
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/gorilla/websocket"
+)
+
+// maxCheckpoints bounds the checkpoints that a connection remembers. It forgets the oldest, which later ones imply.
+const maxCheckpoints = 256
+
+// checkpoints has the checkpoints that a client has yet to reach. They are numbered from 1. The zero value is empty.
+type checkpoints struct {
+	mu      sync.Mutex
+	passed  uint64   // the number before that of pending[0]
+	pending []func() // the arguments of add
+}
+
+// add returns the number of a new checkpoint.
+func (c *checkpoints) add(onReached func()) uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.pending) == maxCheckpoints {
+		c.passed, c.pending = c.passed+1, slices.Delete(c.pending, 0, 1)
+	}
+	c.pending = append(c.pending, onReached)
+	return c.passed + uint64(len(c.pending))
+}
+
+// reach calls the function of a checkpoint, and forgets the earlier ones. It ignores a number that isn't pending.
+func (c *checkpoints) reach(n uint64) {
+	c.mu.Lock()
+	if n <= c.passed || n-c.passed > uint64(len(c.pending)) {
+		c.mu.Unlock()
+		return
+	}
+	onReached := c.pending[n-c.passed-1]
+	c.passed, c.pending = n, slices.Delete(c.pending, 0, int(n-c.passed))
+	c.mu.Unlock()
+	onReached()
+}
+
+// Checkpoint implements Conn with a ping that has the checkpoint's number, which the client's pong repeats.
+func (s *Socket) Checkpoint(onReached func()) error {
+	const final = 0x80
+	number := strconv.FormatUint(s.checkpoints.add(onReached), 10)
+	return s.writeFrames(append([]byte{final | websocket.PingMessage, byte(len(number))}, number...))
+}
+
+// handlePong handles the answer to a checkpoint or, without a payload, to a heartbeat.
+func (s *Socket) handlePong(payload string) error {
+	if payload != "" {
+		number, _ := strconv.ParseUint(payload, 10, 64) // a client may send pongs of its own, which match no checkpoint
+		s.checkpoints.reach(number)
+	}
+	return nil
+}

@@ -1,0 +1,46 @@
+package link
+
+import "github.com/parley-chat/parley/region/link/linkpb"
+
+// A checkpoint tells a home region how much a roaming client has received. The home sends a number between two frames,
+// and the entry point returns it once the client has the earlier frames.
+
+// OnCheckpoint sets the function that Receive calls when the client has reached a checkpoint. It must precede Receive
+// and SendCheckpoint.
+func (rc *RoamingClient) OnCheckpoint(onReached func(number uint64)) { rc.onCheckpoint = onReached }
+
+// SendCheckpoint sends a checkpoint with a number above 0. If the entry point runs a release without checkpoints, the
+// client counts as having reached it at once.
+func (rc *RoamingClient) SendCheckpoint(number uint64) error {
+	if !rc.hasCheckpoints {
+		rc.onCheckpoint(number)
+		return nil
+	}
+	rc.sending.Lock()
+	defer rc.sending.Unlock()
+	return rc.stream.Send(&linkpb.RelayedFrames{Checkpoint: number})
+}
+
+// OnCheckpoint sets the function with which Receive passes a checkpoint on to the client's connection. It must precede
+// Receive.
+func (r *Relay) OnCheckpoint(pass func(onReached func()) error) {
+	r.onCheckpoint = func(number uint64) {
+		// These fail only with the client's connection or with the stream, as the next read does.
+		_ = pass(func() { _ = r.send(&linkpb.RelayedFrames{Checkpoint: number}) })
+	}
+}
+
+// receiveMessage returns the next message that isn't a checkpoint, and passes checkpoints to onCheckpoint, if it is set.
+func receiveMessage(
+	recv func() (*linkpb.RelayedFrames, error), onCheckpoint func(number uint64),
+) (*linkpb.RelayedFrames, error) {
+	for {
+		m, err := recv()
+		if err != nil || m.GetCheckpoint() == 0 {
+			return m, err
+		}
+		if onCheckpoint != nil {
+			onCheckpoint(m.GetCheckpoint())
+		}
+	}
+}
