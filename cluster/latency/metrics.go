@@ -60,8 +60,22 @@ func (c Config) bounds(from string) []float64 {
 	return slices.Compact(all)
 }
 
+// ExportDeliveries exports the histograms for events from this region and others before they have any, so that the
+// first deliveries show as an increase. It may be called again with more regions.
+func (rec *Recorder) ExportDeliveries(others []string) {
+	rec.metrics.deliveriesFrom(rec.cfg.Region)
+	for _, from := range others {
+		rec.metrics.deliveriesFrom(from)
+	}
+}
+
 // addDelivery observes an event that was delivered to all clients of the region.
 func (m *metrics) addDelivery(from string, elapsed time.Duration) {
+	m.deliveriesFrom(from).Observe(elapsed.Seconds())
+}
+
+// deliveriesFrom returns the histogram for events from a region, and registers it if it is new.
+func (m *metrics) deliveriesFrom(from string) prometheus.Histogram {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	h := m.deliveries[from]
@@ -74,7 +88,7 @@ func (m *metrics) addDelivery(from string, elapsed time.Duration) {
 		})
 		m.deliveries[from] = h
 	}
-	h.Observe(elapsed.Seconds())
+	return h
 }
 
 // addLate observes an event that was not delivered in time.

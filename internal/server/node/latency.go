@@ -32,12 +32,14 @@ func latencyPart(n *Node) part {
 		},
 		start: func(context.Context) error {
 			n.latency.Start(n.region, n.cluster)
+			n.latency.ExportDeliveries(n.links.Regions())
 			if n.database != nil {
 				n.database.WriteMeasurements(n.cluster.WaitLeadership, n.latency.ReadLocalMeasurements)
 			}
 			return nil
 		},
-		run: func(ctx context.Context) { n.latency.WatchHealth(ctx, n.cluster) },
+		run:    func(ctx context.Context) { n.latency.WatchHealth(ctx, n.cluster) },
+		reload: func(*reload) { n.latency.ExportDeliveries(n.links.Regions()) },
 		close: func() error {
 			n.latency.Close()
 			return nil
