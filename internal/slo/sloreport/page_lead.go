@@ -91,11 +91,28 @@ func (p page) KeyNumbers() []keyNumber {
 		case *s.BudgetLeft < 0:
 			left.Caption = left.Text
 		case *s.BudgetLeft == 1:
-			left.Caption, left.Subject = p.qualify("No budget spent"), ""
+			left.Caption, left.Subject = p.fullBudgetText(), ""
 		}
 		left.Text = formatPercent(max(0, *s.BudgetLeft))
 	}
 	return []keyNumber{availability, p.latencyNumber(), left}
+}
+
+// fullBudgetText explains a remaining budget of 100%.
+func (p page) fullBudgetText() string {
+	switch {
+	case p.HasSpentBudget():
+		return p.qualify("Less than 0.1% spent")
+	case slices.ContainsFunc(p.Objectives, func(o Result) bool { return o.Bad > 0 }):
+		return "Leaves out objectives with too few events to judge"
+	}
+	return p.qualify("No budget spent")
+}
+
+// HasSpentBudget reports whether an objective that can be judged has bad events. A report can have causes without any,
+// such as those of long waits.
+func (p page) HasSpentBudget() bool {
+	return slices.ContainsFunc(p.Objectives, func(o Result) bool { return o.Bad > 0 && !o.TooFew })
 }
 
 // qualify limits a claim that nothing happened to the regions that have responded.
