@@ -17,7 +17,7 @@ import (
 type reportOptions struct {
 	api         admin.Client
 	objectives  string
-	since       string
+	period      periodFlags
 	format      string
 	out         string
 	gate        bool
@@ -36,16 +36,20 @@ regions. The regions record these measurements themselves, so Prometheus is not 
 The html format is a single file that you can share or print. Use md for a pull request or a chat, and
 json for scripts.
 
+A date means 00:00 UTC, so a month ends with the first day of the next one. With a date, a time or --until,
+objectives are judged over the whole period, even if their window is shorter. Regions keep 35 days.
+
 Use --gate before a deployment. It exits with status 1 if an error budget is exhausted, if there is no
 data, if a region does not respond, or if fewer than --min-messages messages were measured.
 An objective with too few events to judge does not fail the gate.
 "parley probe" generates traffic to measure.`,
 		Example: `  parley slo report --out report.html
   parley slo report --since 24h --format md
+  parley slo report --since 2026-03-01 --until 2026-04-01 --out march.html
   parley slo report --since 7d --gate > /dev/null && ./deploy`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			since, err := parseSince(o.since)
+			cfg, err := o.reportPeriod(time.Now().UTC())
 			if err != nil {
 				return err
 			}
@@ -53,13 +57,12 @@ An objective with too few events to judge does not fail the gate.
 			if err != nil {
 				return err
 			}
-			objectives, err := config.LoadObjectives(o.objectives)
+			cfg.Objectives, err = config.LoadObjectives(o.objectives)
 			if err != nil {
 				return err
 			}
-			now := time.Now().UTC()
-			builder := sloreport.New(sloreport.Config{Objectives: objectives, From: now.Add(-since), To: now})
-			if err := o.api.Measurements(cmd.Context(), now.Add(-since), builder.AddPart); err != nil {
+			builder := sloreport.New(cfg)
+			if err := o.api.Measurements(cmd.Context(), cfg.From, builder.AddPart); err != nil {
 				return err
 			}
 			r := builder.Report()
@@ -76,7 +79,7 @@ An objective with too few events to judge does not fail the gate.
 	}
 	f := c.Flags()
 	addAdminFlag(f, &o.api)
-	f.StringVar(&o.since, "since", "30d", "period to report on, such as 24h or 7d")
+	o.period.add(f, "30d")
 	f.StringVar(&o.format, "format", "", "html, md or json (default: the extension of --out, or md)")
 	f.StringVar(&o.out, "out", "", "write the report to `FILE` (default: standard output)")
 	f.BoolVar(&o.gate, "gate", false, "fail if an objective is not met")
@@ -85,19 +88,25 @@ An objective with too few events to judge does not fail the gate.
 	return c
 }
 
+// reportPeriod returns the configuration of a report on the period in the flags, without objectives.
+func (o *reportOptions) reportPeriod(now time.Time) (sloreport.Config, error) {
+	from, to, err := o.period.parse(now)
+	if err != nil {
+		return sloreport.Config{}, err
+	}
+	if to.IsZero() || to.After(now) {
+		to = now
+	}
+	if length := to.Sub(from); length < shortestPeriod || length > longestPeriod {
+		return sloreport.Config{}, usagef("--since %s: want a time from 1m to 366d before the end of the period, %s",
+			o.period.since, to.Format(time.RFC3339))
+	}
+	return sloreport.Config{From: from, To: to, Now: now, JudgesWholePeriod: !o.period.isRolling()}, nil
+}
+
 // addObjectivesFlag adds the flag for the file with the objectives.
 func addObjectivesFlag(c *cobra.Command, file *string) {
 	c.Flags().StringVar(file, "objectives", "", "objectives `FILE`, like config/slo.yaml (default: built-in)")
-}
-
-// parseSince parses a duration, which may be in days or weeks.
-func parseSince(text string) (time.Duration, error) {
-	const shortest, longest = time.Minute, 366 * 24 * time.Hour
-	d, err := config.ParseDuration(text)
-	if err != nil || d < shortest || d > longest {
-		return 0, usagef("--since %s: want a duration from 1m to 366d, such as 90m, 24h, 7d or 4w", text)
-	}
-	return d, nil
 }
 
 // writerFor returns the function that writes a report in a format.

@@ -18,11 +18,11 @@ const maxListedTraces = 10_000
 
 // traceOptions are the flags of slo trace.
 type traceOptions struct {
-	api          admin.Client
-	since, until string
-	pair         sloreport.Pair
-	limit        int
-	asJSON       bool
+	api    admin.Client
+	period periodFlags
+	pair   sloreport.Pair
+	limit  int
+	asJSON bool
 }
 
 func newSLOTrace() *cobra.Command {
@@ -48,8 +48,7 @@ content, user or conversation.`,
 	}
 	f := c.Flags()
 	addAdminFlag(f, &o.api)
-	f.StringVar(&o.since, "since", "24h", "start of the period: how long ago, such as 1h or 7d, or an RFC 3339 time")
-	f.StringVar(&o.until, "until", "", "end of the period, like --since (default: now)")
+	o.period.add(f, "24h")
 	f.StringVar(&o.pair.From, "from", "", "only messages that were sent in `REGION`")
 	f.StringVar(&o.pair.To, "to", "", "only deliveries in `REGION`")
 	f.IntVar(&o.limit, "limit", 20, "maximum number of traces")
@@ -94,26 +93,8 @@ func (o *traceOptions) search(now time.Time) (s *sloreport.TraceSearch, err erro
 		return nil, usagef("--limit %d: want 1 to %d", o.limit, maxListedTraces)
 	}
 	s = &sloreport.TraceSearch{Pair: o.pair, Limit: o.limit}
-	if s.Since, err = parsePastTime("--since", o.since, now); err != nil || o.until == "" {
-		return s, err
-	}
-	if s.Until, err = parsePastTime("--until", o.until, now); err == nil && !s.Until.After(s.Since) {
-		err = usagef("--until %s: want a time after --since %s", o.until, o.since)
-	}
+	s.Since, s.Until, err = o.period.parse(now)
 	return s, err
-}
-
-// parsePastTime parses the value of a flag: a time, or a duration before now.
-func parsePastTime(flag, text string, now time.Time) (time.Time, error) {
-	if at, err := time.Parse(time.RFC3339, text); err == nil {
-		return at, nil
-	}
-	ago, err := parseSince(text)
-	if err != nil {
-		return now, usagef("%s %s: want a duration from 1m to 366d, such as 90m or 7d, or a time such as %s",
-			flag, text, now.UTC().Format(time.RFC3339))
-	}
-	return now.Add(-ago), nil
 }
 
 // show prints the trace with an ID.

@@ -131,7 +131,7 @@ func (b *Builder) coveredSince(region string, outages []Incident) (since time.Ti
 			since = earlier(since, b.startOf(n))
 		}
 	}
-	return later(since, b.cfg.To.Add(-slo.Retention)), ok // older outages have expired
+	return later(since, b.cfg.Now.Add(-slo.Retention)), ok // older outages have expired
 }
 
 // countSeconds counts a region's seconds from a time to the end of the report, minute by minute.

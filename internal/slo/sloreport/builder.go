@@ -21,6 +21,10 @@ import (
 type Config struct {
 	Objectives *config.Objectives
 	From, To   time.Time
+	// Now is when the measurements are read. The zero value means To.
+	Now time.Time
+	// JudgesWholePeriod extends the windows of the objectives to the period, such as a month of 31 days.
+	JudgesWholePeriod bool
 }
 
 // Builder computes a report from aggregates. It stores sums, and the aggregates of the slowest minutes only, so a
@@ -72,10 +76,23 @@ func (t *total) events() uint64 { return count(t.times.GetCount()) + t.lost }
 // New returns a Builder. It expects measurements that began between cfg.From and cfg.To.
 func New(cfg Config) *Builder {
 	cfg.Objectives = cfg.Objectives.WithAvailability()
+	cfg.Now = later(cfg.Now, cfg.To)
+	if cfg.JudgesWholePeriod {
+		cfg.Objectives = withMinWindow(*cfg.Objectives, cfg.To.Sub(cfg.From.Truncate(time.Minute)))
+	}
 	return &Builder{
 		cfg: cfg, step: stepOf(cfg.To.Sub(cfg.From)), probes: make(probeCounts),
 		totals: make(map[key]*total), counts: make(map[objectiveKey]*objectiveCount), minutes: make(map[Pair][]uint64), slow: make(map[minuteKey]*slowMinute), requests: make(map[key][]requestCount), regions: make(map[string]bool),
 	}
+}
+
+// withMinWindow returns a copy of objectives in which no window is shorter than a period.
+func withMinWindow(o config.Objectives, period time.Duration) *config.Objectives {
+	o.List = slices.Clone(o.List)
+	for i := range o.List {
+		o.List[i].Window = max(o.List[i].Window, period)
+	}
+	return &o
 }
 
 // AddRegion adds a region, even if it has no measurements. missing is the reason why its measurements are missing, or
@@ -158,6 +175,7 @@ func (b *Builder) Report() *Report {
 		Version: Version, From: b.cfg.From, To: b.cfg.To, Regions: slices.Sorted(maps.Keys(b.regions)), Missing: append([]Missing{}, b.missing...),
 		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Worst: []Minute{}, Failed: []Minute{},
 	}
+	r.age = b.cfg.Now.Sub(b.cfg.To)
 	r.Probes = b.reportProbes(r.Regions)
 	r.Incidents, r.incidentsByLink = b.diagnose()
 	r.Availability = b.countAvailability(r.Regions, r.Incidents)

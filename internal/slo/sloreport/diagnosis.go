@@ -28,7 +28,7 @@ var forever = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 func (b *Builder) diagnose() (grouped, byLink []Incident) {
 	records := make([]slo.Incident, len(b.incidents))
 	for n, i := range b.incidents {
-		if i.End.IsZero() || i.IsOngoing && b.cfg.To.Sub(i.End) < staleAfter {
+		if i.End.IsZero() || (i.IsOngoing && b.cfg.Now.Sub(i.End) < staleAfter) {
 			i.End = forever
 		}
 		records[n] = upgradeReleased(i)
@@ -45,7 +45,9 @@ func (b *Builder) diagnose() (grouped, byLink []Incident) {
 func (b *Builder) toIncidents(records []slo.Incident) []Incident {
 	incidents := []Incident{}
 	for _, i := range records {
-		if i.End.Before(b.cfg.From.Truncate(time.Minute)) {
+		// In a report that ends now, a later start only means that a clock is ahead.
+		isLater := b.cfg.Now.After(b.cfg.To) && !i.Start.Before(b.cfg.To)
+		if isLater || i.End.Before(b.cfg.From.Truncate(time.Minute)) {
 			continue
 		}
 		x := Incident{Start: i.Start, Region: i.Region, Kind: i.Kind, Text: i.Text, Node: i.Node, Peer: i.Peer}

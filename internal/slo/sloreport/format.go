@@ -122,12 +122,14 @@ func (r *Report) period() string {
 		from.Format(day), from.Format(clock), to.Format(day), to.Format(clock), span)
 }
 
+const dayAndTime = "Jan 2 15:04"
+
 // at formats the time of an event, with the day if the report covers more than one.
 func (r *Report) at(t time.Time) string {
 	if r.To.Sub(r.From) <= 24*time.Hour {
 		return t.UTC().Format("15:04")
 	}
-	return t.UTC().Format("Jan 2 15:04")
+	return t.UTC().Format(dayAndTime)
 }
 
 // formatBurnRate formats how many times as fast as allowed a budget is used up.

@@ -120,7 +120,7 @@ func (r *Report) Notes() []Note {
 			empty[o.Title] = append(empty[o.Title], o.Pair)
 		case Met:
 			days, over := o.budgetLife()
-			if days >= 7 {
+			if days >= 7 || r.age > 0 { // a period that is over needs no forecast
 				continue
 			}
 			if burning++; burning <= maxSeparateRows {
@@ -148,10 +148,10 @@ func (r *Report) Notes() []Note {
 		notes = append(notes, Note{true, fmt.Sprintf("%s: no data %s. If there is no user traffic, run parley probe.",
 			title, listPairs(empty[title]))})
 	}
-	if r.To.Sub(r.From) > slo.Retention {
+	if oldest := r.To.Add(r.age - slo.Retention); r.From.Before(oldest) {
 		notes = append(notes, Note{false, fmt.Sprintf(
 			"Regions keep measurements for %v days, so there is no data before %s.",
-			slo.Retention.Hours()/24, r.at(r.To.Add(-slo.Retention)))})
+			slo.Retention.Hours()/24, oldest.UTC().Format(dayAndTime))})
 	}
 	return append(notes, r.distanceNotes()...)
 }

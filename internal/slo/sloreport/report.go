@@ -43,7 +43,8 @@ type Report struct {
 
 	Relays []Relays `json:"relays"` // one for each region; empty for a single one
 
-	incidentsByLink []Incident // replaces Incidents in JSON, whose readers expect a peer in each incident of a link
+	incidentsByLink []Incident    // replaces Incidents in JSON, whose readers expect a peer in each incident of a link
+	age             time.Duration // how long ago the period ended
 }
 
 // RegionAvailability is the share of time in which a region could commit messages, and answered probes.

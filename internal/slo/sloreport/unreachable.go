@@ -73,7 +73,7 @@ func (b *Builder) probeGaps(region string) (gaps []probeGap) {
 		offset := min(time.Duration(m.firstFailure)*time.Second, time.Minute-length)
 		g := probeGap{start: b.startOf(n).Add(offset), end: b.startOf(n).Add(offset + length), every: every}
 		isLatest := n == len(minutes)-1 && offset+length >= time.Duration(m.probes)*every
-		if isLatest && b.cfg.To.Sub(g.end) < probesWrittenWithin {
+		if isLatest && b.cfg.Now.Sub(g.end) < probesWrittenWithin {
 			g.end = forever
 		}
 		if last := len(gaps) - 1; last >= 0 && g.start.Sub(gaps[last].end) < every {
