@@ -30,7 +30,7 @@ func (r *Relay) OnCheckpoint(pass func(onReached func()) error) {
 	}
 }
 
-// receiveMessage returns the next message that isn't a checkpoint, and passes checkpoints to onCheckpoint, if it is set.
+// receiveMessage returns the next message that isn't a checkpoint, and passes checkpoints to onCheckpoint, if any.
 func receiveMessage(
 	recv func() (*linkpb.RelayedFrames, error), onCheckpoint func(number uint64),
 ) (*linkpb.RelayedFrames, error) {

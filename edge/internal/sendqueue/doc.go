@@ -22,8 +22,8 @@
 //   - A full queue refuses events, which the hub replays later. It holds back settings, statuses and read marks, and
 //     sends their latest values once it is empty. It always takes responses: the session stops reading requests
 //     instead.
-//   - A replay delays other messages by about replayDelay, wherever the client's bytes are buffered, and never fills the
-//     queue for them (replay_window.go).
+//   - A replay delays other messages by about replayDelay, wherever the client's bytes are buffered, and never fills
+//     the queue for them (replay_window.go).
 //   - Delivery times leave out the wait for a slow client, unless all of several users are slow (delivery.go).
 //   - All queues together stay within the budget of their Group.
 //

@@ -62,17 +62,20 @@ func (w *replayWindow) isFull() bool {
 	return w.queued-w.received >= int64(w.size-w.reserved*w.size/windowPages)
 }
 
-// resize moves the size toward what the client receives in a round trip plus replayDelay. It at most doubles, because
-// many links let a short burst pass faster than their rate.
+// resize moves the size toward what the client receives in a round trip plus replayDelay. It grows by no more than
+// the client has just received, because many links let a short burst pass faster than their rate.
 func (w *replayWindow) resize(c checkpoint) {
 	took := max(time.Since(c.queuedAt), time.Microsecond)
 	w.roundTrip = min(w.roundTrip, took)
-	factor := min(2, float64(w.roundTrip+replayDelay)/float64(took))
+	factor := float64(w.roundTrip+replayDelay) / float64(took)
+	if took-w.roundTrip < replayDelay/8 { // nothing waits, so pages may grow even if only one is on its way at a time
+		factor = max(factor, 2*windowPages)
+	}
 	fitting := int(min(max(factor*float64(c.ahead), minWindow), maxWindow))
 	if factor < 1 {
 		w.size = min(w.size, fitting)
 	} else {
-		w.size = max(w.size, fitting)
+		w.size = max(w.size, min(fitting, w.size+int(c.offset-w.received)))
 	}
 }
 

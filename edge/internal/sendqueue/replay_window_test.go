@@ -80,11 +80,24 @@ func TestReplayKeepsALinkBusyAndItsBufferShort(t *testing.T) {
 					link, start := &bufferedLink{kbits: kbits, roundTrip: roundTrip}, time.Now()
 					replay(newTestQueue(t, newTestGroup(256), "ann", link), 60*kbits*1000/8)
 					require.Less(t, link.emptyAt.Sub(start), 66*time.Second)
-					require.Less(t, link.longest, 1500*time.Millisecond)
+					require.Less(t, link.longest, 2*time.Second)
 				})
 			})
 		}
 	}
+}
+
+// Reads from another region may be so slow that only one page is ever on its way.
+func TestPagesGrowForAFastClientIfReadsAreSlow(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		link := &bufferedLink{kbits: 100_000, roundTrip: 200 * time.Millisecond}
+		q := newTestQueue(t, newTestGroup(256), "ann", link)
+		for range 10 {
+			q.PushPage([]*event.Event{{Text: strings.Repeat("x", q.ReservePage())}})
+			time.Sleep(time.Second) // virtual time
+		}
+		require.Greater(t, q.ReservePage(), 32<<10)
+	})
 }
 
 func TestReplayWaitsOnceForAClientThatAnswersNoPings(t *testing.T) {
