@@ -20,6 +20,8 @@ func TestSlowClientLearnsOfNewRooms(t *testing.T) {
 		ben, _ := n.connect("ben")
 		ann, _ := n.connect("ann")
 		busy := ann.room(ben)
+		ben.send(&wire.Ping{ID: 7}) // the unread pong blocks the writer, so that the queue stays full
+		synctest.Wait()
 		go func() {
 			for i := range messages {
 				ann.say(busy, fmt.Sprint(i))
@@ -54,6 +56,8 @@ func TestSlowClientReturnsToANewRoom(t *testing.T) {
 		ben, _ := n.connect("ben")
 		ann, _ := n.connect("ann")
 		busy := ann.room(ben)
+		ben.send(&wire.Ping{ID: 7}) // the unread pong blocks the writer, so that the queue stays full
+		synctest.Wait()
 		go func() {
 			for i := range messages {
 				ann.say(busy, fmt.Sprint(i))
