@@ -242,7 +242,7 @@ func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err e
 	d := websocket.Dialer{
 		Proxy:             http.ProxyFromEnvironment,
 		Subprotocols:      []string{protocol},
-		TLSClientConfig:   l.c.cfg.TLS,
+		TLSClientConfig:   withoutHTTP2(l.c.cfg.TLS),
 		EnableCompression: l.c.cfg.Compression,
 	}
 	dial := l.c.cfg.Dial

@@ -64,7 +64,7 @@ func newEventStream(l *connection, url string) *eventStream {
 
 // httpTransport returns a transport for requests with a client's configuration.
 func httpTransport(cfg *Config) *http.Transport {
-	t := &http.Transport{TLSClientConfig: cfg.TLS, DialContext: cfg.Dial}
+	t := &http.Transport{TLSClientConfig: withoutHTTP2(cfg.TLS), DialContext: cfg.Dial}
 	if cfg.Dial == nil {
 		t.Proxy = http.ProxyFromEnvironment
 	}
