@@ -64,7 +64,7 @@ func (s *Server) Admit(r *http.Request, isDoubled bool) (release func(), err err
 	if isDoubled {
 		limit *= 2
 	}
-	if release, err = s.addresses.Admit(r.RemoteAddr, limit); err != nil {
+	if release, err = s.addresses.Admit(r, limit); err != nil {
 		s.log.Info("refused a client connection", "err", err)
 		s.metrics.refusedConnections.WithLabelValues("address").Inc()
 	}
