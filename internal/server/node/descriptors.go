@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/parley-chat/parley/internal/server/h2"
 )
 
 const (
@@ -44,12 +46,14 @@ func stateFileLimit(descriptors, shards int) int {
 // downloadLimit returns how many files may be open for clients. Their descriptors come from the reserved ones.
 func downloadLimit(descriptors int) int { return max((descriptors-clientLimit(descriptors))/8, 1) }
 
-// clientLimiter counts client connections, and rejects those above a limit.
+// clientLimiter counts client connections, and rejects those above a limit. HTTP/2 streams get the places that
+// connections leave free. They need no descriptors, so they never keep a connection out.
 type clientLimiter struct {
 	limit  int
 	log    *slog.Logger
 	open   atomic.Int64
-	isFull atomic.Bool // the warning about too many clients was logged
+	extra  atomic.Int64 // streams beside the first of their connection
+	isFull atomic.Bool  // the warning about too many clients was logged
 }
 
 // countedListener is a listener whose connections are counted.
@@ -102,6 +106,10 @@ func (c *clientLimiter) checkLimit() error {
 	if c == nil || int(c.open.Load()) < c.limit {
 		return nil
 	}
+	return c.fullError()
+}
+
+func (c *clientLimiter) fullError() error {
 	return fmt.Errorf("too many clients: %d connections use all available file descriptors; "+
 		"raise ulimit -n or LimitNOFILE", c.limit)
 }
@@ -113,6 +121,10 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		open := int(c.open.Load())
+		if h2.IsExtra(r) {
+			open += int(c.extra.Add(1))
+			defer c.extra.Add(-1)
+		}
 		if open <= c.limit {
 			if open <= c.limit-c.limit/8 {
 				c.isFull.Store(false)
@@ -123,6 +135,10 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 		c.logFull()
 		w.Header().Set("Retry-After", strconv.Itoa(int(tooManyRetry.Seconds())))
 		w.Header().Set("Connection", "close")
-		http.Error(w, c.checkLimit().Error(), http.StatusServiceUnavailable)
+		if h2.IsExtra(r) {
+			w.WriteHeader(http.StatusServiceUnavailable) // a body would keep the stream until the client reads it
+			return
+		}
+		http.Error(w, c.fullError().Error(), http.StatusServiceUnavailable)
 	})
 }

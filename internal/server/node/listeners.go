@@ -15,6 +15,7 @@ import (
 
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/h2"
 	"github.com/parley-chat/parley/internal/transport"
 )
 
@@ -68,7 +69,7 @@ func (n *Node) listen(ctx context.Context) error {
 		return err
 	}
 	if l.Edge = proxied; n.loaded.hasEdgeTLS() {
-		l.Edge = tls.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS())
+		l.Edge = tls.NewListener(edge.BelowTLS(l.Edge), h2.Offer(n.loaded.edgeTLS()))
 	}
 	return nil
 }
@@ -136,7 +137,7 @@ func (h *httpServers) close() error {
 // newHTTPServer returns a server that waits for no client without a deadline, even where no handler runs. A handler
 // that needs more time for a body or a response sets its own.
 func newHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
-	return &http.Server{
+	s := &http.Server{
 		Handler:           edge.CloseUnread(h),
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       10 * time.Second,
@@ -145,6 +146,8 @@ func newHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
 		MaxHeaderBytes:    16 << 10,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
+	h2.Configure(s)
+	return s
 }
 
 // lateHandler serves requests before the node has started. Until then /livez succeeds and the node is not ready,

@@ -1,0 +1,9 @@
+// Package h2 serves HTTP/2 to clients with the limits that handlers expect of HTTP/1.1.
+//
+// Handlers set their deadlines for a connection that carries one request. In net/http, the deadline of a stream
+// instead resets it even while nothing waits for the client, and runs while other streams use the link. A page's
+// files would all time out together on a slow network. Here, a deadline only ends a read or write that waits, and is
+// postponed while the connection's other bytes explain the wait.
+//
+// WebSockets keep their own HTTP/1.1 connections.
+package h2

@@ -1,0 +1,81 @@
+package h2
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// maxStreams bounds the concurrent requests of a connection. All files of the web client's first screen fit.
+	maxStreams = 160
+	// frameBytes is the protocol's smallest frame limit. Progress is visible only in whole frames.
+	frameBytes = 16 << 10
+	// streamWindow is how much of a body may be unread. A connection has twice as much, so that one upload that waits
+	// for the file storage blocks no other request.
+	streamWindow = 1 << 20
+	// readGap and writeGap are the longest pauses that a slow link explains. The kernel accepts writes in bursts.
+	readGap, writeGap = 10 * time.Second, time.Minute
+)
+
+// Offer makes a listener's TLS configuration offer HTTP/2, and returns it.
+func Offer(c *tls.Config) *tls.Config {
+	c.NextProtos = []string{"h2", "http/1.1", "http/1.0"} // a client that lists none of these is refused
+	return c
+}
+
+// Configure sets a server's limits for HTTP/2, and wraps its handler. The server needs a ReadTimeout and a
+// WriteTimeout.
+func Configure(s *http.Server) {
+	s.HTTP2 = &http.HTTP2Config{
+		MaxConcurrentStreams:          maxStreams,
+		MaxReadFrameSize:              frameBytes,
+		MaxReceiveBufferPerStream:     streamWindow,
+		MaxReceiveBufferPerConnection: 2 * streamWindow,
+		WriteByteTimeout:              writeGap, // a stream can't be reset while its connection is blocked
+	}
+	s.ConnContext = func(ctx context.Context, socket net.Conn) context.Context {
+		c := &connection{socket: socket, in: traffic{maxGap: readGap}, out: traffic{maxGap: writeGap}}
+		return context.WithValue(ctx, connectionKey{}, c)
+	}
+	next := s.Handler
+	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ProtoMajor != 2 {
+			next.ServeHTTP(w, r)
+			return
+		}
+		c := r.Context().Value(connectionKey{}).(*connection)
+		c.prepare.Do(func() { limitUnsent(c.socket) })
+		isExtra := c.streams.Add(1) > 1
+		defer c.streams.Add(-1)
+		stream := newStream(w, r, c, s)
+		defer stream.end()
+		r = r.WithContext(context.WithValue(r.Context(), extraKey{}, isExtra))
+		r.Body = stream.body
+		next.ServeHTTP(stream, r)
+	})
+}
+
+// IsExtra reports whether a request began while its connection was serving another. With HTTP/1.1, it would have needed
+// a connection of its own.
+func IsExtra(r *http.Request) bool {
+	isExtra, _ := r.Context().Value(extraKey{}).(bool)
+	return isExtra
+}
+
+type (
+	connectionKey struct{}
+	extraKey      struct{}
+)
+
+// connection is what the streams of a connection share.
+type connection struct {
+	socket  net.Conn
+	prepare sync.Once
+	streams atomic.Int32
+	in, out traffic
+}
