@@ -1897,7 +1897,7 @@ components:
       properties:
         messages: { $ref: '#/components/schemas/count', description: 'Deleted messages are not counted.' }
         mentions: { $ref: '#/components/schemas/count', description: 'The number of unread messages that mention the user or the room. Edits do not change it.' }
-        more: { type: boolean, description: 'There are more unread events. At most 200 are counted.' }
+        more: { type: boolean, description: 'There are more unread events. At most 200 are counted, and the mentions before them.' }
         upto: { $ref: '#/components/schemas/cursor', description: 'The count ends at this cursor instead of at `head`.' }
         in_threads: { $ref: '#/components/schemas/count', description: 'The part of `messages` that stays in threads.' }
         mentions_in_threads: { $ref: '#/components/schemas/count', description: 'The part of `mentions` that stays in threads.' }

@@ -1139,7 +1139,7 @@ type Unread struct {
 	Messages int
 	// The number of unread messages that mention the user or the room. Edits do not change it.
 	Mentions int
-	// There are more unread events. At most 200 are counted.
+	// There are more unread events. At most 200 are counted, and the mentions before them.
 	More bool
 	// The count ends at this cursor instead of at `head`.
 	Upto event.Cursor

@@ -168,7 +168,10 @@ objects:
         number: 2
         type: count
         description: The number of unread messages that mention the user or the room. Edits do not change it.
-      - { name: more, number: 3, type: boolean, description: There are more unread events. At most 200 are counted. }
+      - name: more
+        number: 3
+        type: boolean
+        description: There are more unread events. At most 200 are counted, and the mentions before them.
       - { name: upto, number: 4, type: cursor, description: The count ends at this cursor instead of at `head`. }
       - { name: in_threads, number: 1700, type: count, description: The part of `messages` that stays in threads. }
       - name: mentions_in_threads

@@ -8079,7 +8079,7 @@ type Unread struct {
 	Messages uint64 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
 	// The number of unread messages that mention the user or the room. Edits do not change it.
 	Mentions *uint64 `protobuf:"varint,2,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
-	// There are more unread events. At most 200 are counted.
+	// There are more unread events. At most 200 are counted, and the mentions before them.
 	More *bool `protobuf:"varint,3,opt,name=more,proto3,oneof" json:"more,omitempty"`
 	// The count ends at this cursor instead of at `head`.
 	Upto *string `protobuf:"bytes,4,opt,name=upto,proto3,oneof" json:"upto,omitempty"`

@@ -250,6 +250,29 @@ func TestMarksOfOneEntryShareARow(t *testing.T) {
 }
 
 // Messages of others count, of all regions. Other events, deleted messages and the user's own do not.
+func TestMentionsBeforeTheCountedEventsCountOnce(t *testing.T) {
+	aa := newRetentionRegions(t, "aa").at("aa")
+	room := aa.room("a0", "a1")
+	mention := func(from, key string, users ...string) event.ID {
+		return aa.do(&logpb.Command{PostEvent: &logpb.Event{
+			Conv: room[:], From: from, Key: key, Kind: event.KindMessage, Text: key, Mentions: users,
+		}})
+	}
+	read := mention("a0", "read", "a1")
+	require.Nil(t, aa.mark(room, "a1", event.Cursor{{Origin: read.Origin, Seq: read.Seq}}).Refusal)
+	mention("a0", "by name", "a1")
+	mention("a0", "both ways", "a1", event.MentionRoom)
+	mention("a1", "own", event.MentionRoom)
+	aa.refer(room, "a0", event.KindDelete, "deletion", mention("a0", "deleted", "a1"))
+	for i := range maxCounted {
+		aa.say(room, "a0", strconv.Itoa(i))
+	}
+	mention("a0", "recent", "a1")
+	v, err := aa.View(room, "a1")
+	require.NoError(t, err)
+	require.Equal(t, &Unread{Messages: maxCounted + 2, Mentions: 3, More: true}, v.Unread)
+}
+
 func TestUnreadMessagesAreCounted(t *testing.T) {
 	rs := newTestRegions(t, "aa", "bb")
 	defer rs.close()
@@ -278,7 +301,7 @@ func TestUnreadMessagesAreCounted(t *testing.T) {
 	for i := range maxCounted {
 		aa.say(room, "a0", strconv.Itoa(i))
 	}
-	expect(&Unread{Messages: maxCounted, More: true})
+	expect(&Unread{Messages: maxCounted + 1, Mentions: 1, More: true})
 	c, err := aa.Conversation(room)
 	require.NoError(t, err)
 	inner, err := aa.conversation(room)

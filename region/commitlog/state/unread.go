@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -45,32 +46,88 @@ func (r Reader) countUnread(c *conversation, user string, read event.Cursor, lim
 	defer func() { err = errors.Join(err, it.Close()) }()
 	unread = &Unread{More: !read.Covers(c.historyStart)}
 	remaining := uint64(min(maxCounted, limit.events))
+	var skipped event.Cursor // unread events up to here are not examined
 	for _, head := range c.heads {
 		first := max(read.Get(head.Origin), c.historyStart.Get(head.Origin)) + 1
 		if head.Seq < first {
 			continue
 		}
 		from := max(first, head.Seq-min(head.Seq, remaining)+1)
-		unread.More = unread.More || from > first
+		if from > first {
+			unread.More, skipped = true, skipped.With(head.Origin, from-1)
+		}
 		end := eventKey(c.id, event.ID{Origin: head.Origin, Seq: head.Seq + 1})
 		for valid := it.SeekGE(eventKey(c.id, event.ID{Origin: head.Origin, Seq: from})); valid && bytes.Compare(it.Key(), end) < 0; valid = it.Next() {
 			if limit.bytes <= 0 {
 				unread.More = true
 				return unread, it.Error()
 			}
-			value, err := it.ValueAndErr()
-			limit.events--
-			limit.bytes -= len(value)
-			if err == nil {
-				err = unread.add(value, user)
-			}
-			if err != nil {
+			if err := unread.examine(it, user, limit); err != nil {
 				return nil, fmt.Errorf("count unread events of %s: %w", c.id, err)
 			}
 			remaining--
 		}
 	}
+	if err := it.Error(); err != nil || len(skipped) == 0 {
+		return unread, err
+	}
+	// A mention must keep its badge, however much was said after it.
+	mentions, err := r.mentionsBetween(c.id, user, read, skipped, limit)
+	if err != nil {
+		return nil, fmt.Errorf("count unread mentions in %s: %w", c.id, err)
+	}
+	for _, id := range mentions {
+		key := eventKey(c.id, id)
+		if limit.bytes <= 0 || !it.SeekGE(key) || !bytes.Equal(it.Key(), key) {
+			continue
+		}
+		if err := unread.examine(it, user, limit); err != nil {
+			return nil, fmt.Errorf("count unread mentions in %s: %w", c.id, err)
+		}
+	}
 	return unread, it.Error()
+}
+
+// mentionsBetween returns the events between two cursors that the activity index lists as mentions of a user or the
+// room. It looks at the latest maxCounted of each, and returns no more than the limit allows to examine.
+func (r Reader) mentionsBetween(
+	conv event.Conv, user string, after, upto event.Cursor, limit *countLimit,
+) (ids []event.ID, err error) {
+	index, err := r.r.NewIter(nil)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, index.Close()) }()
+	for _, name := range []string{user, event.MentionRoom} {
+		prefix := activityPrefix(conv, name, listMentions)
+		index.SetBounds(prefix, keyAfter(prefix))
+		index.Last()
+		for n := 0; index.Valid() && n < maxCounted && len(ids) < limit.events; n++ {
+			id, err := decodeID(index.Key(), len(prefix)+positionBytes)
+			if err != nil {
+				return nil, err
+			}
+			if id.Seq > after.Get(id.Origin) && id.Seq <= upto.Get(id.Origin) && !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+			index.Prev()
+		}
+		if err := index.Error(); err != nil {
+			return nil, err
+		}
+	}
+	return ids, nil
+}
+
+// examine counts the event at an iterator, and charges the limit for it.
+func (u *Unread) examine(it *pebble.Iterator, user string, limit *countLimit) error {
+	value, err := it.ValueAndErr()
+	if err != nil {
+		return err
+	}
+	limit.events--
+	limit.bytes -= len(value)
+	return u.add(value, user)
 }
 
 // The numbers of the fields of logpb.Event that add reads.
