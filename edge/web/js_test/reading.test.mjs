@@ -11,6 +11,7 @@ const locals = (first, last) => Array.from({ length: last - first + 1 }, (_, i) 
 async function open(events, about = {}, { more = false, store } = {}) {
   const frame = conversation({ head: `${US}:9`, read: `${US}:9`, ...about });
   const t = await Tab.start({ conversations: [frame] }, { store });
+  if (frame.unread?.more) await t.socket.answer('info', frame);
   t.client.select(CONV);
   await settle();
   await t.socket.answer('info', frame);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { badgeOf } from '../static/js/state/badges.mjs';
 import { Unread } from '../static/js/state/unread.mjs';
 import { CONV, conversation, EU, event, Tab, US } from './fake.mjs';
 
@@ -55,4 +56,32 @@ test('a conversation that is never read remembers at most 200 mentions by @here'
   const unread = new Unread();
   for (let seq = 1; seq <= 300; seq++) unread.hail({ origin: 'us', seq, isHailed: true }, new Map());
   assert.equal(unread.total.mentions, 200);
+});
+
+const CUT = { messages: 0, more: true };
+
+test('counts that the list has cut short are requested a few at a time, direct messages first', async () => {
+  const room = (id, unread = CUT) => conversation({ id, kind: 'room', name: id, unread });
+  const rooms = [room('whole', { messages: 1 }), room('a'), room('b'), room('c'), room('d')];
+  const t = await Tab.start({ conversations: [...rooms, conversation({ unread: CUT })] });
+  const asked = t.socket.take('info');
+  assert.deepEqual(asked.map(({ conv }) => conv), [CONV, 'a', 'b', 'c']);
+  await t.socket.frame({ re: asked[0].id, ...conversation({ unread: { messages: 3 } }) });
+  await t.socket.answer('info', { t: 'error', code: 'overloaded', retry_ms: 500 });
+  await t.time.pass(500);
+  await t.socket.answer('info', room('d', { messages: 202, mentions: 2, more: true }));
+  assert.deepEqual([t.conv, t.client.get('d')].map((c) => badgeOf(t.client, c).text), ['3', '2']);
+  assert.deepEqual(t.socket.take('info'), [], 'asking again would not count further');
+});
+
+test('a reconnect keeps a count that has missed nothing, and otherwise asks again', async () => {
+  const t = await Tab.start({ conversations: [conversation({ unread: { messages: 3 } })] });
+  await t.socket.frame(event(US, 4, 40));
+  await t.again({ conversations: [conversation({ head: `${US}:4`, unread: CUT })] });
+  assert.deepEqual([news(t), t.socket.take('info')], [[4, 0, false], []]);
+  const later = { conversations: [conversation({ head: `${US}:5`, unread: CUT })] };
+  await t.again(later);
+  await t.again(later); // the request is lost
+  await t.socket.answer('info', conversation({ head: `${US}:5`, unread: { messages: 5 } }));
+  assert.deepEqual(news(t), [5, 0, false]);
 });

@@ -81,6 +81,7 @@ export class Conversation {
   // restore takes up the events of a record.
   restore({ cursor, events, more, loaded, threads = [] }) {
     this.restored = true;
+    this.counter.followed.clear(); // a record doesn't say whether its numbers were exact
     const upto = Cursor.parse(cursor);
     for (const [root, record] of threads) this.threads.set(root, new ThreadMark(this).restore(record, upto));
     if (!loaded) return;

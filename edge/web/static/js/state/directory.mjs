@@ -7,9 +7,13 @@ import { explain } from '../shared/errors.mjs';
 import { Conversation } from './conversation.mjs';
 
 const LISTED = 200; // the most that one answer lists
+const RECOUNTS = 4; // requests at a time
+const RECOUNT_RETRY = 30_000; // ms, unless the server names a delay
 const NEVER = { ts: -1, n: 0 }; // a stamp before all others
 
 export class Directory {
+  #recounting = new Set();
+
   constructor(client) {
     this.client = client;
     this.more = false; // the server has more conversations to list
@@ -107,7 +111,7 @@ export class Directory {
     }
     c.asking = 'once';
     try {
-      this.take(await client.connection.request({ t: 'info', conv: c.id }));
+      await this.#describe(c);
       if (!c.direct && c.id === client.open) c.people = (await client.membersOf(c)).members;
     } catch (error) {
       if (error.code === 'not_found') c.member = false;
@@ -119,12 +123,43 @@ export class Directory {
     client.on.changed();
   }
 
+  /** @param {Conversation} c */
+  async #describe(c) {
+    this.take(await this.client.connection.request({ t: 'info', conv: c.id }));
+    c.counter.isCut = false;
+  }
+
+  /** Asks for the unread counts that a list has cut short, first those of direct conversations. */
+  #recountNext() {
+    const { conversations, connection } = this.client;
+    if (connection.state !== 'online') return;
+    const isDue = (c) => c.counter.isCut && c.member && !c.stale && !this.#recounting.has(c);
+    const due = [...conversations.values()].filter(isDue).sort((a, b) => b.direct - a.direct);
+    for (const c of due.slice(0, RECOUNTS - this.#recounting.size)) this.#recount(c);
+  }
+
+  /** @param {Conversation} c */
+  async #recount(c) {
+    const { client } = this;
+    this.#recounting.add(c);
+    try {
+      await this.#describe(c);
+    } catch ({ code, retry_ms: delay }) {
+      if (code === 'not_found') c.member = false;
+      else if (code !== 'lost') await new Promise((resolve) => { client.after(resolve, delay ?? RECOUNT_RETRY); });
+    }
+    this.#recounting.delete(c);
+    this.#recountNext();
+    client.on.changed();
+  }
+
   // list takes a page of conversations.
   list(frames, more) {
     for (const frame of frames) this.take(frame);
     this.last = frames.at(-1)?.id ?? this.last;
     this.lastEvent = frames.at(-1)?.last;
     this.more = more && frames.length > 0;
+    queueMicrotask(() => this.#recountNext()); // the open conversation's requests go first
   }
 
   // take notes what a `conversation` says.

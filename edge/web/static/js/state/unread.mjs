@@ -14,10 +14,13 @@ export const isMessage = ({ kind, from, text, data, files, in_thread: isInThread
 export class Unread {
   constructor() {
     this.upto = new Map(); // cursor of what the numbers cover
+    this.counted = new Map(); // the read mark from which they start
     this.messages = 0;
     this.mentions = 0;
     this.more = false; // there are earlier unread messages, which were not counted
     this.isExact = true; // false once the user has read some of what the numbers cover, and not all
+    this.isCut = false; // the server may count further if it is asked about this conversation alone
+    this.followed = new Map(); // cursor up to which no event has been missed since the server's count
     this.hidden = { replies: 0, mentions: 0 }; // unread by the room's mark, but in threads
     this.news = new Map(); // id -> {origin, seq, isCall}: messages that the numbers do not cover
     this.hails = new Map(); // id -> {origin, seq}: messages whose @here reached the user, which the server doesn't know
@@ -28,7 +31,11 @@ export class Unread {
   count({ head, read, unread }) {
     const [all, seen] = [Cursor.parse(head), Cursor.parse(read)];
     const { messages, mentions = 0, more = false, upto } = unread ?? { messages: 0, more: !Cursor.covers(seen, all) };
+    const isCurrent = this.isExact && !this.isCut && Cursor.covers(this.followed, all);
+    if (unread?.more && isCurrent && Cursor.covers(this.counted, seen)) return; // a minimum adds nothing
     Object.assign(this, { messages, mentions, more, upto: upto === undefined ? all : Cursor.parse(upto), isExact: true });
+    this.isCut = Boolean(unread?.more);
+    this.followed = new Map(this.upto);
     this.hidden = { replies: unread?.in_threads ?? 0, mentions: unread?.mentions_in_threads ?? 0 };
     this.messages -= this.hidden.replies;
     this.mentions -= this.hidden.mentions;
@@ -44,12 +51,13 @@ export class Unread {
     for (const id of this.hails.keys()) if (!ids.has(id)) this.hails.delete(id);
     this.hidden = { replies: 0, mentions: 0 };
     for (const event of events) this.add(event, me, read);
-    this.upto = new Map(upto);
+    Object.assign(this, { upto: new Map(upto), followed: new Map(upto), isCut: false });
   }
 
   // add counts a new event.
   add(event, me, read) {
     const { origin, seq, kind, ref } = event;
+    if (seq === (this.followed.get(origin) ?? 0) + 1) this.followed.set(origin, seq);
     if (kind === 'delete') this.hails.delete(ref);
     this.hail(event, read);
     if (kind === 'delete' && ref && !this.news.delete(ref)) {
@@ -80,6 +88,7 @@ export class Unread {
     if (Cursor.covers(read, this.upto) && this.news.size === 0) this.hidden = { replies: 0, mentions: 0 };
     if (Cursor.covers(read, this.upto)) Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true });
     else if ((this.messages > 0 || this.more) && Cursor.count(read, this.upto) < Cursor.count(this.counted, this.upto)) this.isExact = false;
+    this.isCut &&= this.more;
   }
 
   get total() {
