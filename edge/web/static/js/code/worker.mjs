@@ -2,4 +2,7 @@
 
 import { tokenize } from './tokens.mjs';
 
-addEventListener('message', ({ data: { code, language } }) => postMessage(tokenize(code, language)));
+addEventListener('message', ({ data: { code, language } }) => {
+  postMessage('started');
+  postMessage(tokenize(code, language));
+});

@@ -57,22 +57,25 @@ function ask(code, language) {
   const worker = running ?? new Worker(policy?.createScriptURL('') ?? SCRIPT, { type: 'module' });
   running = worker;
   return new Promise((resolve, reject) => {
+    /** @type {ReturnType<typeof setTimeout> | undefined} runs only once the worker is downloaded */
+    let timer;
     const stop = () => {
       clearTimeout(timer);
       worker.terminate();
       running = null;
     };
-    const timer = setTimeout(() => {
+    const giveUp = () => {
       stop();
       resolve([]);
-    }, DEADLINE);
+    };
     worker.onerror = (event) => {
       stop();
       reject(event);
     };
     worker.onmessage = ({ data }) => {
       clearTimeout(timer);
-      resolve(data);
+      if (data === 'started') timer = setTimeout(giveUp, DEADLINE);
+      else resolve(data);
     };
     worker.postMessage({ code, language });
   });
