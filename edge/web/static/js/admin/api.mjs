@@ -1,10 +1,11 @@
 // Requests to the administration API. They go to the page's own host, which has the session cookie.
 
 import { explainAdmin } from '../shared/errors.mjs';
+import { transfer } from '../shared/transfer.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 
-const READ_TIMEOUT = 30_000; // ms
+const COMMAND_PATIENCE = 16 * 60_000; // ms; the server gives up after 15 minutes
 
 /** The signed-in administrator's access to the API, and what the console's sections share. */
 export class Admin {
@@ -27,32 +28,32 @@ export class Admin {
    * @returns {Promise<any>}
    */
   async read(name, body = {}) {
-    return parse(await this.#post(name, body, AbortSignal.timeout(READ_TIMEOUT)));
+    return parse(await this.#post(name, body));
   }
 
   /**
-   * Sends a command. It has no timeout, because erasing or moving a user can take minutes.
+   * Sends a command. Erasing or moving a user can take minutes.
    * @param {string} name
    * @param {object} body
    * @returns {Promise<any>}
    */
   async send(name, body) {
-    return parse(await this.#post(name, body));
+    return parse(await this.#post(name, body, COMMAND_PATIENCE));
   }
 
   /**
    * Returns a successful response.
    * @param {string} name
    * @param {object} body
-   * @param {AbortSignal} [signal]
+   * @param {number} [patience] in ms
    */
-  async #post(name, body, signal) {
-    const response = await fetch(`/v1/admin/${name}`, {
+  async #post(name, body, patience) {
+    const response = await transfer(`/v1/admin/${name}`, {
       method: 'POST',
       headers: { 'Authorization': `Bearer ${this.token}`, 'Content-Type': 'application/json' },
       body: JSON.stringify(body),
       cache: 'no-store',
-      signal,
+      patience,
     }).catch(() => fail('lost'));
     if (response.ok) return response;
     const { code, detail } = await parse(response);

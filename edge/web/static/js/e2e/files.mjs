@@ -2,6 +2,7 @@
 
 import { explain } from '../shared/errors.mjs';
 import { mediaKind } from '../shared/media.mjs';
+import { transfer } from '../shared/transfer.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import { decryptFile, encryptedSize, encryptFile } from './protocol.mjs';
 
@@ -21,6 +22,7 @@ import { decryptFile, encryptedSize, encryptFile } from './protocol.mjs';
 const OPAQUE = 'application/octet-stream';
 const MAX_SHOWN = 25 * 2 ** 20; // bytes of a file that is downloaded without a click
 const MAX_HELD = 256 * 2 ** 20; // bytes of decrypted files
+const PATIENCE = 150_000; // ms; the server may first have to get a file from another region
 const DAMAGED = 'This file is damaged and can’t be decrypted. Ask the sender to share it again.';
 
 /**
@@ -114,9 +116,8 @@ export class SealedFiles {
    */
   async #download(conv, file) {
     const { files } = this.#client;
-    const { fetch } = /** @type {{fetch: typeof globalThis.fetch}} */ (/** @type {unknown} */ (files));
     const lost = () => { throw new Error(explain({ code: 'lost' })); };
-    const response = await fetch(await files.url(conv, file.id)).catch(lost);
+    const response = await transfer(await files.url(conv, file.id), { patience: PATIENCE }).catch(lost);
     if (!response.ok) throw new Error('Couldn’t download this file. Try again in a moment.');
     if (!isEncrypted(conv)) return response.blob().catch(lost);
     if (Number(response.headers.get('Content-Length')) > 2 * encryptedSize(file.size)) { // the sender has lied

@@ -1,5 +1,7 @@
 // The webhooks and bots of a room. A webhook is a bot that can only post.
 
+import { transfer } from '../shared/transfer.mjs';
+
 /** @import { Client } from '../state/client.mjs' */
 
 /**
@@ -54,12 +56,12 @@ export async function createBot(client, conv, title, access) {
   const name = freeName(title, client.me, (await ownBots(client)).map((bot) => bot.name));
   const { user, token } = await client.request({ t: 'add_bot', name, convs: [conv], access });
   // Only a bot can set its profile. Without one it goes by its username, which is no reason to lose the token.
-  await fetch(`${client.connection.places.at.url}/v1/profile`, {
+  await transfer(`${client.connection.places.at.url}/v1/profile`, {
     method: 'PATCH',
     headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' },
     credentials: 'omit',
     body: JSON.stringify({ name: title }),
-    signal: AbortSignal.timeout(PROFILE_TIMEOUT),
+    patience: PROFILE_TIMEOUT,
   }).catch(() => {});
   client.profiles.asked.delete(user);
   return token;

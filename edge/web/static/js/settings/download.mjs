@@ -2,9 +2,11 @@
 
 import { h } from '../shared/dom.mjs';
 import { explainAccount } from '../shared/errors.mjs';
+import { transfer } from '../shared/transfer.mjs';
 import { isCookie } from '../state/session.mjs';
 
 const KEEP_FOR = 60_000; // ms in which the browser starts to save a Blob
+const PATIENCE = 300_000; // ms; an export pauses while the server gets a file from another region
 
 /**
  * With the session cookie, the browser streams the file to disk. A link can't carry a token, so then the page fetches
@@ -28,7 +30,8 @@ export async function download(path, name, token) {
 async function fetchBlob(path, token) {
   let problem;
   try {
-    const response = await fetch(path, { headers: { Authorization: `Bearer ${token}` }, cache: 'no-store' });
+    const headers = { Authorization: `Bearer ${token}` };
+    const response = await transfer(path, { headers, cache: 'no-store', patience: PATIENCE });
     if (response.ok) return await response.blob();
     problem = await response.json();
   } catch {

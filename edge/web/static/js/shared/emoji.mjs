@@ -1,6 +1,7 @@
 // Emoji by name, and by codes such as :+1:. The list (lib/emoji.txt) is loaded when it is first needed.
 
 import { replaceInProse } from './markdown.mjs';
+import { transfer } from './transfer.mjs';
 
 const LIST = new URL('../../lib/emoji.txt', import.meta.url);
 const RECENT = 24;
@@ -14,7 +15,7 @@ let loading = null;
 
 // load returns the groups of emoji: [[{emoji, name, words, codes}]]. It can be called again after a failure.
 export function load() {
-  loading ??= fetch(LIST).then((response) => {
+  loading ??= transfer(LIST).then((response) => {
     if (!response.ok) throw new Error('the list of emoji could not be loaded');
     return response.text();
   }).then(parse).catch((error) => {

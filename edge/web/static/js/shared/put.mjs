@@ -1,16 +1,28 @@
 // Requests that tell how far they have come, which fetch does not.
 
+import { Watchdog } from './transfer.mjs';
+
 // put resolves with {status, header(name), text}, and rejects without an answer. credentials are as for fetch.
-export function put({ method, url, headers, body, signal, progress, credentials }) {
+// After patience ms without progress, it rejects with an error that has isStalled.
+export function put({ method, url, headers, body, signal, progress, credentials, patience }) {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     request.open(method, url);
     request.withCredentials = credentials === 'include';
     for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
-    if (progress) request.upload.onprogress = ({ loaded }) => progress(loaded);
+    const watchdog = new Watchdog(() => {
+      reject(Object.assign(new Error('no progress'), { isStalled: true }));
+      request.abort();
+    }, patience);
+    request.upload.onprogress = ({ loaded }) => {
+      watchdog.progress();
+      progress?.(loaded);
+    };
+    request.onloadend = () => watchdog.stop();
     request.onload = () => resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
     request.onerror = request.onabort = () => reject(new Error('no answer'));
     signal?.addEventListener('abort', () => request.abort());
+    watchdog.wait();
     request.send(body ?? null);
   });
 }

@@ -1,6 +1,7 @@
 // Requests about built-in accounts. They go over HTTP to the page's own host, which has the session cookie.
 
 import { explainAccount } from '../shared/errors.mjs';
+import { transfer } from '../shared/transfer.mjs';
 
 const TIMEOUT = 30_000; // ms; registration waits for all regions
 
@@ -42,8 +43,9 @@ export async function call(method, path, { body, token, proof } = {}) {
   if (proof) headers.set('Parley-Proof', proof);
   let response, json;
   try {
-    const signal = AbortSignal.timeout(TIMEOUT);
-    response = await fetch(path, { method, headers, body: JSON.stringify(body), cache: 'no-store', signal });
+    response = await transfer(path, {
+      method, headers, body: JSON.stringify(body), cache: 'no-store', patience: TIMEOUT,
+    });
     json = response.status === 204 ? {} : await response.json();
   } catch {
     throw new AccountError({ code: response ? 'unavailable' : 'lost' }); // a proxy's error page isn't JSON

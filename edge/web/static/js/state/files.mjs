@@ -3,14 +3,15 @@
 import { credentialsFor } from '../../../../client/js/cookie.mjs';
 import { isEncrypted } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
+import { transfer } from '../shared/transfer.mjs';
 import { Upload } from './uploads.mjs';
 
 export const MOST = 10; // files in one message
 const FRESH = 3_600_000; // ms that a URL must remain valid
 
 export class Files {
-  constructor(client, { fetch, put, date, withoutLocation }) {
-    Object.assign(this, { client, fetch, put, date, withoutLocation });
+  constructor(client, { put, date, withoutLocation }) {
+    Object.assign(this, { client, put, date, withoutLocation });
     this.urls = new Map(); // id -> promise of {url, expires}
     this.added = new Map(); // draft -> uploads
   }
@@ -102,13 +103,14 @@ export class Files {
   async #ask(conv, id) {
     const { connection } = this.client;
     const base = connection.places.at.url;
-    const answer = await this.fetch(`${base}/v1/conversations/${conv}/files/${id}?redirect=false`, {
+    const lost = () => { throw new Error(explain({ code: 'lost' })); };
+    const answer = await transfer(`${base}/v1/conversations/${conv}/files/${id}?redirect=false`, {
       headers: { Authorization: `Bearer ${connection.token}` }, credentials: credentialsFor(connection.token),
-    }).catch(() => { throw new Error(explain({ code: 'lost' })); });
+    }).catch(lost);
     if (answer.status === 503) throw new Error('Files are temporarily unavailable. Try again in a moment.');
     if (answer.status === 404) throw new Error('This file is no longer available. Ask the sender to share it again.');
     if (!answer.ok) throw new Error(explain(await answer.json().catch(() => ({}))));
-    const { url, expires } = await answer.json();
+    const { url, expires } = await answer.json().catch(lost);
     return { url: new URL(url, base).href, expires };
   }
 }

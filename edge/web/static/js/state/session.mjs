@@ -2,6 +2,7 @@
 
 import { COOKIE, isCookie } from '../../../../client/js/cookie.mjs';
 import { explain } from '../shared/errors.mjs';
+import { transfer } from '../shared/transfer.mjs';
 
 const WITHIN = 10_000; // ms for an answer
 
@@ -15,7 +16,7 @@ export function cookieUser(token) {
 // session returns the token for the user who is signed in with the cookie, or null.
 export async function session() {
   try {
-    const answer = await fetch('/v1/session', { cache: 'no-store', signal: AbortSignal.timeout(WITHIN) });
+    const answer = await transfer('/v1/session', { cache: 'no-store', patience: WITHIN });
     const { user } = await answer.json();
     return user ? COOKIE + user : null;
   } catch {
@@ -27,8 +28,8 @@ export async function session() {
 export async function endSession(token, everywhere) {
   let answer;
   try {
-    answer = await fetch(everywhere ? '/v1/sessions' : '/v1/session', {
-      method: 'DELETE', headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(WITHIN),
+    answer = await transfer(everywhere ? '/v1/sessions' : '/v1/session', {
+      method: 'DELETE', headers: { Authorization: `Bearer ${token}` }, patience: WITHIN,
     });
   } catch {
     throw new Error(explain({ code: 'lost' }));

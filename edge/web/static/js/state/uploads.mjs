@@ -9,6 +9,9 @@ const PROXY_CHUNK = 1024 * 1024; // what nginx accepts by default
 const MIN_CHUNK = 16 * 1024; // what the server demands
 const RETRY_FIRST = 1000; // ms
 const RETRY_LONGEST = 30_000;
+// A browser reports the bytes that it has buffered, not those that have arrived. So patience doubles after each stall.
+const PATIENCE_FIRST = 60_000; // ms
+const PATIENCE_LONGEST = 480_000;
 const TUS = { 'Tus-Resumable': '1.0.0' };
 
 /** @type {Map<string, number>} The smaller size of requests, for each server whose proxy has refused one. */
@@ -16,6 +19,7 @@ const chunkLimits = new Map();
 
 export class Upload {
   #chunk = CHUNK;
+  #patience = PATIENCE_FIRST;
   #unconfirmedFrom = -1; // the offset of the last part, until the server confirms it
 
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
@@ -123,8 +127,12 @@ export class Upload {
   async #request(method, headers, more) {
     let answer;
     try {
-      answer = await this.put({ method, url: this.#url, headers: this.#headers(headers), credentials: credentialsFor(this.token), signal: this.aborted.signal, ...more });
-    } catch {
+      answer = await this.put({
+        method, url: this.#url, headers: this.#headers(headers), credentials: credentialsFor(this.token),
+        signal: this.aborted.signal, patience: this.#patience, ...more,
+      });
+    } catch ({ isStalled }) {
+      if (isStalled) this.#patience = Math.min(2 * this.#patience, PATIENCE_LONGEST);
       throw new Error('Waiting for connection…');
     }
     const { status, text } = answer;

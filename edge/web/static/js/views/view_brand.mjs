@@ -3,6 +3,7 @@
 
 import { h, hideUntilReconnect } from '../shared/dom.mjs';
 import { retryOnReconnect } from '../shared/retry.mjs';
+import { transfer } from '../shared/transfer.mjs';
 
 /** @import { Store } from '../state/store.mjs' */
 
@@ -29,7 +30,7 @@ export const brand = (tag) => h(tag, { class: 'brand team' }, face());
  */
 export async function loadTeam(store) {
   team = store.get('team') ?? team;
-  const latest = await fetch('/v1/team').then((response) => response.ok && response.json()).catch(() => false);
+  const latest = await transfer('/v1/team').then((response) => response.ok && response.json()).catch(() => false);
   if (!latest) retryOnReconnect(() => loadTeam(store));
   if (!latest || (latest.name === team.name && latest.logo === team.logo)) return team;
   const before = teamName();
