@@ -9,12 +9,16 @@ const RING_FOR = 45_000; // ms
 const MAX_SHOWN = 50; // messages in a request to /v1/push/read
 const FILES = /\/s\/[0-9a-f]{20}\/[\w./-]+/g;
 const FIXED = ['/reload.js', '/manifest.webmanifest'];
-const PATIENCE = 4000; // ms for which the network may delay a page that is kept
+const TYPES = { js: 'javascript', mjs: 'javascript', css: 'css', png: 'png', svg: 'svg', webmanifest: 'json' };
+const STALLED_AFTER = 30_000; // ms
+const PATIENCE = 2500; // ms for which the network may delay a page that is kept
 const TURN = 4000; // ms for which a notification waits for its turn, as in state/push.mjs
+
+let lastProgress = 0; // when a download last received bytes
 
 const after = (ms, value) => new Promise((resolve) => { setTimeout(resolve, ms, value); });
 
-addEventListener('install', (event) => event.waitUntil(fetch('/').then(keep).then(() => skipWaiting())));
+addEventListener('install', (event) => event.waitUntil(download('/').then(keep).then(() => skipWaiting())));
 addEventListener('activate', (event) => event.waitUntil(clients.claim()));
 
 addEventListener('fetch', (event) => {
@@ -22,38 +26,102 @@ addEventListener('fetch', (event) => {
   const { origin, pathname } = new URL(url);
   if (method !== 'GET' || origin !== location.origin) return;
   if (mode === 'navigate' && pathname === '/') event.respondWith(page(event));
-  else if (pathname.startsWith('/s/')) event.respondWith(file(event.request));
-  else if (FIXED.includes(pathname)) event.respondWith(fetch(event.request).catch(() => caches.match(pathname).then((kept) => kept ?? Response.error())));
+  else if (pathname.startsWith('/s/') || FIXED.includes(pathname)) event.respondWith(file(pathname));
 });
+
+/**
+ * Requests the page or one of its files, and resolves once all of it has arrived. The files take turns on one
+ * connection, so they are one transfer, which fails when none of them gets a byte.
+ * @param {Request | string} request
+ * @param {RequestInit} [options]
+ * @returns {Promise<Response>}
+ */
+function download(request, options) {
+  const stalled = new AbortController();
+  const failure = new Promise((_, reject) => { stalled.signal.onabort = () => reject(stalled.signal.reason); });
+  const check = () => {
+    const left = lastProgress + STALLED_AFTER - Date.now();
+    if (left > 0) timer = setTimeout(check, left);
+    else stalled.abort();
+  };
+  let timer = setTimeout(check, STALLED_AFTER);
+  // Any option turns a navigation into a script's request, which a gateway may not redirect to its sign-in.
+  const sent = request.mode === 'navigate' ? fetch(request) : fetch(request, { ...options, signal: stalled.signal });
+  return Promise.race([sent.then(receive), failure]).finally(() => clearTimeout(timer));
+}
+
+/** @param {Response} response is returned when its body is complete */
+async function receive(response) {
+  const reader = response.clone().body?.getReader();
+  for (;;) {
+    lastProgress = Date.now();
+    const piece = await reader?.read();
+    if (!piece || piece.done) return response;
+  }
+}
+
+/**
+ * Tells one of Parley's files from what a gateway answers in its place. It relies on no header of Parley's own,
+ * because the server may be rolled back to any version.
+ * @param {string} path
+ * @param {Response | undefined} response
+ */
+function isFile(path, response) {
+  if (response?.status !== 200 || response.redirected) return false;
+  const type = response.headers.get('Content-Type') ?? '';
+  return !type.includes('html') && type.includes(TYPES[path.split('.').at(-1)] ?? '');
+}
+
+/**
+ * Returns the paths of a page's files, or none unless the page is Parley's.
+ * @param {Response | undefined} response
+ * @returns {Promise<string[]>}
+ */
+async function filesOf(response) {
+  const paths = response?.ok ? [...new Set((await response.clone().text()).match(FILES))] : [];
+  return paths.some((path) => path.endsWith('/app.mjs')) ? paths : [];
+}
 
 // keep stores a page with all files of its version, and removes those of other versions.
 async function keep(response) {
-  if (!response.ok) throw new Error(`the page is answered with ${response.status}`);
-  const names = [...new Set((await response.clone().text()).match(FILES))];
+  const names = await filesOf(response);
+  if (names.length === 0) throw new Error(`the response with status ${response.status} is not the page`);
+  const found = await Promise.all(names.map(async (name) => isFile(name, await file(name))));
   const cache = await caches.open(CACHE);
-  const known = new Set((await cache.keys()).map(({ url }) => new URL(url).pathname));
-  await cache.addAll(names.filter((name) => !known.has(name)));
-  await Promise.all(FIXED.map((name) => cache.add(name).catch(() => {}))); // an earlier version may lack one
+  const known = (await cache.keys()).map(({ url }) => new URL(url).pathname);
+  if (!names.every((name, i) => found[i] && known.includes(name))) throw new Error('a file of the page is missing');
+  await Promise.all(FIXED.map((name) => store(name))); // an earlier version may answer 404, which isn't stored
   await cache.put('/', response);
   const [version] = names[0].match(/\/s\/[0-9a-f]{20}\//);
-  await Promise.all([...known].filter((name) => name.startsWith('/s/') && !name.startsWith(version)).map((name) => cache.delete(name)));
+  const outdated = known.filter((name) => name.startsWith('/s/') && !name.startsWith(version));
+  await Promise.all(outdated.map((name) => cache.delete(name)));
 }
 
 // page answers with the present page, or with the one that is kept if the network does not answer soon.
+// A gateway's own page is shown, because the user may have to sign in there.
 async function page(event) {
-  const fresh = fetch(event.request);
+  const fresh = download(event.request);
   event.waitUntil(fresh.then((response) => keep(response.clone())).catch(() => {}));
   const kept = await caches.match('/');
-  if (!kept) return fresh;
+  if ((await filesOf(kept)).length === 0) return fresh;
   const late = after(PATIENCE, kept);
   return Promise.race([fresh.then((response) => (response.status < 500 ? response : kept), () => kept), late]);
 }
 
-async function file(request) {
-  const kept = await caches.match(request);
-  if (kept) return kept;
-  const response = await fetch(request);
-  if (response.ok) await (await caches.open(CACHE)).put(request, response.clone());
+/** @param {string} path of a file, which is downloaded unless it is stored */
+async function file(path) {
+  const kept = await caches.match(path);
+  return isFile(path, kept) ? kept : store(path); // earlier versions stored whatever arrived
+}
+
+/** @param {string} path of a file to download, and to store if it is Parley's */
+async function store(path) {
+  let response = await download(path);
+  // The browser's own cache may hold a gateway's answer.
+  if (response.ok && !isFile(path, response)) response = await download(path, { cache: 'reload' });
+  if (isFile(path, response)) {
+    await (await caches.open(CACHE)).put(path, response.clone()).catch(() => {}); // the storage may be full
+  }
   return response;
 }
 
