@@ -23,6 +23,7 @@ import { AdminLink } from './admin_link.mjs';
 import { DetailsLink } from './details_link.mjs';
 import { Navigation } from './navigation.mjs';
 import { parts } from './parts.mjs';
+import { checkForUpgrade } from './upgrade.mjs';
 
 /**
  * @typedef {object} Session
@@ -306,6 +307,7 @@ export class Shell {
     /** @type {(target: EventTarget | undefined, type: string, f: (event: any) => unknown) => void} */
     const listen = (target, type, f) => target?.addEventListener(type, f, { signal });
     client.onFrame('welcome', () => setTimeout(() => signal.aborted || this.#preload(), PRELOAD_AFTER));
+    client.onFrame('welcome', checkForUpgrade); // an upgrade ends every connection
     listen(window, 'online', () => connection.network(true));
     listen(window, 'offline', () => connection.network(false));
     listen(window, 'focus', this.#changed);

@@ -8,14 +8,25 @@ const MOST = 3;
 const toasts = /** @type {HTMLElement} */ (document.getElementById('notices'));
 
 /**
+ * Shows a message until the user dismisses it.
+ * @param {(string | Node)[]} content
+ * @returns {HTMLElement}
+ */
+export function lastingNotice(...content) {
+  const el = h('div', { class: 'toast', dir: 'auto' }, content, iconButton('close', 'Dismiss', () => el.remove()));
+  toasts.append(el);
+  return el;
+}
+
+/**
  * Shows a message for a few seconds.
  * @param {string | Node} message
  * @returns {HTMLElement}
  */
 export function notice(message) {
-  const el = h('div', { class: 'toast', dir: 'auto' }, message, iconButton('close', 'Dismiss', () => el.remove()));
-  toasts.append(el);
-  while (toasts.children.length > MOST) toasts.firstChild?.remove();
+  const el = lastingNotice(message);
+  el.classList.add('brief');
+  for (const old of [...toasts.querySelectorAll('.brief')].slice(0, -MOST)) old.remove();
   setTimeout(() => el.remove(), SHOWN_FOR);
   return el;
 }
