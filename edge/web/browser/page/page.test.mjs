@@ -271,6 +271,25 @@ test('on a phone one pane fills the window, and all targets are large enough for
   await carol.leave();
 });
 
+test('on a phone held sideways with the keyboard up, the header gives way to the latest message', async () => {
+  const { send } = room('Sideways');
+  send('alice', 'where are you?');
+  send('bob', 'the latest message');
+  const carol = await open('carol', PHONE);
+  await carol.choose('Sideways');
+  await carol.field.fill('on my way');
+  for (const width of [667, 844]) {
+    await carol.page.setViewportSize({ width, height: 150 });
+    await eventually(async () => {
+      const parts = [carol.page.getByRole('log'), carol.message('the latest message'), carol.field];
+      const [log, message, field] = await Promise.all(parts.map((part) => part.boundingBox()));
+      assert.ok(message.y >= log.y && message.y + message.height <= log.y + log.height, 'all of the message shows');
+      assert.ok(field.y + field.height <= 150);
+    });
+  }
+  await carol.leave();
+});
+
 test('a room can be pinned to a zone, which its header, its details and the list for forwarding show', async () => {
   await alice.page.getByRole('button', { name: 'New conversation' }).click();
   await alice.page.getByRole('dialog').waitFor();
