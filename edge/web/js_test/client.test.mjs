@@ -354,6 +354,22 @@ test('what the archive has is shown before there is a connection, and continued'
   assert.equal(later.socket.take('send')[0].text, 'offline');
 });
 
+test('the archive is shown while a hello waits for its answer, and then brought up to date', async () => {
+  const t = await Tab.start();
+  await t.open();
+  const later = Object.assign(new Tab(), { net: sockets() });
+  const env = { ...t.client.env, WebSocket: later.net.FakeSocket };
+  later.client = new Client({ url: 'https://parley.test', token: 'secret', store: new Store(), on: t.client.on, env });
+  later.client.start();
+  later.socket.open();
+  later.client.restore([structuredClone(t.conv.record(100))]);
+  later.client.select(CONV);
+  assert.deepEqual(later.ids, ['us-east/3']);
+  await later.socket.answer('hello', welcome({ conversations: [conversation({ head: `${US}:4` })] }));
+  await later.socket.answer('history', { t: 'page', conv: CONV, events: [event(US, 3, 30), event(US, 4, 40)] });
+  assert.deepEqual(later.ids, ['us-east/3', 'us-east/4']);
+});
+
 test('a message that mentions the user is told apart until it is read', async () => {
   const t = await Tab.start();
   await t.socket.frame(event(US, 4, 40, { text: 'mail bob@alice.example' }));

@@ -52,8 +52,6 @@ export class Shell {
   #hiddenAt = -Infinity;
   #isDue = false;
   #isSaveDue = false;
-  /** @type {object[] | null} what the archive had, until it is shown or not needed */
-  #archived = null;
   #why = h('span', {});
   #offline = h('div', { class: 'offline', role: 'status', hidden: true }, this.#why,
     h('button', { class: 'link', type: 'button', onclick: () => this.client.connection.retryNow() }, 'Retry now'));
@@ -93,7 +91,7 @@ export class Shell {
     root.replaceChildren(this.el);
     this.client.start();
     this.archive.load().then((records) => { // whatever comes first: the archive or the server
-      this.#archived = records;
+      if (!this.#stopped.signal.aborted) this.client.restore(records);
       this.#changed();
     });
     this.#changed();
@@ -259,7 +257,6 @@ export class Shell {
     const { client, client: { connection } } = this;
     if (!this.#isSaveDue) setTimeout(this.#save, SAVE_AFTER);
     this.#isSaveDue = true;
-    if (this.#archived && client.restore(this.#archived)) this.#archived = null;
     const regions = connection.places.count > 1 ? 'several' : 'one';
     if (connection.places.count > 0 && settings.get('regions') !== regions) settings.set('regions', regions);
     this.el.dataset.state = connection.state;

@@ -109,18 +109,16 @@ export class Client {
     this.signals = new Signals({ now: env.now, after: env.setTimeout, connection: this.connection, changed });
   }
 
-  // restore takes up the records of an archive, unless the server is about to list the conversations, or has done so. It returns
-  // whether the records can be forgotten.
+  // restore takes up the records of an archive, unless the server has listed the conversations.
   restore(records) {
-    if (this.connection.welcome) return true;
-    if (this.connection.greeted) return false;
+    if (this.connection.welcome) return;
     for (const record of records) {
       const c = new Conversation(this.encrypted.screen(record));
       this.hails.restore(c);
       c.restore(record);
+      c.stale = this.connection.greeted; // hello has gone without its cursor
       this.conversations.set(c.id, c);
     }
-    return true;
   }
 
   start() {
