@@ -21,6 +21,7 @@
 //	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
 //	app           the example app, built from the packed JavaScript client and on its own origin, for make check-app
 //	engines       the core in Chromium, Firefox and WebKit, for make check-engines
+//	network       distant, silent and intercepted networks, and upgrades, for make check-web
 //	screens       accessibility and speed, for make check-web
 //
 // person.mjs performs what a user does. scripted.mjs is a server that tests control. Except for screens, tests compare what users see, never how soon.

@@ -11,12 +11,13 @@ export const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, is
 
 // launch starts the browser that the Go test has found: one without notifications, or Chromium itself.
 // With the folder of a profile, it returns a context that keeps its files on disk.
-export function launch({ notifies = false, args = [], profile = '' } = {}) {
+export function launch({ notifies = false, args = [], profile = '', serviceWorkers = 'block' } = {}) {
   const options = {
     executablePath: notifies ? process.env.PARLEY_CHROMIUM : process.env.PARLEY_SHELL, chromiumSandbox: false, // tests may run as root
     args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', ...args],
   };
-  return profile ? chromium.launchPersistentContext(profile, { ...DESK, ...options }) : chromium.launch(options);
+  if (!profile) return chromium.launch(options);
+  return chromium.launchPersistentContext(profile, { ...DESK, ...options, serviceWorkers });
 }
 
 export class Person {
