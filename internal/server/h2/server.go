@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 const (
@@ -49,7 +51,8 @@ func Configure(s *http.Server) {
 			return
 		}
 		c := r.Context().Value(connectionKey{}).(*connection)
-		c.prepare.Do(func() { limitUnsent(c.socket) })
+		// Otherwise a small response would wait behind megabytes of a download.
+		c.prepare.Do(func() { transport.LimitUnsent(c.socket, 2*frameBytes) })
 		isExtra := c.streams.Add(1) > 1
 		defer c.streams.Add(-1)
 		stream := newStream(w, r, c, s)
