@@ -20,7 +20,7 @@ import (
 func (s *Server) routeAway(
 	conn connection.Conn, entry entryPoint, h *clientHello, onEnd func(error),
 ) (isDone bool, refusal *wire.Error) {
-	ctx, cancel := context.WithCancel(s.ctx)
+	ctx, cancel := context.WithCancel(connection.WithProgress(s.ctx, conn))
 	defer cancel()
 	for h.home != s.region.Name() {
 		answered := make(chan struct{})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/request"
@@ -50,7 +51,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithCancel(s.ctx)
+	ctx, cancel := context.WithCancel(connection.WithProgress(s.ctx, c))
 	sess := &session{
 		Session: request.Session{
 			Node: s.requests,

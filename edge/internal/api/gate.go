@@ -63,7 +63,7 @@ func Token(r *http.Request) string { return callOf(r).token }
 // enforce serves a request as its route says. It sets the deadlines, counts the connection and authenticates the caller
 // before it reads the body.
 func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) {
-	deadline, hasBody := time.Now().Add(route.Policy.Deadline), r.ContentLength != 0
+	hasBody := r.ContentLength != 0
 	conn := deadlines{controller: http.NewResponseController(w), timeout: route.Policy.Deadline}
 	if hasBody {
 		conn.restartBody()
@@ -86,7 +86,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 		}
 		defer release()
 	}
-	ctx, cancel := context.WithDeadline(r.Context(), deadline)
+	ctx, cancel := conn.newContext(r.Context())
 	defer cancel()
 	c := &call{}
 	if failure := h.authorize(ctx, route, r, c); failure != nil {
@@ -111,7 +111,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	}
 	if len(c.body) > progressBytes { // it may have taken all the time
 		conn.restartResponse()
-		ctx, cancel = context.WithTimeout(r.Context(), route.Policy.Deadline)
+		ctx, cancel = conn.newContext(r.Context())
 		defer cancel()
 	}
 	if route.IsLongLived {

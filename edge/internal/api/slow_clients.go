@@ -1,9 +1,13 @@
 package api
 
 import (
+	"context"
 	"io"
 	"net/http"
+	"sync"
 	"time"
+
+	"github.com/parley-chat/parley/internal/util/progress"
 )
 
 const (
@@ -30,6 +34,29 @@ func (d deadlines) restartBody() {
 
 func (d deadlines) restartResponse() {
 	_ = d.controller.SetWriteDeadline(time.Now().Add(d.timeout + answerTimeout))
+}
+
+// newContext returns the context for a request. Its timeout, and the response's deadline, start again while data for
+// the request is crossing a narrow link from another region. The handler must call cancel before it returns.
+func (d deadlines) newContext(parent context.Context) (_ context.Context, cancel func()) {
+	var (
+		mu     sync.Mutex
+		isOver bool // the controller must not be used any more
+	)
+	ctx, stop := progress.WithTimeout(parent, d.timeout)
+	ctx = progress.WithObserver(ctx, func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if !isOver {
+			d.restartResponse()
+		}
+	})
+	return ctx, func() {
+		stop()
+		mu.Lock()
+		defer mu.Unlock()
+		isOver = true
+	}
 }
 
 // patientBody is a request's body whose deadline starts again after each progressBytes.

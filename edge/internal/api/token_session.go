@@ -4,18 +4,21 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/progress"
 )
 
 const (
 	// idleTimeout is how long a session without requests is kept.
 	idleTimeout = time.Minute
-	// requestTimeout bounds a request. Sessions answer within 10 s, and the connection to another region may take as
-	// long.
+	// requestTimeout bounds a request that makes no progress. Sessions answer within 10 s, and the connection to
+	// another region may take as long.
 	requestTimeout = 25 * time.Second
 )
 
@@ -41,12 +44,18 @@ type tokenSession struct {
 
 	mu       sync.Mutex
 	lastID   uint64
-	waiting  map[uint64]chan answer
+	waiting  map[uint64]waitingRequest
 	statuses chan []byte // presence frames, for the request that watches users
 	closed   chan struct{}
 	reason   *wire.Error // why the connection was closed
 
 	lastRecipient atomic.Pointer[recipient] // spares a read for each further message to a conversation
+}
+
+// waitingRequest is a request that has no answer yet.
+type waitingRequest struct {
+	ctx     context.Context // of the HTTP request
+	answers chan answer
 }
 
 const helloID = 1
@@ -60,7 +69,7 @@ func (ts *tokenSessions) acquire(ctx context.Context, token string) (*tokenSessi
 		s = &tokenSession{
 			opened:  make(chan struct{}),
 			lastID:  helloID,
-			waiting: make(map[uint64]chan answer),
+			waiting: make(map[uint64]waitingRequest),
 			closed:  make(chan struct{}),
 		}
 		s.idle = time.AfterFunc(idleTimeout, func() { ts.closeIdle(token, s) })
@@ -137,7 +146,7 @@ func (s *tokenSession) signIn(ctx context.Context, server Server, token string) 
 	s.conn = conn
 	answers := make(chan answer, 1)
 	s.mu.Lock()
-	s.waiting[helloID] = answers
+	s.waiting[helloID] = waitingRequest{ctx, answers}
 	s.mu.Unlock()
 	hello := wire.AppendClient(nil, &wire.Hello{ID: helloID, Token: token, Device: "http", RequestsOnly: true})
 	go func() { // ends with the answer, the connection, or after requestTimeout
@@ -177,7 +186,7 @@ func (s *tokenSession) request(ctx context.Context, kind string, fields frameFie
 	s.mu.Lock()
 	s.lastID++
 	id := s.lastID
-	s.waiting[id] = answers
+	s.waiting[id] = waitingRequest{ctx, answers}
 	s.mu.Unlock()
 	defer func() {
 		s.mu.Lock()
@@ -228,12 +237,23 @@ func (s *tokenSession) closeError() *wire.Error {
 	}
 }
 
+// NoteProgress implements connection.ProgressReceiver. It can't tell which request has advanced, but the session ends
+// each of the others by its own timeout.
+func (s *tokenSession) NoteProgress() {
+	s.mu.Lock()
+	waiting := slices.Collect(maps.Values(s.waiting))
+	s.mu.Unlock()
+	for _, request := range waiting {
+		progress.Report(request.ctx)
+	}
+}
+
 // Receive implements connection.Receiver.
 func (s *tokenSession) Receive(frames [][]byte) error {
 	for _, f := range frames {
 		a := parseAnswer(f)
 		s.mu.Lock()
-		waiting, statuses := s.waiting[a.re], s.statuses
+		waiting, statuses := s.waiting[a.re].answers, s.statuses
 		delete(s.waiting, a.re)
 		s.mu.Unlock()
 		switch {

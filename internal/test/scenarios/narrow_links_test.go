@@ -1,7 +1,10 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -227,6 +230,30 @@ func TestRemoteHistoryAndSearchCrossANarrowLink(t *testing.T) {
 		require.False(t, found.Incomplete)
 		require.Greater(t, len(found.Results), 20)
 		t.Log("search took", time.Since(start))
+	})
+}
+
+// Ben's home reads the page from aa, and Ann's request is relayed there.
+func TestAnHTTPRequestWaitsForAPageOnANarrowLink(t *testing.T) {
+	runDistant(t, twoRegions, func(t *testing.T, w *world) {
+		old := w.open("ann")
+		w.fill(50, longText, old)
+		w.add(old, "ann", "ben")
+		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", 24*wan.Kbit))
+		url := fmt.Sprintf("%s/v1/conversations/%s/messages", w.bb.nodes.URL(), old.id)
+		for _, user := range []string{"ben", "ann"} {
+			request, err := http.NewRequestWithContext(w.ctx, http.MethodGet, url, nil)
+			require.NoError(t, err)
+			request.Header.Set("Authorization", "Bearer "+w.Token(user, w.homeOf(user).Name()))
+			start := time.Now()
+			response, err := w.HTTP.Do(request)
+			require.NoError(t, err)
+			size, err := io.Copy(io.Discard, response.Body)
+			require.NoError(t, errors.Join(err, response.Body.Close()))
+			require.Equal(t, http.StatusOK, response.StatusCode, user)
+			require.Greater(t, size, int64(20*longText))
+			require.Greater(t, time.Since(start), 75*time.Second)
+		}
 	})
 }
 
