@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/parley-chat/parley/internal/server/h2"
 )
 
@@ -52,8 +54,10 @@ type clientLimiter struct {
 	limit  int
 	log    *slog.Logger
 	open   atomic.Int64
-	extra  atomic.Int64 // streams beside the first of their connection
-	isFull atomic.Bool  // the warning about too many clients was logged
+	extra  streamPlaces
+	isFull atomic.Bool // the warning about too many clients was logged
+
+	streamWarning rate.Sometimes
 }
 
 // countedListener is a listener whose connections are counted.
@@ -122,8 +126,12 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		open := int(c.open.Load())
 		if h2.IsExtra(r) {
-			open += int(c.extra.Add(1))
-			defer c.extra.Add(-1)
+			source := sourceOf(r)
+			if !c.extra.take(source, c.limit-open) {
+				c.rejectStream(w, r)
+				return
+			}
+			defer c.extra.release(source)
 		}
 		if open <= c.limit {
 			if open <= c.limit-c.limit/8 {
@@ -135,10 +143,16 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 		c.logFull()
 		w.Header().Set("Retry-After", strconv.Itoa(int(tooManyRetry.Seconds())))
 		w.Header().Set("Connection", "close")
-		if h2.IsExtra(r) {
-			w.WriteHeader(http.StatusServiceUnavailable) // a body would keep the stream until the client reads it
-			return
-		}
 		http.Error(w, c.fullError().Error(), http.StatusServiceUnavailable)
 	})
+}
+
+// rejectStream answers a stream that has no place. Its connection stays open, because a new one would need a place too.
+func (c *clientLimiter) rejectStream(w http.ResponseWriter, r *http.Request) {
+	c.streamWarning.Do(func() {
+		c.log.Warn("too many concurrent HTTP/2 requests: rejecting some; raise ulimit -n or LimitNOFILE, "+
+			"or set edge.proxies if this address is your load balancer", "from", r.RemoteAddr, "limit", c.limit)
+	})
+	w.Header().Set("Retry-After", strconv.Itoa(int(tooManyRetry.Seconds())))
+	w.WriteHeader(http.StatusServiceUnavailable) // a body would keep the stream until the client reads it
 }

@@ -91,23 +91,45 @@ func TestNodeWithTLSServesHTTP2BesideWebSockets(t *testing.T) {
 	await(`"goaway"`)
 }
 
-func TestStreamsGetThePlacesThatConnectionsLeave(t *testing.T) {
-	limiter := &clientLimiter{limit: 3, log: quiet.Logger}
-	s := httptest.NewUnstartedServer(nil)
-	s.Config = newHTTPServer(limiter.handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+func TestAddressesShareThePlacesThatConnectionsLeave(t *testing.T) {
+	limiter := &clientLimiter{limit: 9, log: quiet.Logger}
+	limited := limiter.handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		serveLivez(w, r)
 		<-r.Context().Done()
-	})), quiet.Logger)
+	}))
+	var handlers sync.WaitGroup
+	s := httptest.NewUnstartedServer(nil)
+	s.Config = newHTTPServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer handlers.Done()
+		r.RemoteAddr = r.Header.Get("From")
+		limited.ServeHTTP(w, r)
+	}), quiet.Logger)
 	s.Listener, s.EnableHTTP2 = countedListener{s.Listener, limiter}, true
 	s.StartTLS()
 	t.Cleanup(s.Close)
-	for _, want := range []int{200, 200, 200, 503} {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.URL, nil)
-		require.NoError(t, err)
-		response, err := s.Client().Do(r)
-		require.NoError(t, err)
-		t.Cleanup(func() { _ = response.Body.Close() })
-		require.Equal(t, want, response.StatusCode)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	request := func(from string, statuses ...int) {
+		for _, want := range statuses {
+			r, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL, nil)
+			require.NoError(t, err)
+			r.Header.Set("From", from)
+			handlers.Add(1)
+			response, err := s.Client().Do(r)
+			require.NoError(t, err)
+			t.Cleanup(func() { _ = response.Body.Close() })
+			require.Equal(t, want, response.StatusCode, from)
+		}
 	}
+	request("[2001:db8::1]:1", 200, 200, 200, 200, 200, 503) // the connection's place, and half of the other eight
+	request("[2001:db8::2]:2", 503)
+	request("192.0.2.1:1", 200, 200, 503)
+	request("192.0.2.2:1", 200)
+	request("192.0.2.3:1", 200)
+	request("192.0.2.4:1", 503)
 	require.NoError(t, limiter.checkLimit(), "the node stays ready")
+	cancel()
+	handlers.Wait()
+	require.Empty(t, limiter.extra.held)
+	require.Zero(t, limiter.extra.total)
 }

@@ -61,6 +61,7 @@ func (n *Node) listen(ctx context.Context) error {
 		*port.listener = listener
 	}
 	n.limiter = &clientLimiter{limit: clientLimit(descriptorLimit()), log: n.log}
+	n.limiter.streamWarning.Interval = time.Minute
 	proxied, err := behindProxies(countedListener{l.Edge, n.limiter}, n.cfg.Edge.Proxies, n.log)
 	if err != nil {
 		return settingError("edge.proxies", err)
