@@ -355,6 +355,15 @@ test('what the archive has is shown before there is a connection, and continued'
 });
 
 test('the archive is shown while a hello waits for its answer, and then brought up to date', async () => {
+  const later = await restoredLate();
+  assert.deepEqual(later.ids, ['us-east/3']);
+  await later.socket.answer('hello', welcome({ conversations: [conversation({ head: `${US}:4` })] }));
+  await later.socket.answer('history', { t: 'page', conv: CONV, events: [event(US, 3, 30), event(US, 4, 40)] });
+  assert.deepEqual(later.ids, ['us-east/3', 'us-east/4']);
+});
+
+/** Returns a tab whose archive has loaded after its hello was sent. */
+async function restoredLate() {
   const t = await Tab.start();
   await t.open();
   const later = Object.assign(new Tab(), { net: sockets() });
@@ -364,10 +373,24 @@ test('the archive is shown while a hello waits for its answer, and then brought 
   later.socket.open();
   later.client.restore([structuredClone(t.conv.record(100))]);
   later.client.select(CONV);
-  assert.deepEqual(later.ids, ['us-east/3']);
-  await later.socket.answer('hello', welcome({ conversations: [conversation({ head: `${US}:4` })] }));
-  await later.socket.answer('history', { t: 'page', conv: CONV, events: [event(US, 3, 30), event(US, 4, 40)] });
-  assert.deepEqual(later.ids, ['us-east/3', 'us-east/4']);
+  return later;
+}
+
+test('a conversation without a cursor in hello keeps its messages if it has missed none', async () => {
+  const t = await restoredLate();
+  await t.socket.answer('hello', welcome({ conversations: [conversation()] }));
+  assert.deepEqual([t.ids, t.socket.take('history')], [['us-east/3'], []]);
+  await t.socket.frame(event(US, 4, 40));
+  assert.deepEqual(t.ids, ['us-east/3', 'us-east/4']);
+});
+
+test('a conversation without a cursor in hello loads an event that has overtaken the list', async () => {
+  const t = await restoredLate();
+  await t.socket.answer('hello', welcome({ conversations: [conversation({ id: OTHER })], more: true }));
+  await t.socket.frame(event(US, 4, 40));
+  await t.socket.answer('list', { t: 'conversations', conversations: [conversation()] });
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: [event(US, 3, 30), event(US, 4, 40)] });
+  assert.deepEqual(t.ids, ['us-east/3', 'us-east/4']);
 });
 
 test('a message that mentions the user is told apart until it is read', async () => {

@@ -176,9 +176,11 @@ export class Directory {
     c.update(frame);
     c.restored = false;
     if (!c.member || c.stale) {
+      const hasDroppedEvents = this.strangers.has(c.id); // they may be later than this head
+      const isCurrent = c.member && !hasDroppedEvents && Cursor.covers(c.log.cursor, c.head);
       c.member = true;
       c.stale = false;
-      client.restart(c, c.head);
+      if (!isCurrent) client.restart(c, c.head);
     }
     if (!Cursor.covers(read, c.read)) client.marks.add(c); // what was sent has not arrived
     c.readTo(read, client.me);
