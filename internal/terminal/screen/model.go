@@ -81,6 +81,7 @@ type model struct {
 	open           event.Conv   // zero if none is open
 	hasOpenedFirst bool         // the first conversation to open was selected
 	maxOpenEvents  int          // maximum number of events of the open conversation while its end is visible
+	recounts       int          // requests for unread counts that are under way
 
 	deleted map[event.Conv]bool // rooms whose late events and errors are ignored
 
@@ -171,7 +172,7 @@ func (m *model) thread() *thread { return m.threads[m.open] }
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	cmd := tea.Batch(m.handle(msg), m.markInView(), m.fetchUnread())
-	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount(), m.updateEncryption())
+	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount(), m.fetchUnreadCounts(), m.updateEncryption())
 }
 
 func (m *model) handle(msg tea.Msg) tea.Cmd {

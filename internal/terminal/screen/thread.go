@@ -30,6 +30,7 @@ type thread struct {
 	hasLeft          bool               // this user is no longer a member
 	deletedBy        string             // see noteDeletion
 	hasMemberChanges bool               // members have changed since the server sent their number
+	isCountCut       bool               // the server may count more unread messages if it is asked
 	lastOwnChange    *event.Event       // the last join or leave that names this user, in order
 
 	events []*event.Event // in order
@@ -107,6 +108,7 @@ func (t *thread) describe(about *wire.Conversation) {
 		t.delivered = t.delivered.Max(about.Head)
 	}
 	t.info, t.hasLeft = about, false
+	t.isCountCut = about.Unread != nil && about.Unread.More
 	t.head = t.head.Max(about.Head)
 	t.readUpTo(about.Read)
 	if about.Last != nil {

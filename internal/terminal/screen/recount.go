@@ -1,0 +1,73 @@
+package screen
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/parley-chat/parley/edge/wire"
+)
+
+// maxRecounts is how many unread counts are requested at a time.
+const maxRecounts = 4
+
+// fetchUnreadCounts requests the unread counts that a list has cut short, first those of direct conversations.
+func (m *model) fetchUnreadCounts() tea.Cmd {
+	if !m.online {
+		return nil
+	}
+	var direct, rooms []*thread
+	for _, conv := range m.order {
+		switch t := m.threads[conv]; {
+		case !t.isCountCut || t.hasLeft:
+		case t.hasNewestPage || t.isListed(): // it doesn't use the server's count
+		case t.isDirect():
+			direct = append(direct, t)
+		default:
+			rooms = append(rooms, t)
+		}
+	}
+	due := slices.Concat(direct, rooms)
+	var cmds []tea.Cmd
+	for _, t := range due[:min(len(due), maxRecounts-m.recounts)] {
+		cmds = append(cmds, m.recount(t))
+	}
+	return tea.Batch(cmds...)
+}
+
+// recount requests the unread count of a thread.
+func (m *model) recount(t *thread) tea.Cmd {
+	t.isCountCut = false
+	m.recounts++
+	return m.request(func(ctx context.Context) answerMsg {
+		about, err := m.client.Info(ctx, t.conv)
+		return func(m *model) tea.Cmd {
+			refusal, isRefused := errors.AsType[*wire.Error](err)
+			switch {
+			case isRefused && refusal.Retryable():
+				return recountLater(t, max(retryPage, time.Duration(refusal.RetryMS)*time.Millisecond))
+			case err != nil && !isRefused:
+				return recountLater(t, retryPage)
+			case err == nil && !t.hasLeft:
+				t.describe(about)
+				t.isCountCut = false // asking again would not count further
+			}
+			m.recounts--
+			return nil
+		}
+	})
+}
+
+// recountLater ends a failed recount after a delay. Update then requests it again.
+func recountLater(t *thread, delay time.Duration) tea.Cmd {
+	return tea.Tick(delay, func(time.Time) tea.Msg {
+		return answerMsg(func(m *model) tea.Cmd {
+			t.isCountCut = true
+			m.recounts--
+			return nil
+		})
+	})
+}
