@@ -116,6 +116,7 @@ channels:
       server.ok: { $ref: '#/components/messages/server.ok' }
       server.goaway: { $ref: '#/components/messages/server.goaway' }
       server.outage: { $ref: '#/components/messages/server.outage' }
+      server.progress: { $ref: '#/components/messages/server.progress' }
       server.thread: { $ref: '#/components/messages/server.thread' }
       server.threads: { $ref: '#/components/messages/server.threads' }
       server.thread_mark: { $ref: '#/components/messages/server.thread_mark' }
@@ -582,6 +583,7 @@ operations:
       - $ref: '#/channels/socket/messages/server.mark'
       - $ref: '#/channels/socket/messages/server.goaway'
       - $ref: '#/channels/socket/messages/server.outage'
+      - $ref: '#/channels/socket/messages/server.progress'
       - $ref: '#/channels/socket/messages/server.thread_mark'
 
 components:
@@ -934,6 +936,10 @@ components:
       name: outage
       summary: 'Names the conversations that are temporarily unavailable. Sent only to clients that set `partial` in `hello`.'
       payload: { $ref: '#/components/schemas/server.outage' }
+    server.progress:
+      name: progress
+      summary: 'Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`.'
+      payload: { $ref: '#/components/schemas/server.progress' }
     server.thread:
       name: thread
       summary: 'The response to `thread`.'
@@ -1461,6 +1467,7 @@ components:
         partial: { type: boolean, description: 'The client supports `incomplete` in `welcome` and `outage` frames. Other clients cannot sign in while a part of the region is unavailable.' }
         calls: { type: boolean, description: 'The client wants `signal` frames.' }
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'For how long the client has wanted to be connected without a break, while its device was awake and online. Messages that it missed in that time count as late in SLO reports.' }
+        progress: { type: boolean, description: 'The client wants `progress` frames.' }
     client.ping:
       type: object
       required: [t, id]
@@ -1832,6 +1839,11 @@ components:
       properties:
         t: { const: outage }
         convs: { type: array, maxItems: 1000, items: { $ref: '#/components/schemas/conv' }, description: 'Replaces the previous list. Empty when all are available again.' }
+    server.progress:
+      type: object
+      required: [t]
+      properties:
+        t: { const: progress }
     server.thread:
       type: object
       required: [t, conv, root]

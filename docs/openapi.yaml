@@ -1993,6 +1993,7 @@ paths:
                 device: { type: string, maxLength: 128 }
                 cursors: { type: object, propertyNames: { $ref: '#/components/schemas/conv' }, additionalProperties: { $ref: '#/components/schemas/cursor' } }
                 merge_marks: { type: boolean }
+                progress: { type: boolean }
                 partial: { type: boolean }
                 calls: { type: boolean }
                 listening_ms: { type: integer, minimum: 0 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"sync/atomic"
 
 	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/internal/nearest"
@@ -20,8 +21,15 @@ import (
 func (s *Server) routeAway(
 	conn connection.Conn, entry entryPoint, h *clientHello, onEnd func(error),
 ) (isDone bool, refusal *wire.Error) {
-	ctx, cancel := context.WithCancel(connection.WithProgress(s.ctx, conn))
+	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
+	var isReading atomic.Bool
+	ctx = withProgressFrames(ctx, h.hello, func(f wire.ServerFrame) {
+		if socket, ok := conn.(*connection.Socket); ok && !isReading.Load() {
+			socket.ExcuseSilence()
+		}
+		_ = conn.Write([]*sendqueue.Message{{Frame: f}}) // an error ends the connection
+	})
 	for h.home != s.region.Name() {
 		answered := make(chan struct{})
 		go func() { // ends with the response or the connection
@@ -47,6 +55,7 @@ func (s *Server) routeAway(
 			onEnd(&connection.CloseError{Code: c.Code, Reason: c.Reason})
 			return true, nil
 		case err == nil:
+			isReading.Store(true)
 			onEnd(s.relay(conn, relay, h.validity, entry.distances))
 			return true, nil
 		case serving == h.home:

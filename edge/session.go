@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/request"
@@ -51,7 +50,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithCancel(connection.WithProgress(s.ctx, c))
+	ctx, cancel := context.WithCancel(s.ctx)
 	sess := &session{
 		Session: request.Session{
 			Node: s.requests,
@@ -68,6 +67,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 		ready:  make(chan struct{}),
 		visit:  s.newVisit(entry),
 	}
+	sess.Context = withProgressFrames(ctx, h.hello, func(f wire.ServerFrame) { sess.Queue.Send(f) })
 	sess.Queue = s.queues.NewQueue(&sess.Recipient, c, cancel, h.hello.MergeMarks)
 	sess.dispatcher = request.NewDispatcher(&sess.Session, limit)
 	if h.hello.RequestsOnly {

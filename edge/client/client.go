@@ -53,7 +53,7 @@ type Client struct {
 	marked   map[event.Conv]wire.Mark // read marks that the server has not confirmed yet
 	isAway   bool                     // as in the latest Ping
 	patience time.Duration            // how long a probe may take: see minPatience
-	// answeredAt is when the latest request ended, or the first welcome arrived: see LastProgress.
+	// answeredAt is when the latest request ended or advanced, or the first welcome arrived: see LastProgress.
 	answeredAt time.Time
 	// recordHandlers are those of OnRecordsChanged.
 	recordHandlers map[uint64]func(*wire.RecordsChanged)

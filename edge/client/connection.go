@@ -297,6 +297,7 @@ func (l *connection) handshake(url, token string) (*wire.Welcome, error) {
 		Cursors:     c.resume(cursorBytes),
 		MergeMarks:  true,
 		Partial:     true,
+		Progress:    true,
 		Calls:       c.cfg.Calls,
 		ListeningMS: c.listeningMS(),
 	}
@@ -397,6 +398,10 @@ func (l *connection) receive() (wire.ServerFrame, error) {
 			h(msg)
 		}
 		f, err := wire.DecodeServer(msg)
+		if _, isProgress := f.(*wire.Progress); isProgress {
+			l.c.noteProgress()
+			continue
+		}
 		if err == nil {
 			return f, nil
 		}

@@ -54,8 +54,16 @@ func (c *Client) noteAnswerLocked(r *request, f wire.ServerFrame) {
 	}
 }
 
+// noteProgress records a progress frame.
+func (c *Client) noteProgress() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.answeredAt = time.Now()
+}
+
 // LastProgress returns when the client's requests last advanced: one was answered, a large one may still be on its way,
-// or part of a frame arrived that may be an answer. Heartbeats and complete events don't count.
+// or part of a frame that may be an answer has reached the client or its region. Heartbeats
+// and complete events don't count.
 func (c *Client) LastProgress() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

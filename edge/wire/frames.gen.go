@@ -52,6 +52,7 @@ const (
 	TypePresence       = "presence"
 	TypeProfile        = "profile"
 	TypeProfiles       = "profiles"
+	TypeProgress       = "progress"
 	TypePush           = "push"
 	TypeRecords        = "records"
 	TypeRecordsChanged = "records_changed"
@@ -177,6 +178,7 @@ var serverTypes = map[string]func() ServerFrame{
 	TypeOK:             func() ServerFrame { return new(OK) },
 	TypeGoaway:         func() ServerFrame { return new(Goaway) },
 	TypeOutage:         func() ServerFrame { return new(Outage) },
+	TypeProgress:       func() ServerFrame { return new(Progress) },
 	TypeThread:         func() ServerFrame { return new(Thread) },
 	TypeThreads:        func() ServerFrame { return new(Threads) },
 	TypeThreadMark:     func() ServerFrame { return new(ThreadMark) },
@@ -3818,6 +3820,8 @@ type Hello struct {
 	// For how long the client has wanted to be connected without a break, while its device was awake and online.
 	// Messages that it missed in that time count as late in SLO reports.
 	ListeningMS int64
+	// The client wants `progress` frames.
+	Progress bool
 }
 
 // Type returns "hello".
@@ -3851,6 +3855,9 @@ func (f *Hello) appendTo(dst []byte) []byte {
 	if f.ListeningMS != 0 {
 		dst = appendInt(append(dst, `,"listening_ms":`...), f.ListeningMS)
 	}
+	if f.Progress {
+		dst = appendBool(append(dst, `,"progress":`...), f.Progress)
+	}
 	return append(dst, '}')
 }
 
@@ -3863,6 +3870,7 @@ func (f *Hello) decode(r reader) *Error {
 	f.Partial = r.boolean("partial")
 	f.Calls = r.boolean("calls")
 	f.ListeningMS = r.integer("listening_ms", 0, MaxInt, 0)
+	f.Progress = r.boolean("progress")
 	r.finishHello(f)
 	return r.err
 }
@@ -4113,6 +4121,26 @@ func (f *Outage) appendTo(dst []byte) []byte {
 
 func (f *Outage) decode(r reader) *Error {
 	f.Convs = r.convs("convs", anySize)
+	return r.err
+}
+
+// Progress says that data for this client is crossing a narrow link between regions, so that the client can restart
+// its timeouts. Only clients that have set Hello.Progress receive it, possibly before the Welcome.
+type Progress struct {
+}
+
+// Type returns "progress".
+func (*Progress) Type() string { return TypeProgress }
+
+// Answers returns 0, because the frame has no re.
+func (*Progress) Answers() uint64 { return 0 }
+
+func (f *Progress) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"progress"`...)
+	return append(dst, '}')
+}
+
+func (f *Progress) decode(r reader) *Error {
 	return r.err
 }
 

@@ -36,6 +36,7 @@ func clientFrames() []ClientFrame {
 		&Hello{ID: 1, Token: "eyJ.x.y", Device: "laptop", Cursors: []ConvCursor{{convB, nil}, {convA, curA}}},
 		&Hello{ID: 1, Token: "eyJ.x.y"},
 		&Hello{ID: 1, Token: "eyJ.x.y", MergeMarks: true},
+		&Hello{ID: 1, Token: "eyJ.x.y", Progress: true},
 		&Hello{ID: 1, Token: "eyJ.x.y", RequestsOnly: true},
 		&Hello{ID: 1, Token: "eyJ.x.y", Partial: true},
 		&Send{ID: 2, Conv: convA, Key: "k1", Kind: event.KindMessage, Text: "hi\tthere"},
@@ -295,6 +296,7 @@ func serverFrames() []ServerFrame {
 		&Conversations{Re: 5, Incomplete: true},
 		&Outage{Convs: []event.Conv{convA, convB}},
 		&Outage{},
+		&Progress{},
 		&Goaway{Reason: "draining", RetryMS: 1200, Regions: []Place{{Name: "eu-west", URL: "https://eu-west.example.net"}}},
 	}
 }

@@ -316,7 +316,7 @@ export class Connection {
     this.waits.noteActive(this.away());
     const hello = {
       t: 'hello', token: this.token, device: this.device, cursors: this.cursors(this.cursorBytes), merge_marks: true,
-      partial: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening(),
+      partial: true, progress: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening(),
     };
     this.#call(hello, (welcome) => this.#online(welcome), (error) => this.#refused(error));
   }
@@ -331,6 +331,10 @@ export class Connection {
   }
 
   #receive(frame) {
+    if (frame.t === 'progress') {
+      this.socket.onprogress();
+      return;
+    }
     if (this.state === 'online') this.#clear('answer');
     if (this.sends.size > 0) {
       if (this.sends.has(frame.re) && this.env.now() - this.sends.get(frame.re) < PROBE_AFTER) this.patience = PATIENCE_LEAST;

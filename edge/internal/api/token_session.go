@@ -148,7 +148,13 @@ func (s *tokenSession) signIn(ctx context.Context, server Server, token string) 
 	s.mu.Lock()
 	s.waiting[helloID] = waitingRequest{ctx, answers}
 	s.mu.Unlock()
-	hello := wire.AppendClient(nil, &wire.Hello{ID: helloID, Token: token, Device: "http", RequestsOnly: true})
+	hello := wire.AppendClient(nil, &wire.Hello{
+		ID:           helloID,
+		Token:        token,
+		Device:       "http",
+		RequestsOnly: true,
+		Progress:     true,
+	})
 	go func() { // ends with the answer, the connection, or after requestTimeout
 		defer close(s.opened)
 		// Others may wait for the session too.
@@ -237,9 +243,9 @@ func (s *tokenSession) closeError() *wire.Error {
 	}
 }
 
-// NoteProgress implements connection.ProgressReceiver. It can't tell which request has advanced, but the session ends
+// noteProgress restarts the timeouts of the requests. It can't tell which one has advanced, but the session ends
 // each of the others by its own timeout.
-func (s *tokenSession) NoteProgress() {
+func (s *tokenSession) noteProgress() {
 	s.mu.Lock()
 	waiting := slices.Collect(maps.Values(s.waiting))
 	s.mu.Unlock()
@@ -259,6 +265,8 @@ func (s *tokenSession) Receive(frames [][]byte) error {
 		switch {
 		case waiting != nil:
 			waiting <- a
+		case a.kind == wire.TypeProgress:
+			s.noteProgress()
 		case a.kind == wire.TypePresence && statuses != nil:
 			select {
 			case statuses <- f:

@@ -22,6 +22,9 @@ type pongWait struct {
 
 func (s *Socket) recordReceipt() { s.lastReceivedAt.Store(s.now()) }
 
+// ExcuseSilence restarts the wait for a sign of life. It is for a caller that isn't reading, and so sees no pongs.
+func (s *Socket) ExcuseSilence() { s.recordReceipt() }
+
 // Heartbeat pings the client. It closes the connection instead if the client has been silent for two intervals, and has
 // had the time to read up to a ping. One goroutine calls it, once in each interval. It does not block.
 func (s *Socket) Heartbeat(now time.Time, interval time.Duration) {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/util/progress"
 )
 
 // Receiver is the client's end of a Pipe.
@@ -24,23 +23,6 @@ type StreamReceiver interface {
 	Receiver
 	// NetConn returns that connection, or nil if it is unknown.
 	NetConn() net.Conn
-}
-
-// ProgressReceiver is a Receiver that waits for responses with a timeout.
-type ProgressReceiver interface {
-	Receiver
-	// NoteProgress is called while data for a response is crossing a narrow link. It must not block.
-	NoteProgress()
-}
-
-// WithProgress returns a context for serving a connection, which passes its progress on to a ProgressReceiver.
-func WithProgress(ctx context.Context, conn sendqueue.Client) context.Context {
-	if pipe, ok := conn.(*Pipe); ok {
-		if client, ok := pipe.client.(ProgressReceiver); ok {
-			return progress.WithObserver(ctx, client.NoteProgress)
-		}
-	}
-	return ctx
 }
 
 // Pipe is a connection in memory, for a client of the HTTP API.

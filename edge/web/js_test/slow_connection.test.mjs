@@ -58,6 +58,17 @@ test('a frame may take any time while its pieces arrive, but not once they stop'
   assert.equal(await t.stateAfter(500), 'waiting');
 });
 
+test('progress frames keep a connection waiting for a relayed welcome, until they stop', async () => {
+  const t = start();
+  assert.equal(t.open().take('hello')[0].progress, true);
+  for (let i = 0; i < 5; i++) {
+    t.net.last().frame({ t: 'progress' });
+    assert.equal(await t.stateAfter(9000), 'connecting');
+  }
+  assert.deepEqual(t.heard, []);
+  assert.equal(await t.stateAfter(1000), 'waiting');
+});
+
 test('later frames and the close wait for a frame that is being decompressed', async () => {
   const t = start();
   await t.open().answer('hello', welcome());

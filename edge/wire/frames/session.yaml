@@ -49,6 +49,7 @@ client:
         description: >-
           For how long the client has wanted to be connected without a break, while its device was awake and online.
           Messages that it missed in that time count as late in SLO reports.
+      - { name: progress, number: 2600, type: boolean, description: The client wants `progress` frames. }
 
   - name: ping
     number: 14
@@ -184,6 +185,16 @@ server:
         required: true
         max: MaxOutageConvs
         description: Replaces the previous list. Empty when all are available again.
+
+  - name: progress
+    number: 2600
+    summary: >-
+      Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in
+      `hello`, possibly before `welcome`.
+    doc: >-
+      Progress says that data for this client is crossing a narrow link between regions, so that the client can restart
+      its timeouts. Only clients that have set Hello.Progress receive it, possibly before the Welcome.
+    pushed: true
 
 objects:
   - name: wait

@@ -1013,6 +1013,7 @@ type FromServer struct {
 	//	*FromServer_Ice
 	//	*FromServer_Records
 	//	*FromServer_RecordsChanged
+	//	*FromServer_Progress
 	Frame         isFromServer_Frame `protobuf_oneof:"frame"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1361,6 +1362,15 @@ func (x *FromServer) GetRecordsChanged() *RecordsChanged {
 	return nil
 }
 
+func (x *FromServer) GetProgress() *Progress {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Progress); ok {
+			return x.Progress
+		}
+	}
+	return nil
+}
+
 type isFromServer_Frame interface {
 	isFromServer_Frame()
 }
@@ -1501,6 +1511,10 @@ type FromServer_RecordsChanged struct {
 	RecordsChanged *RecordsChanged `protobuf:"bytes,2001,opt,name=records_changed,json=recordsChanged,proto3,oneof"`
 }
 
+type FromServer_Progress struct {
+	Progress *Progress `protobuf:"bytes,2600,opt,name=progress,proto3,oneof"`
+}
+
 func (*FromServer_Welcome) isFromServer_Frame() {}
 
 func (*FromServer_Conversations) isFromServer_Frame() {}
@@ -1568,6 +1582,8 @@ func (*FromServer_Ice) isFromServer_Frame() {}
 func (*FromServer_Records) isFromServer_Frame() {}
 
 func (*FromServer_RecordsChanged) isFromServer_Frame() {}
+
+func (*FromServer_Progress) isFromServer_Frame() {}
 
 // Lists mentions, thread replies and reactions.
 type ListActivity struct {
@@ -4586,7 +4602,9 @@ type Hello struct {
 	Calls *bool `protobuf:"varint,1930,opt,name=calls,proto3,oneof" json:"calls,omitempty"`
 	// For how long the client has wanted to be connected without a break, while its device was awake and online.
 	// Messages that it missed in that time count as late in SLO reports.
-	ListeningMs   *uint64 `protobuf:"varint,5,opt,name=listening_ms,json=listeningMs,proto3,oneof" json:"listening_ms,omitempty"`
+	ListeningMs *uint64 `protobuf:"varint,5,opt,name=listening_ms,json=listeningMs,proto3,oneof" json:"listening_ms,omitempty"`
+	// The client wants `progress` frames.
+	Progress      *bool `protobuf:"varint,2600,opt,name=progress,proto3,oneof" json:"progress,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4682,6 +4700,13 @@ func (x *Hello) GetListeningMs() uint64 {
 		return *x.ListeningMs
 	}
 	return 0
+}
+
+func (x *Hello) GetProgress() bool {
+	if x != nil && x.Progress != nil {
+		return *x.Progress
+	}
+	return false
 }
 
 // Checks the connection.
@@ -7593,6 +7618,44 @@ func (x *Outage) GetConvs() []string {
 	return nil
 }
 
+// Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in
+// `hello`, possibly before `welcome`.
+type Progress struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Progress) Reset() {
+	*x = Progress{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Progress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Progress) ProtoMessage() {}
+
+func (x *Progress) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Progress.ProtoReflect.Descriptor instead.
+func (*Progress) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+}
+
 // The response to `thread`.
 type Thread struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7622,7 +7685,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7634,7 +7697,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7647,7 +7710,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -7749,7 +7812,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7761,7 +7824,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7774,7 +7837,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -7818,7 +7881,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7830,7 +7893,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7843,7 +7906,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -7893,7 +7956,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7905,7 +7968,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7918,7 +7981,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -7970,7 +8033,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7982,7 +8045,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7995,7 +8058,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -8023,7 +8086,7 @@ type ICEServer struct {
 
 func (x *ICEServer) Reset() {
 	*x = ICEServer{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8035,7 +8098,7 @@ func (x *ICEServer) String() string {
 func (*ICEServer) ProtoMessage() {}
 
 func (x *ICEServer) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8048,7 +8111,7 @@ func (x *ICEServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
 func (*ICEServer) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ICEServer) GetUsername() string {
@@ -8093,7 +8156,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8105,7 +8168,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8118,7 +8181,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -8178,7 +8241,7 @@ type RecordQuery struct {
 
 func (x *RecordQuery) Reset() {
 	*x = RecordQuery{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8190,7 +8253,7 @@ func (x *RecordQuery) String() string {
 func (*RecordQuery) ProtoMessage() {}
 
 func (x *RecordQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8203,7 +8266,7 @@ func (x *RecordQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordQuery.ProtoReflect.Descriptor instead.
 func (*RecordQuery) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *RecordQuery) GetUser() string {
@@ -8254,7 +8317,7 @@ type RecordSet struct {
 
 func (x *RecordSet) Reset() {
 	*x = RecordSet{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8266,7 +8329,7 @@ func (x *RecordSet) String() string {
 func (*RecordSet) ProtoMessage() {}
 
 func (x *RecordSet) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8279,7 +8342,7 @@ func (x *RecordSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
 func (*RecordSet) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RecordSet) GetUser() string {
@@ -8351,7 +8414,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8363,7 +8426,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8376,7 +8439,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *File) GetId() string {
@@ -8437,7 +8500,7 @@ type FileID struct {
 
 func (x *FileID) Reset() {
 	*x = FileID{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8449,7 +8512,7 @@ func (x *FileID) String() string {
 func (*FileID) ProtoMessage() {}
 
 func (x *FileID) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8462,7 +8525,7 @@ func (x *FileID) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileID.ProtoReflect.Descriptor instead.
 func (*FileID) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *FileID) GetId() string {
@@ -8483,7 +8546,7 @@ type Original struct {
 
 func (x *Original) Reset() {
 	*x = Original{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8495,7 +8558,7 @@ func (x *Original) String() string {
 func (*Original) ProtoMessage() {}
 
 func (x *Original) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8508,7 +8571,7 @@ func (x *Original) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Original.ProtoReflect.Descriptor instead.
 func (*Original) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Original) GetConv() string {
@@ -8538,7 +8601,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8550,7 +8613,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8563,7 +8626,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -8597,7 +8660,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8609,7 +8672,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8622,7 +8685,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Bookmark) GetConv() string {
@@ -8653,7 +8716,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8665,7 +8728,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8678,7 +8741,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -8713,7 +8776,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8725,7 +8788,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8738,7 +8801,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -8767,7 +8830,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8779,7 +8842,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8792,7 +8855,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -8819,7 +8882,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8831,7 +8894,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8844,7 +8907,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -8881,7 +8944,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8893,7 +8956,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8906,7 +8969,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Room) GetId() string {
@@ -8977,7 +9040,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8989,7 +9052,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9002,7 +9065,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Member) GetUser() string {
@@ -9038,7 +9101,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9050,7 +9113,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9063,7 +9126,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -9093,7 +9156,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9105,7 +9168,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9118,7 +9181,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -9150,7 +9213,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9162,7 +9225,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9175,7 +9238,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -9231,7 +9294,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9243,7 +9306,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9256,7 +9319,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Place) GetName() string {
@@ -9288,7 +9351,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9300,7 +9363,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9313,7 +9376,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Preview) GetId() string {
@@ -9355,7 +9418,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9367,7 +9430,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9380,7 +9443,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -9408,7 +9471,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9420,7 +9483,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9433,7 +9496,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -9461,7 +9524,7 @@ type ConvCursor struct {
 
 func (x *ConvCursor) Reset() {
 	*x = ConvCursor{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9473,7 +9536,7 @@ func (x *ConvCursor) String() string {
 func (*ConvCursor) ProtoMessage() {}
 
 func (x *ConvCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9486,7 +9549,7 @@ func (x *ConvCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConvCursor.ProtoReflect.Descriptor instead.
 func (*ConvCursor) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ConvCursor) GetConv() string {
@@ -9514,7 +9577,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9526,7 +9589,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9539,7 +9602,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -9628,7 +9691,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"addRecords\x129\n" +
 	"\arecords\x18\xd1\x0f \x01(\v2\x1c.parley.client.v1.GetRecordsH\x00R\arecords\x12:\n" +
 	"\trenew_bot\x18\xe2\x13 \x01(\v2\x1a.parley.client.v1.RenewBotH\x00R\brenewBotB\a\n" +
-	"\x05frame\"\xd9\x0e\n" +
+	"\x05frame\"\x94\x0f\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -9669,7 +9732,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06signal\x18\x8a\x0f \x01(\v2\x1e.parley.client.v1.SignalNoticeH\x00R\x06signal\x12*\n" +
 	"\x03ice\x18\x8c\x0f \x01(\v2\x15.parley.client.v1.ICEH\x00R\x03ice\x126\n" +
 	"\arecords\x18\xd0\x0f \x01(\v2\x19.parley.client.v1.RecordsH\x00R\arecords\x12L\n" +
-	"\x0frecords_changed\x18\xd1\x0f \x01(\v2 .parley.client.v1.RecordsChangedH\x00R\x0erecordsChangedB\a\n" +
+	"\x0frecords_changed\x18\xd1\x0f \x01(\v2 .parley.client.v1.RecordsChangedH\x00R\x0erecordsChanged\x129\n" +
+	"\bprogress\x18\xa8\x14 \x01(\v2\x1a.parley.client.v1.ProgressH\x00R\bprogressB\a\n" +
 	"\x05frame\"\xb2\x01\n" +
 	"\fListActivity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
@@ -9978,7 +10042,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\f\n" +
 	"\n" +
-	"_time_zone\"\x8b\x03\n" +
+	"_time_zone\"\xba\x03\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1b\n" +
@@ -9989,14 +10053,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\rrequests_only\x18\xca\x02 \x01(\bH\x02R\frequestsOnly\x88\x01\x01\x12\x1e\n" +
 	"\apartial\x18\xcc\b \x01(\bH\x03R\apartial\x88\x01\x01\x12\x1a\n" +
 	"\x05calls\x18\x8a\x0f \x01(\bH\x04R\x05calls\x88\x01\x01\x12&\n" +
-	"\flistening_ms\x18\x05 \x01(\x04H\x05R\vlisteningMs\x88\x01\x01B\t\n" +
+	"\flistening_ms\x18\x05 \x01(\x04H\x05R\vlisteningMs\x88\x01\x01\x12 \n" +
+	"\bprogress\x18\xa8\x14 \x01(\bH\x06R\bprogress\x88\x01\x01B\t\n" +
 	"\a_deviceB\x0e\n" +
 	"\f_merge_marksB\x10\n" +
 	"\x0e_requests_onlyB\n" +
 	"\n" +
 	"\b_partialB\b\n" +
 	"\x06_callsB\x0f\n" +
-	"\r_listening_ms\"\x95\x01\n" +
+	"\r_listening_msB\v\n" +
+	"\t_progress\"\x95\x01\n" +
 	"\x04Ping\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
 	"\x03rtt\x18\x02 \x03(\v2\x1b.parley.client.v1.RegionRTTR\x03rtt\x12\x17\n" +
@@ -10342,7 +10408,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bretry_ms\x18\x02 \x01(\x04R\aretryMs\x121\n" +
 	"\aregions\x18\x03 \x03(\v2\x17.parley.client.v1.PlaceR\aregions\"\x1e\n" +
 	"\x06Outage\x12\x14\n" +
-	"\x05convs\x18\x01 \x03(\tR\x05convs\"\xf4\x03\n" +
+	"\x05convs\x18\x01 \x03(\tR\x05convs\"\n" +
+	"\n" +
+	"\bProgress\"\xf4\x03\n" +
 	"\x06Thread\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
@@ -10558,7 +10626,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 107)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 108)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -10638,35 +10706,36 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*OK)(nil),               // 75: parley.client.v1.OK
 	(*Goaway)(nil),           // 76: parley.client.v1.Goaway
 	(*Outage)(nil),           // 77: parley.client.v1.Outage
-	(*Thread)(nil),           // 78: parley.client.v1.Thread
-	(*Threads)(nil),          // 79: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 80: parley.client.v1.ThreadMark
-	(*ActivityItem)(nil),     // 81: parley.client.v1.ActivityItem
-	(*DmSettings)(nil),       // 82: parley.client.v1.DmSettings
-	(*ICEServer)(nil),        // 83: parley.client.v1.ICEServer
-	(*Unread)(nil),           // 84: parley.client.v1.Unread
-	(*RecordQuery)(nil),      // 85: parley.client.v1.RecordQuery
-	(*RecordSet)(nil),        // 86: parley.client.v1.RecordSet
-	(*File)(nil),             // 87: parley.client.v1.File
-	(*FileID)(nil),           // 88: parley.client.v1.FileID
-	(*Original)(nil),         // 89: parley.client.v1.Original
-	(*BannedUser)(nil),       // 90: parley.client.v1.BannedUser
-	(*Bookmark)(nil),         // 91: parley.client.v1.Bookmark
-	(*QuietHours)(nil),       // 92: parley.client.v1.QuietHours
-	(*PushSubscription)(nil), // 93: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 94: parley.client.v1.PushKeys
-	(*MemberMark)(nil),       // 95: parley.client.v1.MemberMark
-	(*Room)(nil),             // 96: parley.client.v1.Room
-	(*Member)(nil),           // 97: parley.client.v1.Member
-	(*FoundMessage)(nil),     // 98: parley.client.v1.FoundMessage
-	(*Wait)(nil),             // 99: parley.client.v1.Wait
-	(*Limits)(nil),           // 100: parley.client.v1.Limits
-	(*Place)(nil),            // 101: parley.client.v1.Place
-	(*Preview)(nil),          // 102: parley.client.v1.Preview
-	(*LevelOfConv)(nil),      // 103: parley.client.v1.LevelOfConv
-	(*Span)(nil),             // 104: parley.client.v1.Span
-	(*ConvCursor)(nil),       // 105: parley.client.v1.ConvCursor
-	(*RegionRTT)(nil),        // 106: parley.client.v1.RegionRTT
+	(*Progress)(nil),         // 78: parley.client.v1.Progress
+	(*Thread)(nil),           // 79: parley.client.v1.Thread
+	(*Threads)(nil),          // 80: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 81: parley.client.v1.ThreadMark
+	(*ActivityItem)(nil),     // 82: parley.client.v1.ActivityItem
+	(*DmSettings)(nil),       // 83: parley.client.v1.DmSettings
+	(*ICEServer)(nil),        // 84: parley.client.v1.ICEServer
+	(*Unread)(nil),           // 85: parley.client.v1.Unread
+	(*RecordQuery)(nil),      // 86: parley.client.v1.RecordQuery
+	(*RecordSet)(nil),        // 87: parley.client.v1.RecordSet
+	(*File)(nil),             // 88: parley.client.v1.File
+	(*FileID)(nil),           // 89: parley.client.v1.FileID
+	(*Original)(nil),         // 90: parley.client.v1.Original
+	(*BannedUser)(nil),       // 91: parley.client.v1.BannedUser
+	(*Bookmark)(nil),         // 92: parley.client.v1.Bookmark
+	(*QuietHours)(nil),       // 93: parley.client.v1.QuietHours
+	(*PushSubscription)(nil), // 94: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 95: parley.client.v1.PushKeys
+	(*MemberMark)(nil),       // 96: parley.client.v1.MemberMark
+	(*Room)(nil),             // 97: parley.client.v1.Room
+	(*Member)(nil),           // 98: parley.client.v1.Member
+	(*FoundMessage)(nil),     // 99: parley.client.v1.FoundMessage
+	(*Wait)(nil),             // 100: parley.client.v1.Wait
+	(*Limits)(nil),           // 101: parley.client.v1.Limits
+	(*Place)(nil),            // 102: parley.client.v1.Place
+	(*Preview)(nil),          // 103: parley.client.v1.Preview
+	(*LevelOfConv)(nil),      // 104: parley.client.v1.LevelOfConv
+	(*Span)(nil),             // 105: parley.client.v1.Span
+	(*ConvCursor)(nil),       // 106: parley.client.v1.ConvCursor
+	(*RegionRTT)(nil),        // 107: parley.client.v1.RegionRTT
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	44,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -10751,63 +10820,64 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	77,  // 79: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
 	71,  // 80: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
 	64,  // 81: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	78,  // 82: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	79,  // 83: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	80,  // 84: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	79,  // 82: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	80,  // 83: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	81,  // 84: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
 	48,  // 85: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
 	51,  // 86: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
 	52,  // 87: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
 	55,  // 88: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
 	56,  // 89: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
-	85,  // 90: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
-	88,  // 91: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	89,  // 92: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	92,  // 93: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	93,  // 94: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	105, // 95: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	106, // 96: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	99,  // 97: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	81,  // 98: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	49,  // 99: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	83,  // 100: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	97,  // 101: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	63,  // 102: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	63,  // 103: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	84,  // 104: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	53,  // 105: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	86,  // 106: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	63,  // 107: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	78,  // 108: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	60,  // 109: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	87,  // 110: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	90,  // 111: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	103, // 112: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	92,  // 113: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	91,  // 114: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	91,  // 115: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	68,  // 116: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	95,  // 117: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	82,  // 118: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	96,  // 119: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	97,  // 120: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	98,  // 121: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	53,  // 122: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	100, // 123: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	101, // 124: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	101, // 125: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	102, // 126: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	102, // 127: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	78,  // 128: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	63,  // 129: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	63,  // 130: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	94,  // 131: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	63,  // 132: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	104, // 133: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	134, // [134:134] is the sub-list for method output_type
-	134, // [134:134] is the sub-list for method input_type
-	134, // [134:134] is the sub-list for extension type_name
-	134, // [134:134] is the sub-list for extension extendee
-	0,   // [0:134] is the sub-list for field type_name
+	78,  // 90: parley.client.v1.FromServer.progress:type_name -> parley.client.v1.Progress
+	86,  // 91: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
+	89,  // 92: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	90,  // 93: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	93,  // 94: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	94,  // 95: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	106, // 96: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	107, // 97: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	100, // 98: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	82,  // 99: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	49,  // 100: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	84,  // 101: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	98,  // 102: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	63,  // 103: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	63,  // 104: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	85,  // 105: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	53,  // 106: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	87,  // 107: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	63,  // 108: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	79,  // 109: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	60,  // 110: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	88,  // 111: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	91,  // 112: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	104, // 113: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	93,  // 114: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	92,  // 115: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	92,  // 116: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	68,  // 117: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	96,  // 118: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	83,  // 119: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	97,  // 120: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	98,  // 121: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	99,  // 122: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	53,  // 123: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	101, // 124: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	102, // 125: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	102, // 126: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	103, // 127: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	103, // 128: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	79,  // 129: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	63,  // 130: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	63,  // 131: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	95,  // 132: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	63,  // 133: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	105, // 134: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	135, // [135:135] is the sub-list for method output_type
+	135, // [135:135] is the sub-list for method input_type
+	135, // [135:135] is the sub-list for extension type_name
+	135, // [135:135] is the sub-list for extension extendee
+	0,   // [0:135] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -10908,6 +10978,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Ice)(nil),
 		(*FromServer_Records)(nil),
 		(*FromServer_RecordsChanged)(nil),
+		(*FromServer_Progress)(nil),
 	}
 	file_edge_wire_wirepb_wire_proto_msgTypes[2].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[4].OneofWrappers = []any{}
@@ -10958,27 +11029,27 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[96].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[97].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[99].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[98].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[103].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   107,
+			NumMessages:   108,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

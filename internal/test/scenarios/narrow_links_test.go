@@ -273,6 +273,17 @@ func TestARelayedSessionLastsOnANarrowLink(t *testing.T) {
 	})
 }
 
+func TestARelayedWelcomeCrossesANarrowLink(t *testing.T) {
+	runDistant(t, twoRegions, func(t *testing.T, w *world) {
+		w.fill(1, longText, w.openRooms(30, "ann")...)
+		w.WaitLinked()
+		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", 16*wan.Kbit))
+		start := time.Now()
+		w.bb.user("ann")
+		require.Greater(t, time.Since(start), 2*time.Minute)
+	})
+}
+
 func TestALinkThatDropsLargePacketsGetsADetour(t *testing.T) {
 	cfg := worldtest.Config{Standbys: withStandby.Standbys, Configure: func(c *config.Config) {
 		c.Detours.Enabled, c.StandbyAfter = true, config.Defaults().StandbyAfter
