@@ -108,9 +108,9 @@ func (s *Server) startEvents(sess *session, welcome *wire.Welcome, h clientHello
 	sess.Watches = s.hub.NewWatchList(&sess.Recipient, sess.Queue, sess.Status)
 	sess.Subscriber = hub.NewSubscriber(sess.Watches)
 	cursors, helloAt := h.hello.Cursors, h.receivedAt
-	var onResumed func()
+	var onResumed func(time.Duration)
 	if len(cursors) > 0 {
-		onResumed = func() { s.cfg.Latency.Succeeded(slo.Resume, helloAt) }
+		onResumed = func(clientWait time.Duration) { s.cfg.Latency.Succeeded(slo.Resume, helloAt.Add(clientWait)) }
 	}
 	sess.Subscriber.Start(func(views []*state.View) {
 		if sess.Subscriber.IsIncomplete() && !h.hello.Partial { // a shard was lost during the sign-in

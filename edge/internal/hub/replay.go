@@ -140,6 +140,7 @@ func (s *Subscriber) startReplay() {
 
 func (s *Subscriber) startReplayLocked() {
 	for s.welcomed && s.replays < min(maxParallelReplays, len(s.replayQueue)) {
+		s.resume.endClientWait()
 		s.replays++
 		go s.replay()
 	}
@@ -150,16 +151,11 @@ func (s *Subscriber) replay() {
 	h := s.hub
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	waitsForClient := false
 	defer func() {
 		s.replays--
-		s.checkResumedLocked(waitsForClient)
+		s.checkResumedLocked()
 	}()
-	for s.Context.Err() == nil {
-		waitsForClient = !s.queue.HasSpaceForReplay()
-		if waitsForClient {
-			return
-		}
+	for s.Context.Err() == nil && s.queue.HasSpaceForReplay() {
 		id, p := s.nextReplayLocked()
 		if p == nil {
 			return
@@ -209,14 +205,6 @@ func (s *Subscriber) replayFailedLocked(id event.Conv, p *replayPosition, err er
 	}
 	s.Log.Info("cannot replay missed events", "conversation", id, "err", err)
 	p.retryAt = time.Now().Add(readRetryDelay)
-}
-
-// checkResumedLocked calls onResumed once the client was sent everything it had missed, or as much as it can take.
-func (s *Subscriber) checkResumedLocked(waitsForClient bool) {
-	if s.onResumed != nil && s.replays == 0 && (len(s.replayQueue) == 0 || waitsForClient) {
-		s.onResumed()
-		s.onResumed = nil
-	}
 }
 
 // nextReplayLocked returns the next conversation to read. For conversations with too many missing events it sends a

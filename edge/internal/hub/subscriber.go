@@ -28,7 +28,7 @@ type Subscriber struct {
 	isPartial     bool                // see Greeting
 	hasOutage     bool                // the latest outage frame has named conversations
 	welcomed      bool
-	onResumed     func() // see Greeting; nil once it was called
+	resume        resume
 	interruption  interruption
 	positions     map[event.Conv]*replayPosition
 	replayQueue   []event.Conv // conversations with missing events, in the order in which to read them
@@ -122,9 +122,9 @@ type Greeting struct {
 	Rank map[event.Conv]int
 	// NotFound returns the error for a cursor in a conversation that the user is not in.
 	NotFound func(event.Conv) *wire.Error
-	// OnResumed is called once all events after the cursors are queued, or when the replay first waits only for the
-	// client. From then on, its duration depends on the client's network.
-	OnResumed func()
+	// OnResumed is called once all events after the cursors are queued. clientWait is the time in which only the
+	// client has held up the replay.
+	OnResumed func(clientWait time.Duration)
 }
 
 // Welcome sends the welcome, then the events after the client's cursors, and then live events. It returns false if the
@@ -159,12 +159,12 @@ func (s *Subscriber) Welcome(g Greeting) bool {
 		}
 	}
 	s.sortReplaysLocked(g.Rank)
-	s.welcomed, s.onResumed = true, g.OnResumed
+	s.welcomed, s.resume.onEnd = true, g.OnResumed
 	if s.hub.outageOver != nil {
 		s.queueOutageLocked()
 	}
 	s.startReplayLocked()
-	s.checkResumedLocked(false)
+	s.checkResumedLocked()
 	return true
 }
 

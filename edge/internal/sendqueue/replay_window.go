@@ -90,6 +90,13 @@ func (q *Queue) HasSpaceForReplay() bool {
 	return !q.window.isFull()
 }
 
+// WaitsOnlyForClient reports whether a replay has no space because of the client, and not because of the node's budget.
+func (q *Queue) WaitsOnlyForClient() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return !q.isOverShareLocked() && (q.window.isFull() || q.exceedsLimits(len(q.messages), q.bytes))
+}
+
 // ReservePage returns the size of the next page of a replay, in bytes, and keeps that much of the window free for
 // PushPage. The reservation ends when the client reaches a checkpoint, so that a slow or failed read holds up no other.
 func (q *Queue) ReservePage() int {

@@ -1,0 +1,30 @@
+package hub
+
+import "time"
+
+// resume measures the replay that follows a welcome. It is guarded by Hub.mu.
+type resume struct {
+	onEnd        func(clientWait time.Duration) // Greeting.OnResumed; nil once it was called
+	clientWait   time.Duration                  // how long only the client has held up the replay
+	waitingSince time.Time                      // zero unless it does so now
+}
+
+func (r *resume) endClientWait() {
+	if !r.waitingSince.IsZero() {
+		r.clientWait += time.Since(r.waitingSince)
+		r.waitingSince = time.Time{}
+	}
+}
+
+// checkResumedLocked ends the resume once all missed events are queued, or notes that it waits only for the client.
+func (s *Subscriber) checkResumedLocked() {
+	r := &s.resume
+	switch {
+	case r.onEnd == nil, s.replays > 0:
+	case len(s.replayQueue) == 0:
+		r.onEnd(r.clientWait)
+		r.onEnd = nil
+	case s.queue.WaitsOnlyForClient():
+		r.waitingSince = time.Now()
+	}
+}
