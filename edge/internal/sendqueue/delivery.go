@@ -9,8 +9,8 @@ import (
 // queued the event, and each queue records what it has written.
 //
 // A client's own network doesn't count: a session's part ends when the event begins to wait for the client. But a node
-// whose own network is congested waits for all of its clients. So if several users wait for an event, its delivery
-// lasts at least until the first write is complete.
+// that is short of bandwidth or CPU time seems to wait for all of its clients. So if several users wait for an event,
+// or writes to most users are slow, its delivery lasts at least until the first write is complete.
 
 // delivery measures the delivery of one event. Its times are durations since Message.QueuedAt.
 type delivery struct {
@@ -21,6 +21,7 @@ type delivery struct {
 	// These are set before a change of unwritten, and read by whoever takes that to 0.
 	firstWrite time.Duration
 	isShared   bool // several users wait for it
+	isNodeSlow bool // the first write was slow, like those to most users
 }
 
 // CountQueued records that an event from a row was queued for a number of sessions, some of which may have written it
@@ -35,16 +36,18 @@ func (m *Message) CountQueued(sessions int32, users int) {
 }
 
 // countWritten records that a session has written the message, and when it last waited for its client.
-func (m *Message) countWritten(wait clientWait) {
+func (m *Message) countWritten(wait clientWait, writes *recentWrites) {
 	if m.Deliveries == nil {
 		return
 	}
 	d, elapsed := &m.delivery, time.Since(m.QueuedAt)
+	hasWaited := wait.end.After(m.QueuedAt)
 	isFirst := d.isWritten.CompareAndSwap(false, true)
 	if isFirst {
 		d.firstWrite = elapsed
+		d.isNodeSlow = hasWaited && writes.areMostSlow(wait.end)
 	}
-	if wait.end.After(m.QueuedAt) {
+	if hasWaited {
 		elapsed = wait.start.Sub(m.QueuedAt)
 	}
 	for last := d.lastEnd.Load(); last < int64(elapsed); last = d.lastEnd.Load() {
@@ -61,7 +64,7 @@ func (m *Message) addUnwritten(sessions int32) {
 		return
 	}
 	took := time.Duration(d.lastEnd.Load())
-	if d.isShared {
+	if d.isShared || d.isNodeSlow {
 		took = max(took, d.firstWrite)
 	}
 	m.Deliveries.Delivered(m.Row, time.Since(m.QueuedAt)-took)
@@ -79,6 +82,7 @@ func (q *Queue) noteWaitLocked(now time.Time) {
 		q.wait.start = q.writeStarted
 	}
 	q.wait.end = now
+	q.latestWrite.record(now, true)
 }
 
 // ExcludeIfStalled counts the waiting messages as written, if the client has read nothing for StallTimeout.
@@ -92,9 +96,9 @@ func (q *Queue) ExcludeIfStalled(now time.Time) {
 	waiting := len(q.batch) + len(q.messages)
 	for i := q.excludedMessages; i < waiting; i++ {
 		if i < len(q.batch) {
-			q.batch[i].countWritten(q.wait)
+			q.batch[i].countWritten(q.wait, &q.group.writes)
 		} else {
-			q.messages[i-len(q.batch)].countWritten(q.wait)
+			q.messages[i-len(q.batch)].countWritten(q.wait, &q.group.writes)
 		}
 	}
 	q.excludedMessages = waiting

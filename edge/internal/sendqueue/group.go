@@ -37,6 +37,7 @@ type Group struct {
 	charged  atomic.Int64
 	pacers   [len(rests)]pacer // by pace
 	deferred deferred
+	writes   recentWrites
 }
 
 // charge is what a queue costs the budget, in bytes. It is guarded by Queue.mu.

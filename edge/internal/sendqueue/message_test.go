@@ -11,6 +11,6 @@ import (
 func BenchmarkCountWritten(b *testing.B) {
 	m := &Message{Event: &event.Event{Origin: "us-east.k3f9ab"}, Deliveries: &latency.DeliveryTimes{}}
 	for b.Loop() {
-		m.countWritten(clientWait{})
+		m.countWritten(clientWait{}, nil)
 	}
 }

@@ -57,6 +57,7 @@ type Queue struct {
 	client      Client
 	cancel      context.CancelFunc // ends the session after a write has failed
 	mergesMarks bool
+	latestWrite *latestWrite // in Group.writes
 
 	mu             sync.Mutex
 	messages       []*Message
@@ -93,7 +94,14 @@ var buffers = sync.Pool{New: func() any { return new(buffer) }}
 // NewQueue returns the queue of a session. It calls cancel when a write fails. mergesMarks means that the client
 // accepts frames with the read marks of several members.
 func (g *Group) NewQueue(to *Recipient, c Client, cancel context.CancelFunc, mergesMarks bool) *Queue {
-	return &Queue{group: g, to: to, client: c, cancel: cancel, mergesMarks: mergesMarks}
+	return &Queue{
+		group:       g,
+		to:          to,
+		client:      c,
+		cancel:      cancel,
+		mergesMarks: mergesMarks,
+		latestWrite: g.writes.slotOf(to.User),
+	}
 }
 
 // OnSpace sets the function that the writer calls once the queue is empty, if PushEvent or HasSpaceForReplay has found
@@ -286,8 +294,11 @@ func (q *Queue) takeBatchLocked() []*Message {
 // finishBatchLocked removes the batch and records that it is written. If that empties the queue, it queues what was
 // held back.
 func (q *Queue) finishBatchLocked() {
+	if len(q.batch) > 0 && q.wait.start.IsZero() {
+		q.latestWrite.record(q.writeStarted, false)
+	}
 	for _, m := range q.batch[min(q.excludedMessages, len(q.batch)):] {
-		m.countWritten(q.wait)
+		m.countWritten(q.wait, &q.group.writes)
 	}
 	q.excludedMessages = max(0, q.excludedMessages-len(q.batch))
 	q.chargeLocked(-q.charge.batch)

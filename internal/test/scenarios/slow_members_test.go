@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // slowReader is a client's connection that receives at a limited rate. The network's buffers fill up in front of it.
@@ -76,6 +77,37 @@ func TestSLOReportCountsSlowMembersOnlyIfAllAreSlow(t *testing.T) {
 				} else {
 					require.Zero(t, s.Late)
 				}
+			})
+		})
+	}
+}
+
+func TestSLOReportCountsSingleRecipientsOnlyIfMostAreSlow(t *testing.T) {
+	const messages, slow, fast = 100, 64, 1_000_000
+	for name, c := range map[string]struct {
+		kbits  map[string]int
+		isLate bool
+	}{
+		"half are slow": {kbits: map[string]int{"ann": slow, "amy": slow, "abe": fast, "ada": fast}},
+		"most are slow": {kbits: map[string]int{"ann": slow, "amy": slow, "abe": fast}, isLate: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, worldtest.Config{Configure: withoutSendLimit}, func(t *testing.T, w *world) {
+				ben := w.bb.nodes.SignIn("ben")
+				w.WaitLinked()
+				var rooms []event.Conv
+				for user, kbits := range c.kbits {
+					rooms = append(rooms, ben.CreateRoom(user, w.connectSlowly(w.aa, user, kbits, client.Config{})))
+				}
+				for range messages {
+					for _, room := range rooms {
+						ben.Say(room, strings.Repeat("x", 8000))
+					}
+					time.Sleep(20 * time.Millisecond) // virtual time
+				}
+				time.Sleep(2 * time.Minute) // virtual time, in which the regions store their measurements
+				s := w.waitForRelays(uint64(messages * len(rooms))).Summary
+				require.Equal(t, c.isLate, s.Late > 0, "%d of %d are late", s.Late, s.Messages)
 			})
 		})
 	}
