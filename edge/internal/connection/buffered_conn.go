@@ -29,7 +29,7 @@ type bufferedConn struct {
 	chunkTimeout time.Duration
 	metrics      *Metrics
 	isWriting    atomic.Bool  // a write is in progress
-	written      atomic.Int64 // bytes since the latest heartbeat
+	written      atomic.Int64 // bytes since the connection began
 	writeTurn    sync.Mutex   // serializes writes; taken before mu
 
 	hasSmallRecords bool // set before the first message

@@ -3,6 +3,7 @@ package connection
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/gorilla/websocket"
@@ -45,14 +46,24 @@ func (c *checkpoints) reach(n uint64) {
 // Checkpoint implements Conn with a ping that has the checkpoint's number, which the client's pong repeats.
 func (s *Socket) Checkpoint(onReached func()) error {
 	const final = 0x80
-	number := strconv.FormatUint(s.checkpoints.add(onReached), 10)
+	written := s.conn.written.Load()
+	confirm := func() {
+		s.confirmed.Store(written)
+		onReached()
+	}
+	number := strconv.FormatUint(s.checkpoints.add(confirm), 10)
 	return s.writeFrames(append([]byte{final | websocket.PingMessage, byte(len(number))}, number...))
 }
 
-// handlePong handles the answer to a checkpoint or, without a payload, to a heartbeat.
+// handlePong handles the answer to a checkpoint or to a heartbeat.
 func (s *Socket) handlePong(payload string) error {
-	if payload != "" {
-		number, _ := strconv.ParseUint(payload, 10, 64) // a client may send pongs of its own, which match no checkpoint
+	digits, isHeartbeat := strings.CutPrefix(payload, offsetPrefix)
+	number, err := strconv.ParseUint(digits, 10, 63)
+	switch {
+	case err != nil: // a client may send pongs of its own
+	case isHeartbeat:
+		s.confirmed.Store(int64(number))
+	default:
 		s.checkpoints.reach(number)
 	}
 	return nil

@@ -39,6 +39,7 @@ type Socket struct {
 	limit          int64         // maximum size of a message, in bytes
 	now            func() time.Time
 	lastReceivedAt clock.AtomicTime // when the client last sent anything
+	confirmed      atomic.Int64     // the bytes of conn.written before the latest ping that the client has answered
 	pong           pongWait
 	once           sync.Once
 	done           chan struct{} // closed with the connection
