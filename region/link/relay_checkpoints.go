@@ -1,6 +1,10 @@
 package link
 
-import "github.com/parley-chat/parley/region/link/linkpb"
+import (
+	"sync"
+
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
 
 // A checkpoint tells a home region how much a roaming client has received. The home sends a number between two frames,
 // and the entry point returns it once the client has the earlier frames.
@@ -24,9 +28,43 @@ func (rc *RoamingClient) SendCheckpoint(number uint64) error {
 // OnCheckpoint sets the function with which Receive passes a checkpoint on to the client's connection. It must precede
 // Receive.
 func (r *Relay) OnCheckpoint(pass func(onReached func()) error) {
+	returner := &checkpointReturner{relay: r}
 	r.onCheckpoint = func(number uint64) {
-		// These fail only with the client's connection or with the stream, as the next read does.
-		_ = pass(func() { _ = r.send(&linkpb.RelayedFrames{Checkpoint: number}) })
+		_ = pass(func() { returner.reach(number) }) // fails only with the client's connection, as the next read does
+	}
+}
+
+// checkpointReturner returns checkpoints on a goroutine of its own. Receive must not wait for a send, because a home
+// with a full queue reads nothing until its frames are received.
+type checkpointReturner struct {
+	relay *Relay
+
+	mu            sync.Mutex
+	reached, sent uint64 // run is running while they differ
+}
+
+// reach has a checkpoint returned, unless a later one replaces it first. It does not block.
+func (c *checkpointReturner) reach(number uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if number <= c.reached {
+		return
+	}
+	if c.sent == c.reached {
+		go c.run()
+	}
+	c.reached = number
+}
+
+func (c *checkpointReturner) run() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for c.sent < c.reached {
+		number := c.reached
+		c.mu.Unlock()
+		_ = c.relay.send(&linkpb.RelayedFrames{Checkpoint: number}) // fails only with the stream, as Receive does
+		c.mu.Lock()
+		c.sent = number
 	}
 }
 
