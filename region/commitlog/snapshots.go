@@ -36,7 +36,8 @@ const (
 // entries after the mark from the log, so that its Raft sees every change of the voters; its state skips entries that
 // it has applied. So the log must not be truncated further while a copy is sent. On a narrow link, the receiver
 // also needs time for the entries that were written meanwhile, or it would get one copy after another. So the log is
-// kept for as long again as a slow copy took.
+// kept for as long again as a slow copy took. That happens only once between two truncations, because the copy may
+// have failed, and may keep failing.
 //
 // A received snapshot becomes valid when it has replaced the state. Until then the previous mark is valid, and Raft
 // has not changed the log that belongs to it.
@@ -49,7 +50,7 @@ type snapshots struct {
 	mark      *flushMark         // nil before the first one
 	received  *raft.SnapshotMeta // metadata of receivedFile, or nil
 	sending   int                // number of copies being sent
-	keepUntil time.Time          // until when the receivers of finished copies need the log
+	keepUntil time.Time          // until when the receiver of a copy needs the log; zero after a truncation
 	sent      int                // number of copies made, for their names
 }
 
@@ -206,8 +207,8 @@ func (s *snapshots) copySent(took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sending--
-	if until := time.Now().Add(took); took >= slowCopy && until.After(s.keepUntil) {
-		s.keepUntil = until
+	if took >= slowCopy && s.keepUntil.IsZero() {
+		s.keepUntil = time.Now().Add(took)
 	}
 }
 
@@ -416,5 +417,6 @@ func (s *snapshots) flushAndMark(meta raft.SnapshotMeta) error {
 	if s.isSendingLocked() {
 		return errors.New("a snapshot is being sent: Raft log compaction is postponed")
 	}
+	s.keepUntil = time.Time{}
 	return s.writeMarkLocked(&flushMark{Meta: meta, Applied: now.GetApplied()})
 }

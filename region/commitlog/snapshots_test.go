@@ -400,14 +400,21 @@ func TestLogIsKeptForTheReceiverOfSlowCopy(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, s.flushAndMark(raft.SnapshotMeta{Index: 1}))
 
-		_, sent, err := s.Open("")
-		require.NoError(t, err)
-		time.Sleep(time.Minute) // virtual time
-		_, err = io.Copy(io.Discard, sent)
-		require.NoError(t, errors.Join(err, sent.Close()))
+		sendSlowly := func() {
+			_, sent, err := s.Open("")
+			require.NoError(t, err)
+			time.Sleep(time.Minute) // virtual time
+			_, err = io.Copy(io.Discard, sent)
+			require.NoError(t, errors.Join(err, sent.Close()))
+		}
+		sendSlowly()
+		sendSlowly()
+		require.NoError(t, s.flushAndMark(raft.SnapshotMeta{Index: 2}), "the receiver keeps failing")
+
+		sendSlowly()
 		time.Sleep(time.Minute - time.Second) // virtual time
-		require.ErrorContains(t, s.flushAndMark(raft.SnapshotMeta{Index: 2}), "postponed")
+		require.ErrorContains(t, s.flushAndMark(raft.SnapshotMeta{Index: 3}), "postponed")
 		time.Sleep(time.Second) // virtual time
-		require.NoError(t, s.flushAndMark(raft.SnapshotMeta{Index: 2}))
+		require.NoError(t, s.flushAndMark(raft.SnapshotMeta{Index: 3}))
 	})
 }
