@@ -59,7 +59,7 @@ func newRaftPair(t *testing.T, link *wan.WAN, speed wan.Bandwidth) *raftPair {
 }
 
 // openWindow returns a window that holds nothing back, as on a link that queues each connection separately.
-func openWindow(string) *sendWindow { return newSendWindow(time.Second, func() {}) }
+func openWindow(string) *sendWindow { return newSendWindow(time.Second, func() bool { return true }) }
 
 func (p *raftPair) sendEntry(size int) error {
 	request := &raft.AppendEntriesRequest{Entries: []*raft.Log{{Data: make([]byte, size)}}}

@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 )
@@ -15,7 +18,7 @@ import (
 // Data is sent in rounds. A ping follows each round through the same queue, and so shows when the round has arrived.
 // At most two rounds are in flight, and their size adapts so that each arrives within the target.
 type sendWindow struct {
-	ping   func() // waits for a round trip, for a limited time
+	ping   func() bool // waits for a round trip, for a limited time; false if it was not connected
 	target time.Duration
 
 	turn       chan struct{} // has an element while a sender uses the fields below; the others wait in order
@@ -27,7 +30,7 @@ type sendWindow struct {
 // The limits of a round.
 const minRoundBytes, maxRoundBytes = raftPieceBytes, 16 << 20
 
-func newSendWindow(target time.Duration, ping func()) *sendWindow {
+func newSendWindow(target time.Duration, ping func() bool) *sendWindow {
 	w := &sendWindow{
 		ping:     ping,
 		target:   target,
@@ -55,7 +58,10 @@ func (w *sendWindow) reserve(bytes int) {
 
 // measure waits until a round has arrived, and sends the size that would have met the target, up to twice its own.
 func (w *sendWindow) measure(began time.Time, size int, result chan<- int) {
-	w.ping()
+	if !w.ping() {
+		result <- size
+		return
+	}
 	growth := float64(w.target) / float64(max(time.Since(began), w.target/2))
 	result <- min(max(int(growth*float64(size)), minRoundBytes), maxRoundBytes)
 }
@@ -65,18 +71,26 @@ func (c *Cluster) windowTo(node string) *sendWindow {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.windows[node] == nil {
-		c.windows[node] = newSendWindow(c.cfg.Log.Lease()/4, func() { c.ping(node) })
+		c.windows[node] = newSendWindow(c.cfg.Log.Lease()/4, func() bool { return c.ping(node) })
 	}
 	return c.windows[node]
 }
 
-// ping waits for any response from a node, for a lease at most.
-func (c *Cluster) ping(node string) {
-	client, err := c.client(node)
+// ping waits for any response from a node, for a lease at most, and reports whether that wait was the link's.
+//
+// Raft has reached the node, so ping ends gRPC's backoff. It does wait for the handshake: a voter that has just
+// returned has the largest backlog, which would fill the queue meanwhile.
+func (c *Cluster) ping(node string) bool {
+	conn, err := c.connect(node)
 	if err != nil {
-		return
+		return false
+	}
+	state := conn.GetState()
+	if state == connectivity.TransientFailure {
+		conn.ResetConnectBackoff()
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.cfg.Log.Lease())
 	defer cancel()
-	_, _ = client.Time(ctx, &clusterpb.TimeRequest{}, grpc.WaitForReady(true)) // only the wait matters
+	_, err = conn.client.Time(ctx, &clusterpb.TimeRequest{}, grpc.WaitForReady(true))
+	return state == connectivity.Ready && status.Code(err) != codes.Unavailable
 }

@@ -7,6 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/transport/transporttest"
 	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
@@ -19,7 +22,10 @@ func TestSendWindowFillsTheLinkButNotItsQueue(t *testing.T) {
 				began := time.Now()
 				var busyUntil atomic.Int64 // since began
 				queued := func() time.Duration { return max(0, time.Duration(busyUntil.Load())-time.Since(began)) }
-				w := newSendWindow(target, func() { time.Sleep(queued() + roundTrip) }) // virtual time
+				w := newSendWindow(target, func() bool {
+					time.Sleep(queued() + roundTrip) // virtual time
+					return true
+				})
 				sent := 0
 				for ; time.Since(began) < duration; sent += raftPieceBytes {
 					w.reserve(raftPieceBytes)
@@ -31,4 +37,24 @@ func TestSendWindowFillsTheLinkButNotItsQueue(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestSendWindowDoesNotWaitOutBackoff(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		c := shardAmongVoters(t, gossip.Node{Name: "b", Voter: true, Peer: "b:1"}).cluster
+		c.cfg.Network, c.windows = transporttest.NewMemory(), make(map[string]*sendWindow)
+		require.False(t, c.ping("b"))
+		time.Sleep(time.Minute) // virtual time
+		port, err := c.cfg.Network.Listen(t.Context(), "b:1")
+		require.NoError(t, err)
+		server := rpc.NewServer()
+		go func() { _ = server.Serve(port) }() // until it is stopped
+		defer server.Stop()
+
+		began := time.Now()
+		for range 100 {
+			c.windowTo("b").reserve(raftPieceBytes)
+		}
+		require.Zero(t, time.Since(began))
+	})
 }
