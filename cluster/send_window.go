@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -16,7 +17,8 @@ import (
 // front of a narrow link. Heartbeats then wait there for longer than a leader's lease, even those to other voters.
 //
 // Data is sent in rounds. A ping follows each round through the same queue, and so shows when the round has arrived.
-// At most two rounds are in flight, and their size adapts so that each arrives within the target.
+// At most two rounds are in flight, and their size adapts so that each arrives within the target, or within one and a
+// half round trips on a long link.
 type sendWindow struct {
 	ping   func() bool // waits for a round trip, for a limited time; false if it was not connected
 	target time.Duration
@@ -25,6 +27,9 @@ type sendWindow struct {
 	began      time.Time     // the current round
 	sent, size int           // its bytes so far, and in all
 	nextSize   chan int      // has the size of the next round once the previous one has arrived
+
+	mu        sync.Mutex
+	roundTrip time.Duration // of the fastest ping
 }
 
 // The limits of a round.
@@ -32,12 +37,13 @@ const minRoundBytes, maxRoundBytes = raftPieceBytes, 16 << 20
 
 func newSendWindow(target time.Duration, ping func() bool) *sendWindow {
 	w := &sendWindow{
-		ping:     ping,
-		target:   target,
-		turn:     make(chan struct{}, 1),
-		began:    time.Now(),
-		size:     minRoundBytes,
-		nextSize: make(chan int, 1),
+		ping:      ping,
+		target:    target,
+		turn:      make(chan struct{}, 1),
+		began:     time.Now(),
+		size:      minRoundBytes,
+		nextSize:  make(chan int, 1),
+		roundTrip: 2 * target, // at most, or pings that all time out would pass for distance
 	}
 	w.nextSize <- minRoundBytes
 	return w
@@ -57,12 +63,21 @@ func (w *sendWindow) reserve(bytes int) {
 }
 
 // measure waits until a round has arrived, and sends the size that would have met the target, up to twice its own.
+// Only a slow ping shrinks it, because the sender may have been idle during the round. Only a quick round grows it,
+// because a trickle doesn't show what the link can carry.
 func (w *sendWindow) measure(began time.Time, size int, result chan<- int) {
+	pingedAt := time.Now()
 	if !w.ping() {
 		result <- size
 		return
 	}
-	growth := float64(w.target) / float64(max(time.Since(began), w.target/2))
+	pingTook := time.Since(pingedAt)
+	w.mu.Lock()
+	w.roundTrip = min(w.roundTrip, pingTook)
+	target := max(w.target, w.roundTrip*3/2) // not the sum: even the fastest ping has queued behind a round
+	w.mu.Unlock()
+	took := max(pingTook, min(time.Since(began), target))
+	growth := float64(target) / float64(max(took, target/2))
 	result <- min(max(int(growth*float64(size)), minRoundBytes), maxRoundBytes)
 }
 

@@ -58,3 +58,22 @@ func TestSendWindowDoesNotWaitOutBackoff(t *testing.T) {
 		require.Zero(t, time.Since(began))
 	})
 }
+
+func TestSendWindowOpensOnHealthyLinkAndStaysOpenUnderLightLoad(t *testing.T) {
+	for _, roundTrip := range []time.Duration{time.Millisecond, 200 * time.Millisecond} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			defer time.Sleep(time.Second) // virtual time, for the last ping
+			w := newSendWindow(150*time.Millisecond, func() bool {
+				time.Sleep(roundTrip) // virtual time
+				return true
+			})
+			for _, pause := range []time.Duration{0, time.Second} {
+				for range 8 * maxRoundBytes / raftPieceBytes {
+					w.reserve(raftPieceBytes)
+					time.Sleep(pause) // virtual time
+				}
+				require.Equal(t, maxRoundBytes, w.size, "round trip %v, pause %v", roundTrip, pause)
+			}
+		})
+	}
+}
