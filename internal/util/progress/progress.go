@@ -1,6 +1,9 @@
 package progress
 
-import "context"
+import (
+	"context"
+	"sync"
+)
 
 type observerKey struct{}
 
@@ -8,6 +11,8 @@ type observerKey struct{}
 type observer struct {
 	notify func()
 	outer  *observer
+	// uploads has how far the body of each HTTP request has come, until it succeeds: an *atomic.Int64 by URL.
+	uploads sync.Map
 }
 
 func observerOf(ctx context.Context) *observer {

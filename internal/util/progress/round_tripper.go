@@ -1,14 +1,17 @@
 package progress
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"net/http"
+	"sync/atomic"
 	"time"
 )
 
-// RoundTripper reports the progress of HTTP requests to their contexts, and ends those that stall.
+// RoundTripper reports the progress of HTTP requests to their contexts, and ends those that stall. The retry of an
+// upload makes progress only once it gets further than the earlier attempts, or succeeds.
 type RoundTripper struct {
 	Base http.RoundTripper
 	// Timeout is how long a request may wait for the server. Waits for the caller, who supplies the request's body and
@@ -19,9 +22,13 @@ type RoundTripper struct {
 // RoundTrip implements http.RoundTripper.
 func (t RoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx, timer := WithTimer(r.Context(), t.Timeout)
+	caller := cmp.Or(observerOf(r.Context()), observerOf(ctx))
 	r = r.WithContext(ctx)
-	if r.Body != nil && r.Body != http.NoBody {
-		r.Body = &requestBody{ReadCloser: r.Body, ctx: ctx, timer: timer}
+	isUpload := r.Body != nil && r.Body != http.NoBody
+	if isUpload {
+		stored, _ := caller.uploads.LoadOrStore(r.URL.String(), new(atomic.Int64))
+		furthest, _ := stored.(*atomic.Int64)
+		r.Body = &requestBody{ReadCloser: r.Body, ctx: ctx, timer: timer, furthest: furthest}
 	}
 	response, err := t.Base.RoundTrip(r)
 	if err != nil {
@@ -30,6 +37,10 @@ func (t RoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	timer.Pause()
 	isWanted := response.StatusCode < http.StatusMultipleChoices
+	if isUpload && isWanted {
+		caller.uploads.Delete(r.URL.String())
+		Report(ctx)
+	}
 	response.Body = &responseBody{ReadCloser: response.Body, ctx: ctx, timer: timer, isWanted: isWanted}
 	return response, nil
 }
@@ -46,16 +57,23 @@ func (t *Timer) explain(err error) error {
 type requestBody struct {
 	io.ReadCloser
 
-	ctx   context.Context // of the request
-	timer *Timer
+	ctx      context.Context // of the request
+	timer    *Timer
+	offset   int64
+	furthest *atomic.Int64 // the highest offset of all attempts
 }
 
 // Read implements io.Reader.
 func (b *requestBody) Read(p []byte) (int, error) {
-	Report(b.ctx)
+	if b.offset > b.furthest.Load() {
+		b.furthest.Store(b.offset)
+		Report(b.ctx)
+	}
 	b.timer.Pause()
 	defer b.timer.Restart()
-	return b.ReadCloser.Read(p)
+	n, err := b.ReadCloser.Read(p)
+	b.offset += int64(n)
+	return n, err
 }
 
 // responseBody runs the timer only during reads.
