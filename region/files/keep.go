@@ -23,9 +23,9 @@ import (
 const (
 	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
 	versionHandover = 4
-	// minKeepRate is the slowest transfer for which a region waits for a keeper, in bytes per second. Many
-	// transfers may share a narrow link.
-	minKeepRate = 1 << 10
+	// keepTimeout is how long to wait for a keeper that fetches a file, so that a slow one doesn't hold up the others.
+	// The fetch continues (see share), and the file stays unsettled until a later attempt finds it.
+	keepTimeout = time.Minute
 )
 
 // homes is a user's home region and their next home, which is their standby unless they are moving. The zero value
@@ -129,7 +129,7 @@ func (f *Files) removeEverywhere(ctx context.Context, x *findings) (isDone bool,
 
 // askToKeep asks a keeper to fetch a file. It fails unless that region confirms that it keeps the file.
 func (f *Files) askToKeep(ctx context.Context, name string, x *findings) error {
-	ctx, cancel := context.WithTimeout(ctx, x.keepTimeout())
+	ctx, cancel := context.WithTimeout(ctx, keepTimeout)
 	defer cancel()
 	isKeeper, err := f.askToSettle(ctx, name, x.id)
 	if err == nil && !isKeeper {
@@ -183,6 +183,8 @@ func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKee
 	case own.GetIsKept():
 		err = f.recordConvs(ctx, x)
 	case isKeeper:
+		ctx, cancel := context.WithTimeout(ctx, keepTimeout)
+		defer cancel()
 		_, err = f.share(ctx, fileDir+x.id, func(ctx context.Context) (event.File, error) {
 			return event.File{}, f.keep(ctx, x)
 		})
@@ -193,16 +195,6 @@ func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKee
 		return false, nil
 	}
 	return isKeeper && err == nil, err
-}
-
-// keepTimeout returns how long to wait for a keeper that fetches the file. Only the keeper sees the progress, and it
-// responds when that stops.
-func (x *findings) keepTimeout() time.Duration {
-	size := int64(0)
-	for _, h := range x.holdings {
-		size = max(size, h.GetFile().GetSize())
-	}
-	return 2*fileTimeout + time.Duration(size/minKeepRate)*time.Second
 }
 
 // keep stores a file among those that this region keeps, from its cached copy or from another region. The file counts

@@ -94,7 +94,11 @@ func TestStandbyKeepsFileOverNarrowLink(t *testing.T) {
 		room, content := ann.CreateRoom("tea"), contentTaking(longTransfer())
 		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", fileLink))
 		id := shareFile(t, ann, room, content)
-		time.Sleep(longTransfer()) // virtual time
+		time.Sleep(30 * time.Second) // virtual time
+		later := shareFile(t, ann, room, []byte("small"))
+		time.Sleep(3 * time.Minute) // virtual time
+		require.FileExists(t, filepath.Join(w.Region("bb").Dir(), "files", "files", later+".json"))
+		time.Sleep(longTransfer() - 3*time.Minute) // virtual time
 		w.WaitUntil("the standby keeps the file", func(context.Context) error {
 			_, err := os.Stat(filepath.Join(w.Region("bb").Dir(), "files", "files", id+".json"))
 			return err
