@@ -195,7 +195,7 @@ func (c *Cluster) askIfLeading(ctx context.Context, node string, shardNum int, l
 		leaders <- ""
 	}
 	for err != nil && retry.Sleep(ctx, askAgainAfter) {
-		_, err = r.LastRow(ctx)
+		_, err = r.LastRow(progress.Unobserved(ctx)) // or polls on a congested connection would prolong the search
 	}
 	if err == nil {
 		leaders <- node

@@ -20,6 +20,8 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -200,6 +202,30 @@ func TestSearchFindsANewLeaderWhileTheFormerOneHangs(t *testing.T) {
 	name, err := s.cluster.findLeader(t.Context(), 0)
 	require.NoError(t, err)
 	require.Equal(t, "c", name)
+}
+
+// congestedFollower is the client of a voter that doesn't lead, on a connection where each call has to queue.
+type congestedFollower struct{ clusterpb.NodeClient }
+
+func (congestedFollower) Ask(
+	ctx context.Context, _ *querypb.AskRequest, _ ...grpc.CallOption,
+) (*querypb.AskReply, error) {
+	progress.Report(ctx)
+	return nil, status.Error(codes.FailedPrecondition, "")
+}
+
+func TestPollsDoNotProlongLeaderSearch(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		c := &Cluster{
+			conns: map[string]*conn{"b b:1": {client: congestedFollower{}}},
+			cfg:   Config{Members: gossip.NewFixed(gossip.Node{Name: "b", Voter: true, Peer: "b:1"})},
+		}
+		ctx, cancel := progress.WithTimeout(t.Context(), time.Second)
+		defer time.AfterFunc(time.Minute, cancel).Stop()
+		began := time.Now()
+		c.askIfLeading(ctx, "b", 0, make(chan string, 2))
+		require.Equal(t, time.Second, time.Since(began))
+	})
 }
 
 // Requests follow a leader that has restarted at another address.

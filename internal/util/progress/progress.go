@@ -25,6 +25,11 @@ func WithObserver(ctx context.Context, notify func()) context.Context {
 	return context.WithValue(ctx, observerKey{}, &observer{notify: notify, outer: observerOf(ctx)})
 }
 
+// Unobserved returns a context that ends with ctx, but whose progress doesn't count for it.
+func Unobserved(ctx context.Context) context.Context {
+	return context.WithValue(ctx, observerKey{}, nil)
+}
+
 // IsObserved reports whether Report has any effect on ctx.
 func IsObserved(ctx context.Context) bool { return observerOf(ctx) != nil }
 
