@@ -12,18 +12,30 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// resumeTimeout is how long an interrupted download tries to continue.
-const resumeTimeout = 30 * time.Second
+const (
+	// beginTimeout is for how long a download that hasn't begun is requested again.
+	beginTimeout = time.Hour
+	// resumeTimeout is how long an interrupted download tries to continue.
+	resumeTimeout = 30 * time.Second
+)
 
 // Download returns the content of a file of a conversation. The caller closes it. If the connection breaks or stalls,
 // reading tries for 30 seconds to continue where it has stopped.
+//
+// The node may first have to fetch the file from another region. Download waits about an hour for that, unless ctx ends
+// or the node becomes unreachable.
 func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	d := &download{
 		ctx: ctx, cancel: cancel, client: c, web: newFileClient(&c.cfg, firstByteTimeout),
 		path: "/v1/conversations/" + conv.String() + "/files/" + id,
 	}
+	began := time.Now()
 	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil)
+	for errors.Is(err, errStalled) && time.Since(began) < beginTimeout { // the node's fetch outlives a request
+		d.web.CloseIdleConnections() // a new connection shows whether the node is still there
+		answer, err = c.askForFile(ctx, d.web, http.MethodGet, d.path, nil)
+	}
 	if err != nil {
 		cancel()
 		d.web.CloseIdleConnections()

@@ -60,7 +60,7 @@ func TestSlowDownloadContinuesAfterAStall(t *testing.T) {
 func TestDownloadThatNeverBeginsFails(t *testing.T) {
 	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
 		s.show(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
-		s.welcome(wire.Welcome{})
+		s.welcome(wire.Welcome{HeartbeatMS: (2 * beginTimeout).Milliseconds()})
 		_, err := c.Download(t.Context(), convA, "us-east.a")
 		require.ErrorIs(t, err, errStalled)
 	})

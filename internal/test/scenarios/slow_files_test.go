@@ -88,6 +88,23 @@ func TestDownloadWaitsForFileOnNarrowLink(t *testing.T) {
 	})
 }
 
+func TestGoClientWaitsForFileOnNarrowLink(t *testing.T) {
+	runFileWorld(t, nil, func(t *testing.T, w *worldtest.World) {
+		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
+		room, content := ann.CreateRoom("tea", ben), contentTaking(longTransfer())
+		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", fileLink))
+		id := shareFile(t, ann, room, content)
+		ben.WaitFor(room, id)
+		file, err := ben.Download(t.Context(), room, id)
+		require.NoError(t, err)
+		defer file.Close()
+		got, err := io.ReadAll(file)
+		require.NoError(t, err)
+		require.True(t, bytes.Equal(content, got))
+		require.Less(t, w.WAN.SentBytes("aa", "bb"), len(content)*6/5)
+	})
+}
+
 func TestStandbyKeepsFileOverNarrowLink(t *testing.T) {
 	runFileWorld(t, map[string]string{"aa": "bb"}, func(t *testing.T, w *worldtest.World) {
 		ann := w.Region("aa").SignIn("ann")
