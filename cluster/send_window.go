@@ -97,7 +97,8 @@ func (c *Cluster) windowTo(node string) *sendWindow {
 // returned has the largest backlog, which would fill the queue meanwhile.
 func (c *Cluster) ping(node string) bool {
 	conn, err := c.connect(node)
-	if err != nil {
+	if err != nil { // the node has left, but what Raft still writes to it would fill the queue
+		<-time.After(c.cfg.Log.Lease() / 4)
 		return false
 	}
 	state := conn.GetState()
