@@ -140,6 +140,8 @@ step('a user signs in, and sends and receives messages', async () => {
   await online();
   const { id } = await api(bob, 'conversations', { name: 'Plans', members: ['alice'], public: true });
   await api(bob, `conversations/${id}/messages`, { text: 'Lunch at noon?' });
+  // The message changes the sidebar, which must not happen during the click.
+  await eventually(async () => assert.match(await page.evaluate(() => document.body.innerText), /1 new message/));
   await click('.conv-title', 'Plans');
   await message('Lunch at noon?');
   await send('Gladly');
