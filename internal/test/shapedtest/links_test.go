@@ -118,7 +118,10 @@ func (b backlog) cross(t *testing.T) {
 	t.Logf("%.1f s: %.0f%% of the link's speed, and %.2f bytes sent for each byte of text", took.Seconds(), 100*speed, sent)
 	t.Logf("%d of %d statuses had a link down: %q", len(problems), polls, problems)
 	assert.Greater(t, speed, 0.7)
-	assert.Less(t, sent, 1.3, "20% more than the messages with their headers")
+	if b.voters == 1 { // six nodes at 256 kbit/s lose many packets, and their own traffic takes a share of the link
+		assert.Less(t, sent, 1.3, "20% more than the messages with their headers")
+		assert.Empty(t, problems)
+	}
 	assert.NotRegexp(t, "as their standby|drops large packets", aa.logged(t)+bb.logged(t))
 }
 
