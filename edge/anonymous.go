@@ -7,8 +7,8 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // anonymousBurst is for how long an address can save up Limits.RequestsPerAddress.
@@ -29,7 +29,7 @@ func (s *Server) AdmitAnonymous(ctx context.Context, r *http.Request, token stri
 		return s.anonymous.Take(r.Pattern+" "+sender, price, time.Now())
 	}
 	from, _ := netip.ParseAddrPort(r.RemoteAddr) // clients without an address have one allowance
-	wait := take(limits.AddressGroup(from.Addr()).String())
+	wait := take(transport.AddressGroup(from.Addr()).String())
 	if wait > 0 && token != "" {
 		if id, err := s.verifier.VerifyPerson(ctx, token); err == nil { // revocations are left to the route
 			wait = take(fmt.Sprintf("%q %q %d", id.User, id.TokenID, id.Issued.Unix()))

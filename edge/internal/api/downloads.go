@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/share"
 )
 
@@ -56,7 +56,7 @@ func newDownloads(f Files) *downloads {
 // timeout is how long the client may read nothing.
 func (a *downloads) begin(w http.ResponseWriter, r *http.Request, timeout time.Duration) *download {
 	from, _ := netip.ParseAddrPort(r.RemoteAddr) // clients without an address have one share
-	address := hex.EncodeToString(limits.AddressGroup(from.Addr()).Addr().AsSlice())
+	address := hex.EncodeToString(transport.AddressGroup(from.Addr()).Addr().AsSlice())
 	d := &download{ResponseWriter: w, all: a, address: address, timeout: timeout}
 	if shortage := a.places.TryAcquire(d.address); shortage != nil {
 		endStalled := func() { a.endStalled(d.address, errors.Is(shortage, share.ErrPoolFull)) }

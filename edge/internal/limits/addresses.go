@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -49,7 +50,7 @@ func (a *Addresses) Admit(r *http.Request, limit int) (release func(), err error
 }
 
 func (a *Addresses) admit(at channel, limit int) (release func(), err error) {
-	from := AddressGroup(at.remote.Addr())
+	from := transport.AddressGroup(at.remote.Addr())
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	conns := a.all[from]
@@ -74,16 +75,4 @@ func (a *Addresses) admit(at channel, limit int) (release func(), err error) {
 			delete(a.all, from)
 		}
 	}, nil
-}
-
-// AddressGroup returns the group of addresses that share a limit. For IPv6 that is a /64 network, because a customer
-// has at least 2^64 addresses.
-func AddressGroup(a netip.Addr) netip.Prefix {
-	a = a.Unmap().WithZone("")
-	bits := 32
-	if a.Is6() {
-		bits = 64
-	}
-	p, _ := a.Prefix(bits) // fails only for an invalid number of bits
-	return p
 }

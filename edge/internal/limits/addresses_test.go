@@ -2,7 +2,6 @@ package limits
 
 import (
 	"net/http"
-	"net/netip"
 	"testing"
 	"time"
 
@@ -28,13 +27,4 @@ func TestStreamsCountLikeConnections(t *testing.T) {
 		release()
 		require.Empty(t, addresses.all)
 	})
-}
-
-func TestIPv6AddressesCountByNetwork(t *testing.T) {
-	t.Parallel()
-	for address, want := range map[string]string{
-		"192.0.2.7": "192.0.2.7/32", "::ffff:192.0.2.7": "192.0.2.7/32", "2001:db8:1:2:3::4": "2001:db8:1:2::/64", "fe80::1%eth0": "fe80::/64",
-	} {
-		require.Equal(t, want, AddressGroup(netip.MustParseAddr(address)).String())
-	}
 }

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/edge/auth"
-	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -60,4 +60,4 @@ func (c *call) address() netip.Addr {
 }
 
 // addressGroup names the addresses that share the client's limits.
-func (c *call) addressGroup() string { return limits.AddressGroup(c.address()).String() }
+func (c *call) addressGroup() string { return transport.AddressGroup(c.address()).String() }

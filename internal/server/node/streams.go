@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+
+	"github.com/parley-chat/parley/internal/transport"
 )
 
 // streamPlaces counts the HTTP/2 streams beside the first of their connection. The zero value is ready.
@@ -43,6 +45,5 @@ func (s *streamPlaces) release(source netip.Prefix) {
 // sourceOf returns the IPv4 address or the IPv6 /64 of a request's client, also behind one of edge.proxies.
 func sourceOf(r *http.Request) netip.Prefix {
 	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // clients without an IP address are one source
-	address := remote.Addr().Unmap()
-	return netip.PrefixFrom(address, min(address.BitLen(), 64)).Masked()
+	return transport.AddressGroup(remote.Addr())
 }
