@@ -5,5 +5,5 @@
 // files would all time out together on a slow network. Here, a deadline only ends a read or write that waits, and is
 // postponed while the connection's other bytes explain the wait.
 //
-// WebSockets keep their own HTTP/1.1 connections.
+// WebSockets keep their own HTTP/1.1 connections. A client may speak HTTP/1.1 even after it has negotiated HTTP/2.
 package h2

@@ -2,7 +2,6 @@ package h2
 
 import (
 	"context"
-	"crypto/tls"
 	"net"
 	"net/http"
 	"sync"
@@ -24,15 +23,12 @@ const (
 	readGap, writeGap = 10 * time.Second, time.Minute
 )
 
-// Offer makes a listener's TLS configuration offer HTTP/2, and returns it.
-func Offer(c *tls.Config) *tls.Config {
-	c.NextProtos = []string{"h2", "http/1.1", "http/1.0"} // a client that lists none of these is refused
-	return c
-}
-
-// Configure sets a server's limits for HTTP/2, and wraps its handler. The server needs a ReadTimeout and a
-// WriteTimeout.
+// Configure prepares the server of a Listener: it sets the limits for HTTP/2, and wraps the handler. The server needs a
+// ReadTimeout and a WriteTimeout.
 func Configure(s *http.Server) {
+	s.Protocols = new(http.Protocols)
+	s.Protocols.SetHTTP1(true)
+	s.Protocols.SetUnencryptedHTTP2(true) // for an undecidedConn
 	s.HTTP2 = &http.HTTP2Config{
 		MaxConcurrentStreams:          maxStreams,
 		MaxReadFrameSize:              frameBytes,
@@ -46,11 +42,15 @@ func Configure(s *http.Server) {
 	}
 	next := s.Handler
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		c := r.Context().Value(connectionKey{}).(*connection)
+		if socket, ok := c.socket.(*undecidedConn); ok {
+			socket.unused.Stop()
+			r.TLS = socket.state
+		}
 		if r.ProtoMajor != 2 {
 			next.ServeHTTP(w, r)
 			return
 		}
-		c := r.Context().Value(connectionKey{}).(*connection)
 		// Otherwise a small response would wait behind megabytes of a download.
 		c.prepare.Do(func() { transport.LimitUnsent(c.socket, 2*frameBytes) })
 		isExtra := c.streams.Add(1) > 1

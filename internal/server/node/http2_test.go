@@ -15,11 +15,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/h2"
 	"github.com/parley-chat/parley/internal/transport/certs"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -80,6 +82,16 @@ func TestNodeWithTLSServesHTTP2BesideWebSockets(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, len(content), size)
 
+	// Released Go clients pass that configuration to their dialer unchanged.
+	dialer := websocket.Dialer{TLSClientConfig: secure}
+	released, _, err := dialer.DialContext(ctx, "wss"+strings.TrimPrefix(n.ownURL(), "https")+"/v1/ws", nil)
+	require.NoError(t, err)
+	defer released.Close()
+	require.NoError(t, released.WriteJSON(map[string]any{"t": "hello", "id": 1, "token": token}))
+	_, welcome, err := released.ReadMessage()
+	require.NoError(t, err)
+	require.Contains(t, string(welcome), room.ID.String())
+
 	lines := bufio.NewScanner(stream.Body)
 	await := func(text string) {
 		for !strings.Contains(lines.Text(), text) {
@@ -104,9 +116,13 @@ func TestAddressesShareThePlacesThatConnectionsLeave(t *testing.T) {
 		r.RemoteAddr = r.Header.Get("From")
 		limited.ServeHTTP(w, r)
 	}), quiet.Logger)
-	s.Listener, s.EnableHTTP2 = countedListener{s.Listener, limiter}, true
-	s.StartTLS()
+	h2.Configure(s.Config)
+	s.Listener = countedListener{s.Listener, limiter}
+	s.Start()
 	t.Cleanup(s.Close)
+	transport := &http.Transport{Protocols: new(http.Protocols)}
+	transport.Protocols.SetUnencryptedHTTP2(true)
+	t.Cleanup(transport.CloseIdleConnections)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	request := func(from string, statuses ...int) {
@@ -115,7 +131,7 @@ func TestAddressesShareThePlacesThatConnectionsLeave(t *testing.T) {
 			require.NoError(t, err)
 			r.Header.Set("From", from)
 			handlers.Add(1)
-			response, err := s.Client().Do(r)
+			response, err := transport.RoundTrip(r)
 			require.NoError(t, err)
 			t.Cleanup(func() { _ = response.Body.Close() })
 			require.Equal(t, want, response.StatusCode, from)

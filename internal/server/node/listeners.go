@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"io"
 	"log/slog"
@@ -18,6 +17,9 @@ import (
 	"github.com/parley-chat/parley/internal/server/h2"
 	"github.com/parley-chat/parley/internal/transport"
 )
+
+// headerTimeout is how long a client may take for its TLS handshake, and for the headers of a request.
+const headerTimeout = 5 * time.Second
 
 // Listeners are the TCP listeners of a node.
 type Listeners struct {
@@ -70,7 +72,7 @@ func (n *Node) listen(ctx context.Context) error {
 		return err
 	}
 	if l.Edge = proxied; n.loaded.hasEdgeTLS() {
-		l.Edge = tls.NewListener(edge.BelowTLS(l.Edge), h2.Offer(n.loaded.edgeTLS()))
+		l.Edge = h2.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS(), headerTimeout)
 	}
 	return nil
 }
@@ -108,6 +110,9 @@ func (n *Node) startHTTP() {
 // serve serves a listener until close is called.
 func (h *httpServers) serve(l net.Listener, handler http.Handler, log *slog.Logger) *http.Server {
 	s := newHTTPServer(handler, log)
+	if _, offersHTTP2 := l.(*h2.Listener); offersHTTP2 {
+		h2.Configure(s)
+	}
 	edge.ExposeConns(s)
 	h.all = append(h.all, s)
 	h.serving.Go(func() {
@@ -138,17 +143,15 @@ func (h *httpServers) close() error {
 // newHTTPServer returns a server that waits for no client without a deadline, even where no handler runs. A handler
 // that needs more time for a body or a response sets its own.
 func newHTTPServer(h http.Handler, log *slog.Logger) *http.Server {
-	s := &http.Server{
+	return &http.Server{
 		Handler:           edge.CloseUnread(h),
-		ReadHeaderTimeout: 5 * time.Second,
+		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       10 * time.Second,
 		WriteTimeout:      30 * time.Second,
 		IdleTimeout:       time.Minute,
 		MaxHeaderBytes:    16 << 10,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
-	h2.Configure(s)
-	return s
 }
 
 // lateHandler serves requests before the node has started. Until then /livez succeeds and the node is not ready,
