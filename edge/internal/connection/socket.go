@@ -94,6 +94,7 @@ func (u *Upgrader) Upgrade(w http.ResponseWriter, r *http.Request, frameBytes in
 	if err != nil {
 		return nil, err
 	}
+	h.reader.Reset(h.source) // the library has pointed it at the connection, which doesn't record receipts
 	ws.SetReadLimit(int64(frameBytes))
 	h.conn.hasSmallRecords = takesPieces && h.source.isTLS
 	k := &Socket{

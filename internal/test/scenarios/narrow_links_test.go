@@ -273,6 +273,25 @@ func TestARelayedSessionLastsOnANarrowLink(t *testing.T) {
 	})
 }
 
+func TestARelayedSessionThatOnlyAnswersPingsStaysConnected(t *testing.T) {
+	runDistant(t, twoRegions, func(t *testing.T, w *world) {
+		var losses atomic.Int32
+		abe := w.Connect("abe", client.Config{
+			URLs:  w.bb.nodes.URLs(),
+			Token: client.StaticToken(w.Token("abe", "aa")),
+			Handlers: client.Handlers{State: func(s client.State) {
+				if s.Err != nil {
+					losses.Add(1)
+				}
+			}},
+		})
+		_, err := abe.Connected(w.ctx)
+		require.NoError(t, err)
+		time.Sleep(2 * time.Minute) // virtual time; four heartbeats
+		require.Zero(t, losses.Load())
+	})
+}
+
 func TestARelayedWelcomeCrossesANarrowLink(t *testing.T) {
 	runDistant(t, twoRegions, func(t *testing.T, w *world) {
 		w.fill(1, longText, w.openRooms(30, "ann")...)
