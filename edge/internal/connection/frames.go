@@ -51,8 +51,11 @@ var frameBuffers = sync.Pool{New: func() any { return new([]byte) }}
 // encode returns messages as WebSocket frames. The caller passes the result to releaseFrames.
 func (s *Socket) encode(batch []*sendqueue.Message) *[]byte {
 	frames, _ := frameBuffers.Get().(*[]byte)
+	written := s.conn.written.Load()
 	for _, m := range batch {
+		start := written + int64(len(*frames))
 		*frames = s.appendFrame(*frames, m)
+		*frames = s.appendPingIfDue(*frames, start, written+int64(len(*frames)))
 	}
 	return frames
 }

@@ -2,6 +2,7 @@ package connection
 
 import (
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -16,6 +17,14 @@ const slowByte = time.Second / 1500
 // offsetPrefix begins the payload of a heartbeat's ping. The number of bytes written before the ping follows.
 const offsetPrefix = "@"
 
+const (
+	// pingBytes is the distance between the pings in a burst of frames. A client that is reading thus keeps answering,
+	// and one that vanishes isn't given the time for the whole burst.
+	pingBytes = 64 << 10
+	// largeFrameBytes is the size from which a frame lengthens the wait for a pong, because no ping can interrupt it.
+	largeFrameBytes = 16 << 10
+)
+
 // pongWait estimates when a slow client can answer a ping. The ping waits behind the frames in the buffers of the
 // kernel and of proxies, where their progress is invisible. It belongs to the goroutine that calls Heartbeat.
 type pongWait struct {
@@ -23,6 +32,44 @@ type pongWait struct {
 	backlog time.Duration // how long the client may still need for what was written
 	after   time.Time     // Socket.lastReceivedAt when due was set
 	due     time.Time     // for the first ping since then
+}
+
+// largeFrames describes the large frames that a client may still be reading.
+type largeFrames struct {
+	maxBytes atomic.Int64 // of one of them
+	end      atomic.Int64 // bufferedConn.written after the last one
+}
+
+// appendPingIfDue appends a ping if the frame between two offsets of the connection crosses a multiple of pingBytes.
+func (s *Socket) appendPingIfDue(dst []byte, start, end int64) []byte {
+	if size := end - start; size > largeFrameBytes {
+		s.large.maxBytes.Store(max(size, s.largestUnconfirmedFrame()))
+		s.large.end.Store(end)
+	}
+	if start/pingBytes == end/pingBytes {
+		return dst
+	}
+	payload := pingPayload(end)
+	return append(appendHeader(dst, websocket.PingMessage, len(payload)), payload...)
+}
+
+// owesBurstPongs reports whether the client has yet to answer a ping from appendPingIfDue.
+func (s *Socket) owesBurstPongs() bool {
+	return s.confirmed.Load()/pingBytes < s.conn.written.Load()/pingBytes
+}
+
+// largestUnconfirmedFrame returns an upper bound for the size of the frames after the latest answered ping.
+func (s *Socket) largestUnconfirmedFrame() int64 {
+	if s.confirmed.Load() >= s.large.end.Load() {
+		return largeFrameBytes
+	}
+	return s.large.maxBytes.Load()
+}
+
+// bytesUntilPing returns how much the client may have to read before it reaches a ping that it hasn't answered.
+func (s *Socket) bytesUntilPing(written int64) int64 {
+	unconfirmed := max(written-s.confirmed.Load(), 0)
+	return min(unconfirmed, pingBytes+s.largestUnconfirmedFrame())
 }
 
 func (s *Socket) recordReceipt() { s.lastReceivedAt.Store(s.now()) }
@@ -36,9 +83,9 @@ func (s *Socket) Heartbeat(now time.Time, interval time.Duration) {
 	pong, receivedAt := &s.pong, s.lastReceivedAt.Load()
 	written := s.conn.written.Load()
 	added := time.Duration(written-pong.written) * slowByte
-	unconfirmed := time.Duration(written-min(s.confirmed.Load(), written)) * slowByte
+	untilPing := time.Duration(s.bytesUntilPing(written)) * slowByte
 	pong.written = written
-	pong.backlog = min(max(pong.backlog-interval, 0)+added, unconfirmed, s.conn.chunkTimeout)
+	pong.backlog = min(max(pong.backlog-interval, 0)+added, untilPing, s.conn.chunkTimeout)
 	switch {
 	case s.conn.isWriting.Load(): // the write has its own deadline, and the wait begins anew after it
 		pong.after, pong.due = time.Time{}, now.Add(2*interval)
@@ -54,6 +101,8 @@ func (s *Socket) Heartbeat(now time.Time, interval time.Duration) {
 
 // ping pings the client. Heartbeat detects a client that does not respond.
 func (s *Socket) ping() {
-	payload := strconv.AppendInt([]byte(offsetPrefix), s.conn.written.Load(), 10)
+	payload := pingPayload(s.conn.written.Load())
 	_ = s.ws.WriteControl(websocket.PingMessage, payload, time.Now().Add(sendqueue.CloseTimeout))
 }
+
+func pingPayload(offset int64) []byte { return strconv.AppendInt([]byte(offsetPrefix), offset, 10) }

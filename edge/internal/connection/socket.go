@@ -41,6 +41,7 @@ type Socket struct {
 	lastReceivedAt clock.AtomicTime // when the client last sent anything
 	confirmed      atomic.Int64     // the bytes of conn.written before the latest ping that the client has answered
 	pong           pongWait
+	large          largeFrames
 	once           sync.Once
 	done           chan struct{} // closed with the connection
 	workers        *workers.Pool
@@ -152,15 +153,21 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 
 // limitSendBuffer limits the kernel's buffer for what a client has not read yet.
 func limitSendBuffer(conn net.Conn) {
+	if socket := tcpSocketOf(conn); socket != nil {
+		_ = socket.SetWriteBuffer(sendBufferBytes) // fails only with the connection, as the next write does
+	}
+}
+
+// tcpSocketOf returns the TCP socket below a connection, or nil.
+func tcpSocketOf(conn net.Conn) *net.TCPConn {
 	for {
 		switch c := conn.(type) {
-		case interface{ SetWriteBuffer(bytes int) error }:
-			_ = c.SetWriteBuffer(sendBufferBytes) // fails only with the connection, as the next write does
-			return
+		case *net.TCPConn:
+			return c
 		case interface{ NetConn() net.Conn }: // a *tls.Conn, or a wrapper of the listener
 			conn = c.NetConn()
 		default:
-			return
+			return nil
 		}
 	}
 }
@@ -174,7 +181,11 @@ func (s *Socket) CloseWith(code int, reason string) {
 			frame := websocket.FormatCloseMessage(code, reason)
 			_ = s.ws.WriteControl(websocket.CloseMessage, frame, time.Now().Add(sendqueue.CloseTimeout))
 		}
-		_ = s.conn.Close()
+		if code != 0 && s.owesBurstPongs() {
+			closeGently(s.conn.Conn)
+		} else {
+			_ = s.conn.Close()
+		}
 		s.conn.metrics.OnClose(code)
 		close(s.done)
 		s.signal() // the poller does not report a socket that this side has closed
