@@ -16,14 +16,23 @@ func (r *resume) endClientWait() {
 	}
 }
 
+// end reports the resume, unless it was reported already. A client that leaves first has waited at least this long, and
+// leaving it out would hide a node that is too slow for its clients' patience.
+func (r *resume) end() {
+	if r.onEnd != nil {
+		r.endClientWait()
+		r.onEnd(r.clientWait)
+		r.onEnd = nil
+	}
+}
+
 // checkResumedLocked ends the resume once all missed events are queued, or notes that it waits only for the client.
 func (s *Subscriber) checkResumedLocked() {
 	r := &s.resume
 	switch {
 	case r.onEnd == nil, s.replays > 0:
 	case len(s.replayQueue) == 0:
-		r.onEnd(r.clientWait)
-		r.onEnd = nil
+		r.end()
 	case s.queue.WaitsOnlyForClient():
 		r.waitingSince = time.Now()
 	}

@@ -50,3 +50,15 @@ func TestResumeLeavesOutOnlyTheWaitForTheClient(t *testing.T) {
 		})
 	}
 }
+
+func TestResumeIsReportedOnceIfTheClientLeavesFirst(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		var waits []time.Duration
+		s := newTestSubscriber(t, newTestHub(), "ann", &recorder{}, false)
+		s.resume = resume{onEnd: func(wait time.Duration) { waits = append(waits, wait) }, waitingSince: time.Now()}
+		time.Sleep(3 * time.Second) // virtual time
+		s.Close()
+		s.Close()
+		require.Equal(t, []time.Duration{3 * time.Second}, waits)
+	})
+}

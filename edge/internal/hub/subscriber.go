@@ -92,6 +92,7 @@ func (s *Subscriber) Close() {
 	h := s.hub
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	s.resume.end()
 	u := h.users[s.User]
 	if u == nil {
 		return
@@ -122,8 +123,8 @@ type Greeting struct {
 	Rank map[event.Conv]int
 	// NotFound returns the error for a cursor in a conversation that the user is not in.
 	NotFound func(event.Conv) *wire.Error
-	// OnResumed is called once all events after the cursors are queued. clientWait is the time in which only the
-	// client has held up the replay.
+	// OnResumed is called once all events after the cursors are queued, or the session ends. clientWait is the time in
+	// which only the client has held up the replay.
 	OnResumed func(clientWait time.Duration)
 }
 
