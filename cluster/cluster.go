@@ -71,7 +71,8 @@ type Cluster struct {
 	port           *port
 	shards         []shard.Shard
 	serving        sync.WaitGroup
-	cancel         context.CancelFunc // ends the goroutines in managing
+	lifetime       context.Context    // ends when Close begins, and with it the goroutines in managing
+	cancel         context.CancelFunc // ends lifetime
 	managing       sync.WaitGroup
 	opened         chan struct{} // closed when shards is complete
 	superseded     chan struct{} // see Superseded
@@ -110,7 +111,6 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	c := &Cluster{
 		cfg:           cfg,
 		port:          newPort(cfg.Listener, access, cfg.Logger),
-		cancel:        func() {},
 		opened:        make(chan struct{}),
 		superseded:    make(chan struct{}),
 		moving:        make(chan struct{}, 1),
@@ -120,6 +120,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		bootstrapping: make(map[int]*shardBootstrap),
 		declinedUntil: make(map[int]time.Time),
 	}
+	c.lifetime, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	c.sharedVersion.Store(1)
 	if c.cfg.Log.Now == nil {
 		c.cfg.Log.Now = time.Now
@@ -169,10 +170,8 @@ func (c *Cluster) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	manageCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	c.cancel = cancel
-	c.managing.Go(func() { c.clocks.run(manageCtx) })
-	c.managing.Go(func() { c.autoFinalize(manageCtx) })
+	c.managing.Go(func() { c.clocks.run(c.lifetime) })
+	c.managing.Go(func() { c.autoFinalize(c.lifetime) })
 	// The voter manager starts before the wait for leaders, because a shard may have none until this node votes again.
 	if !c.cfg.Members.IsFixed() {
 		m := &voterManager{
@@ -181,9 +180,9 @@ func (c *Cluster) open(ctx context.Context) error {
 			leaderChecks:     make(map[int]int),
 			maxEntryVersions: make(map[string]uint32),
 		}
-		c.managing.Go(func() { m.run(manageCtx) })
-		c.managing.Go(func() { c.followTable(manageCtx) })
-		c.managing.Go(func() { c.control(manageCtx) })
+		c.managing.Go(func() { m.run(c.lifetime) })
+		c.managing.Go(func() { c.followTable(c.lifetime) })
+		c.managing.Go(func() { c.control(c.lifetime) })
 	}
 	if err := c.awaitShards(ctx); err != nil {
 		return err

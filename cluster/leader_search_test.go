@@ -109,7 +109,7 @@ func serve(t *testing.T, name string, v clusterpb.NodeServer) (n gossip.Node, en
 // shardAmongVoters returns shard 0 on node a, which is not a voter, with some voters.
 func shardAmongVoters(t *testing.T, voters ...gossip.Node) *routedShard {
 	t.Helper()
-	c := &Cluster{conns: make(map[string]*conn), cfg: Config{
+	c := &Cluster{lifetime: t.Context(), conns: make(map[string]*conn), cfg: Config{
 		Node: "a", Network: transport.TCP(), Logger: slog.New(slog.DiscardHandler),
 		Members: gossip.NewFixed(voters...),
 	}}

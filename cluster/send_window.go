@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // sendWindow limits how much the shards of this node have in flight to another voter. TCP alone fills the queue in
@@ -98,14 +99,14 @@ func (c *Cluster) windowTo(node string) *sendWindow {
 func (c *Cluster) ping(node string) bool {
 	conn, err := c.connect(node)
 	if err != nil { // the node has left, but what Raft still writes to it would fill the queue
-		<-time.After(c.cfg.Log.Lease() / 4)
+		retry.Sleep(c.lifetime, c.cfg.Log.Lease()/4)
 		return false
 	}
 	state := conn.GetState()
 	if state == connectivity.TransientFailure {
 		conn.ResetConnectBackoff()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), c.cfg.Log.Lease())
+	ctx, cancel := context.WithTimeout(c.lifetime, c.cfg.Log.Lease())
 	defer cancel()
 	_, err = conn.client.Time(ctx, &clusterpb.TimeRequest{}, grpc.WaitForReady(true))
 	return state == connectivity.Ready && status.Code(err) != codes.Unavailable

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -55,6 +56,21 @@ func TestSendWindowDoesNotWaitOutBackoff(t *testing.T) {
 		for range 100 {
 			c.windowTo("b").reserve(raftPieceBytes)
 		}
+		require.Zero(t, time.Since(began))
+	})
+}
+
+func TestSendWindowPacesAVoterThatHasLeftUntilTheNodeCloses(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		c := shardAmongVoters(t).cluster
+		c.lifetime, c.cancel = context.WithCancel(t.Context())
+		began := time.Now()
+		require.False(t, c.ping("b"))
+		require.Equal(t, c.cfg.Log.Lease()/4, time.Since(began))
+
+		began = time.Now()
+		c.cancel()
+		require.False(t, c.ping("b"))
 		require.Zero(t, time.Since(began))
 	})
 }
