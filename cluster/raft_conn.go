@@ -48,6 +48,7 @@ func (c *outgoingRaftConn) Write(data []byte) (written int, _ error) {
 		n, err := c.Conn.Write(piece)
 		written += n
 		if err != nil {
+			c.window.forget()
 			return written, err
 		}
 	}
@@ -57,7 +58,11 @@ func (c *outgoingRaftConn) Write(data []byte) (written int, _ error) {
 // Read implements net.Conn.
 func (c *outgoingRaftConn) Read(into []byte) (int, error) {
 	_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // fails only as the read does
-	return c.Conn.Read(into)
+	n, err := c.Conn.Read(into)
+	if err != nil {
+		c.window.forget()
+	}
+	return n, err
 }
 
 // incomingRaftConn is a connection on which a voter receives requests. It may be idle between them, but not within one:

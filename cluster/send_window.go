@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -29,6 +30,8 @@ type sendWindow struct {
 	sent, size int           // its bytes so far, and in all
 	nextSize   chan int      // has the size of the next round once the previous one has arrived
 
+	isStale atomic.Bool // see forget
+
 	mu        sync.Mutex
 	roundTrip time.Duration // of the fastest ping
 }
@@ -37,23 +40,32 @@ type sendWindow struct {
 const minRoundBytes, maxRoundBytes = raftPieceBytes, 16 << 20
 
 func newSendWindow(target time.Duration, ping func() bool) *sendWindow {
-	w := &sendWindow{
-		ping:      ping,
-		target:    target,
-		turn:      make(chan struct{}, 1),
-		began:     time.Now(),
-		size:      minRoundBytes,
-		nextSize:  make(chan int, 1),
-		roundTrip: 2 * target, // at most, or pings that all time out would pass for distance
-	}
-	w.nextSize <- minRoundBytes
+	w := &sendWindow{ping: ping, target: target, turn: make(chan struct{}, 1)}
+	w.start()
 	return w
 }
+
+// start begins with the smallest rounds, as for an unknown link.
+func (w *sendWindow) start() {
+	w.began, w.sent, w.size = time.Now(), 0, minRoundBytes
+	w.nextSize = make(chan int, 1)
+	w.nextSize <- minRoundBytes
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.roundTrip = 2 * w.target // at most, or pings that all time out would pass for distance
+}
+
+// forget discards what is known about the link, because a connection has failed. The voter may return over another
+// path, with a backlog. It does not block.
+func (w *sendWindow) forget() { w.isStale.Store(true) }
 
 // reserve waits until some more bytes may be sent.
 func (w *sendWindow) reserve(bytes int) {
 	w.turn <- struct{}{}
 	defer func() { <-w.turn }()
+	if w.isStale.Swap(false) {
+		w.start()
+	}
 	if w.sent >= w.size {
 		measured := make(chan int, 1)
 		go w.measure(w.began, w.size, measured)

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"net"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -90,6 +91,23 @@ func TestSendWindowOpensOnHealthyLinkAndStaysOpenUnderLightLoad(t *testing.T) {
 				}
 				require.Equal(t, maxRoundBytes, w.size, "round trip %v, pause %v", roundTrip, pause)
 			}
+		})
+	}
+}
+
+func TestSendWindowStartsSmallAfterAConnectionFails(t *testing.T) {
+	for name, use := range map[string]func(net.Conn, []byte) (int, error){"read": net.Conn.Read, "write": net.Conn.Write} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			w := newSendWindow(150*time.Millisecond, func() bool { return true })
+			for w.size < maxRoundBytes {
+				w.reserve(raftPieceBytes)
+			}
+			own, voter := net.Pipe()
+			require.NoError(t, voter.Close())
+			_, err := use(&outgoingRaftConn{Conn: own, window: w, timeout: raftTimeout}, make([]byte, 1))
+			require.Error(t, err)
+			w.reserve(raftPieceBytes)
+			require.Equal(t, minRoundBytes, w.size, name)
 		})
 	}
 }
