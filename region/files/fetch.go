@@ -89,31 +89,28 @@ func (f *Files) Fetch(ctx context.Context, id string) error {
 
 // cache stores a copy of a file that this region may have, unless it is too large, and returns the description.
 func (f *Files) cache(ctx context.Context, x *findings) (event.File, error) {
-	return f.share(ctx, copyDir+x.id, func(ctx context.Context) (event.File, error) { return f.fetch(ctx, x) })
-}
-
-// errFetchAbandoned means that a fetch has ended with the request that began it.
-var errFetchAbandoned = fmt.Errorf("%w: the request for the file was canceled", shard.ErrUnavailable)
-
-// share runs the fetch of an object. Several requests for the same object share the work, which continues when they end,
-// for up to maxDetachedFetches objects.
-func (f *Files) share(
-	ctx context.Context, name string, fetch func(context.Context) (event.File, error),
-) (event.File, error) {
-	done := f.fetches.DoChan(name, func() (any, error) {
+	return f.share(ctx, copyDir+x.id, func() (event.File, error) {
 		parent := ctx
-		if f.detachedFetches.TryAcquire(1) {
+		if f.detachedFetches.TryAcquire(1) { // then the fetch continues when the request ends
 			defer f.detachedFetches.Release(1)
 			parent = context.WithoutCancel(ctx)
 		}
 		ctx, cancel := progress.WithTimeout(parent, fileTimeout)
 		defer cancel()
-		file, err := fetch(ctx)
+		file, err := f.fetch(ctx, x)
 		if err != nil && parent.Err() != nil {
 			err = errFetchAbandoned
 		}
 		return file, err
 	})
+}
+
+// errFetchAbandoned means that a fetch has ended with the request that began it.
+var errFetchAbandoned = fmt.Errorf("%w: the request for the file was canceled", shard.ErrUnavailable)
+
+// share runs the fetch of an object, and waits for it until ctx ends. Requests for the same object share the work.
+func (f *Files) share(ctx context.Context, name string, fetch func() (event.File, error)) (event.File, error) {
+	done := f.fetches.DoChan(name, func() (any, error) { return fetch() })
 	select {
 	case r := <-done:
 		if errors.Is(r.Err, errFetchAbandoned) && ctx.Err() == nil { // by another request

@@ -74,6 +74,7 @@ type Files struct {
 
 	prefetchQueue, prefetching *share.Pool // by sender
 	detachedFetches            *semaphore.Weighted
+	smallKeeps, largeKeeps     *semaphore.Weighted
 
 	assemblies singleflight.Group // by upload and user
 	assembling *share.Pool        // the same, which may outlive their requests
@@ -118,6 +119,8 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		prefetchQueue:   share.NewPool(maxPrefetches, maxUserPrefetches),
 		prefetching:     share.NewPool(maxPrefetching, 1),
 		detachedFetches: semaphore.NewWeighted(maxDetachedFetches),
+		smallKeeps:      semaphore.NewWeighted(maxKeeps),
+		largeKeeps:      semaphore.NewWeighted(maxKeeps),
 	}
 	if cfg.Place != nil {
 		f.cfg.Bucket = placedBucket{cfg.Bucket, f}

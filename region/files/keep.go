@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
@@ -24,7 +25,7 @@ const (
 	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
 	versionHandover = 4
 	// keepTimeout is how long to wait for a keeper that fetches a file, so that a slow one doesn't hold up the others.
-	// The fetch continues (see share), and the file stays unsettled until a later attempt finds it.
+	// The fetch continues (see awaitKeep), and the file stays unsettled until a later attempt finds it.
 	keepTimeout = time.Minute
 )
 
@@ -183,11 +184,7 @@ func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKee
 	case own.GetIsKept():
 		err = f.recordConvs(ctx, x)
 	case isKeeper:
-		ctx, cancel := context.WithTimeout(ctx, keepTimeout)
-		defer cancel()
-		_, err = f.share(ctx, fileDir+x.id, func(ctx context.Context) (event.File, error) {
-			return event.File{}, f.keep(ctx, x)
-		})
+		err = f.awaitKeep(ctx, x)
 	case own != nil && x.isUsed() && !x.allows(self) && x.isKeptOutside(self, f.regions()):
 		err = f.removeFrom(ctx, copyDir, x.id)
 	}
@@ -197,9 +194,35 @@ func (f *Files) settleHere(ctx context.Context, x *findings, owner homes) (isKee
 	return isKeeper && err == nil, err
 }
 
+// awaitKeep runs keep once there is a place for it, and waits for keepTimeout at most. A transfer that has begun
+// continues for as long as its bytes arrive. Small files have their own places, so that large ones don't hold them up.
+func (f *Files) awaitKeep(ctx context.Context, x *findings) error {
+	ctx, cancel := context.WithTimeout(ctx, keepTimeout)
+	defer cancel()
+	places := f.smallKeeps
+	for _, h := range x.holdings {
+		if h.GetFile().GetSize() > smallFileBytes {
+			places = f.largeKeeps
+		}
+	}
+	_, err := f.share(ctx, fileDir+x.id, func() (event.File, error) {
+		if places.Acquire(ctx, 1) != nil {
+			return event.File{}, errFetchAbandoned
+		}
+		defer places.Release(1)
+		ctx, cancel := progress.WithTimeout(context.WithoutCancel(ctx), fileTimeout)
+		defer cancel()
+		return event.File{}, f.keep(ctx, x)
+	})
+	return err
+}
+
 // keep stores a file among those that this region keeps, from its cached copy or from another region. The file counts
 // toward its owner's quota here, but the quota never refuses it.
 func (f *Files) keep(ctx context.Context, x *findings) error {
+	if _, kept, err := f.openIn(ctx, fileDir, x.id); err == nil { // another request has fetched it since x was found
+		return errors.Join(kept.Close(), f.checkStays(ctx, x.id))
+	}
 	d, cached, err := f.openIn(ctx, copyDir, x.id)
 	var content io.ReadCloser = cached
 	if errors.Is(err, ErrNotFound) || isUnreadable(err) {

@@ -19,6 +19,10 @@ const (
 	maxPrefetching = 4
 	// maxDetachedFetches is how many fetches may outlive their request, and with it the limits of the client that sent it.
 	maxDetachedFetches = 16
+	// maxKeeps is how many small files, and how many large ones, a node fetches at a time to keep them.
+	maxKeeps = 8
+	// smallFileBytes is the size up to which a file counts as small.
+	smallFileBytes = 256 << 10
 )
 
 // Errors of BeginUpload, which users see as they are.

@@ -36,7 +36,7 @@ func runFileWorld(t *testing.T, standbys map[string]string, test func(*testing.T
 
 // longTransfer returns a time that exceeds every timeout for a file, and three times over among the slow tests.
 func longTransfer() time.Duration {
-	if slowtest.Enabled("check-files") {
+	if slowtest.Enabled("check-narrow") {
 		return 35 * time.Minute
 	}
 	return 6 * time.Minute
@@ -121,6 +121,29 @@ func TestStandbyKeepsFileOverNarrowLink(t *testing.T) {
 			return err
 		})
 		require.Less(t, w.WAN.SentBytes("aa", "bb"), len(content)*6/5)
+	})
+}
+
+// Together the files take far longer than the standby waits for each.
+func TestStandbySendsNoFileTwiceOverNarrowLink(t *testing.T) {
+	const count = 24
+	each := 10 * time.Second
+	if slowtest.Enabled("check-narrow") { // then none has arrived by the time that all were requested
+		each = 2 * time.Minute
+	}
+	runFileWorld(t, map[string]string{"aa": "bb"}, func(t *testing.T, w *worldtest.World) {
+		ann := w.Region("aa").SignIn("ann")
+		room, content := ann.CreateRoom("tea"), contentTaking(each)
+		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", fileLink))
+		var ids []string
+		for range count {
+			ids = append(ids, shareFile(t, ann, room, content))
+		}
+		time.Sleep(count * each * 10 / 7) // virtual time
+		for _, id := range ids {
+			require.FileExists(t, filepath.Join(w.Region("bb").Dir(), "files", "files", id+".json"))
+		}
+		require.Less(t, w.WAN.SentBytes("aa", "bb"), count*len(content)*6/5)
 	})
 }
 
