@@ -33,7 +33,10 @@ func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.R
 	began := time.Now()
 	answer, err := c.askForFile(ctx, d.web, http.MethodGet, d.path, nil)
 	for errors.Is(err, errStalled) && time.Since(began) < beginTimeout { // the node's fetch outlives a request
-		d.web.CloseIdleConnections() // a new connection shows whether the node is still there
+		if !c.awaitOnline(ctx) { // a node that hangs still accepts connections
+			break
+		}
+		d.web.CloseIdleConnections()
 		answer, err = c.askForFile(ctx, d.web, http.MethodGet, d.path, nil)
 	}
 	if err != nil {
@@ -43,6 +46,14 @@ func (c *Client) Download(ctx context.Context, conv event.Conv, id string) (io.R
 	}
 	d.body = answer.Body
 	return d, nil
+}
+
+// awaitOnline reports whether the client has a session, or gets one within resumeTimeout.
+func (c *Client) awaitOnline(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, resumeTimeout)
+	defer cancel()
+	_, err := c.Connected(ctx)
+	return err == nil
 }
 
 // download is the content of a file, from one response or several.

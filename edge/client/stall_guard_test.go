@@ -66,6 +66,20 @@ func TestDownloadThatNeverBeginsFails(t *testing.T) {
 	})
 }
 
+func TestDownloadIsNotRequestedAgainFromANodeThatHangs(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		s.show(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(io.Discard, r.Body) // so that the server notices the client's leaving
+			<-r.Context().Done()
+		}))
+		s.welcome(wire.Welcome{HeartbeatMS: 30_000}) // and nothing follows
+		began := time.Now()
+		_, err := c.Download(t.Context(), convA, "us-east.a")
+		require.ErrorIs(t, err, errStalled)
+		require.Less(t, time.Since(began), 2*firstByteTimeout)
+	})
+}
+
 func TestSlowUploadContinuesAfterAStall(t *testing.T) {
 	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
 		var offset, parts atomic.Int64
