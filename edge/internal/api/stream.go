@@ -14,6 +14,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -56,7 +57,7 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request) {
 // serveConversationStream answers with the events of a conversation that follow the cursor in Last-Event-ID or, without
 // one, with new events.
 func (h *handler) serveConversationStream(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+	ctx, cancel := progress.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
 	fields := make(frameFields)
 	session, failure := h.sessions.acquire(ctx, callOf(r).token)

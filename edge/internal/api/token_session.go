@@ -145,6 +145,7 @@ func (s *tokenSession) signIn(ctx context.Context, server Server, token string) 
 	}
 	s.conn = conn
 	answers := make(chan answer, 1)
+	ctx, cancel := progress.WithTimeout(context.WithoutCancel(ctx), requestTimeout) // others may wait for the session too
 	s.mu.Lock()
 	s.waiting[helloID] = waitingRequest{ctx, answers}
 	s.mu.Unlock()
@@ -155,10 +156,8 @@ func (s *tokenSession) signIn(ctx context.Context, server Server, token string) 
 		RequestsOnly: true,
 		Progress:     true,
 	})
-	go func() { // ends with the answer, the connection, or after requestTimeout
+	go func() { // ends with the answer, the connection, or after requestTimeout without progress
 		defer close(s.opened)
-		// Others may wait for the session too.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()
 		if err := conn.Send(ctx, hello); err != nil {
 			s.failure = s.closeError()
