@@ -12,6 +12,9 @@ func TestWanNamesTheFlagsThatItNeeds(t *testing.T) {
 	for args, want := range map[string]string{
 		"--cut":                             "--from and --to",
 		"--from a --reset":                  "--from and --to",
+		"--from a --to b --kbit 0":          "--kbit: ",
+		"--from a --to b --kbit NaN":        "--kbit: ",
+		"--from a --to b --kbit 64 --cut":   "want exactly one of",
 		"--isolate a --cut":                 "want exactly one of",
 		"--isolate a --from b":              "without --from or --to",
 		"--isolate=":                        "want a region",

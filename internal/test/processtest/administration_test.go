@@ -102,6 +102,8 @@ func TestAdministrationContinuesInAPartition(t *testing.T) {
 		"--standby", "us-east=eu-west")
 	d.connect(0, "al")
 	d.connect(1, "bea")
+	d.adminPrints(t, 1, `^us-east and eu-west: limited to 256 kbit/s in each direction\n$`,
+		"wan", "--from", "us-east", "--to", "eu-west", "--kbit", "256")
 	d.adminPrints(t, 1, `^us-east and eu-west: cut\n$`, "wan", "--from", "us-east", "--to", "eu-west", "--cut")
 	d.adminPrints(t, 0, `(?s)\nal .*incomplete: no response from eu-west\n$`, "users")
 	d.adminPrints(t, 0, `(?s)eu-west +\? .*us-east +1/1 +\d+ +0/1.*no response`, "regions")
