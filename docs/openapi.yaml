@@ -1998,7 +1998,7 @@ paths:
                 calls: { type: boolean }
                 listening_ms: { type: integer, minimum: 0 }
       responses:
-        '200': { description: 'The frames, beginning with `welcome`', content: { text/event-stream: { schema: { type: string } } } }
+        '200': { description: 'The frames, beginning with `welcome`. With `progress`, such frames can come first, and then an `error` can replace `welcome`.', content: { text/event-stream: { schema: { type: string } } } }
         default: { $ref: '#/components/responses/problem' }
   /v1/stream/{node}/{session}:
     parameters:

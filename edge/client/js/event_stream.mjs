@@ -95,9 +95,9 @@ export class EventStream {
       this.onmessage?.({ data: text });
       return;
     }
-    const welcome = JSON.parse(text);
-    this.frames = `${this.url}/${welcome.node}/${welcome.session}`;
-    this.#message({ ...welcome, re: this.hello.id });
+    const frame = JSON.parse(text);
+    if (frame.t === 'welcome') this.frames = `${this.url}/${frame.node}/${frame.session}`;
+    this.#message(frame.t === 'progress' ? frame : { ...frame, re: this.hello.id });
   }
 
   #message(frame) {

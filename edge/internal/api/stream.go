@@ -2,7 +2,6 @@ package api
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"net"
 	"net/http"
@@ -32,6 +31,8 @@ type stream struct {
 	code     int // set before closed is closed
 	reason   string
 	isEnding atomic.Bool // end was called
+	// noteProgress restarts the wait for the welcome.
+	noteProgress func()
 
 	mu             sync.Mutex // held while writing
 	w              http.ResponseWriter
@@ -39,6 +40,7 @@ type stream struct {
 	stalledTimeout time.Duration // how long the client may read nothing
 	cursor         event.Cursor  // of conv
 	failure        *wire.Error   // why there is no session
+	hasBegun       bool          // the status is written, with the welcome or a progress frame before it
 	isOpen         bool
 	isOver         bool // the handler has returned
 	buf            []byte
@@ -107,6 +109,9 @@ func (h *handler) stream(w http.ResponseWriter, r *http.Request, hello frameFiel
 	s.holder, s.netConn = callOf(r).holder, connection.NetConnOf(r.Context())
 	s.w, s.controller, s.opened, s.closed = w, http.NewResponseController(w), make(chan struct{}), make(chan struct{})
 	s.stalledTimeout, s.register = h.server.StalledTimeout(), h.streams.add
+	ctx, cancel := progress.WithTimeout(r.Context(), requestTimeout)
+	defer cancel()
+	s.noteProgress = func() { progress.Report(ctx) }
 	var err error
 	if s.conn, err = h.server.OpenFrames(s); err != nil {
 		writeError(w, unavailable(err.Error()))
@@ -114,8 +119,6 @@ func (h *handler) stream(w http.ResponseWriter, r *http.Request, hello frameFiel
 	}
 	defer s.end()
 	hello.set("token", callOf(r).token)
-	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
-	defer cancel()
 	_ = s.conn.Send(ctx, frame(wire.TypeHello, helloID, hello)) // fails only with the connection, as below
 	select {
 	case <-s.opened:
@@ -125,7 +128,7 @@ func (h *handler) stream(w http.ResponseWriter, r *http.Request, hello frameFiel
 		s.fail(unavailable("timed out waiting for your home region"))
 	}
 	if !s.hasOpened() {
-		writeError(w, s.failure)
+		s.writeFailure()
 		return
 	}
 	defer h.streams.remove(s)
@@ -159,6 +162,21 @@ func (s *stream) fail(reason *wire.Error) {
 	}
 }
 
+// writeFailure tells the client why there is no session: with the status or, after progress frames, in an error frame.
+func (s *stream) writeFailure() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.hasBegun {
+		writeError(s.w, s.failure)
+		return
+	}
+	failure := *s.failure
+	failure.Re = helloID
+	s.buf = s.buf[:0]
+	s.append(wire.AppendServer(nil, &failure))
+	_ = s.flush() // the client may have disconnected
+}
+
 // end ends the session. Nothing is written afterwards.
 func (s *stream) end() {
 	s.conn.Close()
@@ -180,14 +198,39 @@ func (s *stream) Receive(frames [][]byte) error {
 	for _, f := range frames {
 		if s.isOpen {
 			s.append(f)
-		} else if a := parseAnswer(f); a.re == helloID && s.failure == nil {
-			s.open(a)
+		} else if s.failure == nil {
+			s.receiveBeforeWelcome(parseAnswer(f))
 		}
 	}
 	return s.flush()
 }
 
-// open begins the answer with the welcome, or records why there is none.
+// receiveBeforeWelcome handles the answer to the hello, and the progress frames of a client that has asked for them.
+func (s *stream) receiveBeforeWelcome(a answer) {
+	switch {
+	case a.re == helloID:
+		s.open(a)
+	case a.kind == wire.TypeProgress:
+		s.noteProgress()
+		s.begin()
+		s.append(a.frame)
+	}
+}
+
+// begin writes the status and the headers, unless it has already.
+func (s *stream) begin() {
+	if s.hasBegun {
+		return
+	}
+	s.hasBegun = true
+	header := s.w.Header()
+	header.Set("Content-Type", "text/event-stream")
+	header.Set("Cache-Control", "no-store")
+	header.Set("X-Accel-Buffering", "no") // nginx passes events on at once
+	s.w.WriteHeader(http.StatusOK)
+}
+
+// open passes the welcome on, or records why there is none.
 func (s *stream) open(welcome answer) {
 	defer close(s.opened)
 	if s.failure = welcome.err(); s.failure != nil {
@@ -200,11 +243,7 @@ func (s *stream) open(welcome answer) {
 			s.register(s)
 		}
 	}
-	header := s.w.Header()
-	header.Set("Content-Type", "text/event-stream")
-	header.Set("Cache-Control", "no-store")
-	header.Set("X-Accel-Buffering", "no") // nginx passes events on at once
-	s.w.WriteHeader(http.StatusOK)
+	s.begin()
 	if s.conv.IsZero() {
 		s.append(welcome.frame)
 		return

@@ -69,6 +69,22 @@ test('progress frames keep a connection waiting for a relayed welcome, until the
   assert.equal(await t.stateAfter(1000), 'waiting');
 });
 
+test('on an event stream, progress frames can precede a welcome or a refusal', async () => {
+  const refusal = 'data: {"t":"error","re":1,"code":"unavailable","retry_ms":7000}\n\n';
+  const t = start();
+  for (const [answer, state] of [[refusal, 'waiting'], [WELCOME, 'online']]) {
+    await t.net.last().drop();
+    for (let i = 0; i < 3; i++) {
+      t.streams.at(-1)('data: {"t":"progress"}\n\n');
+      assert.equal(await t.stateAfter(9000), 'connecting');
+    }
+    t.streams.at(-1)(answer);
+    assert.equal(await t.stateAfter(6000), state);
+    await t.time.pass(1000);
+  }
+  assert.equal(t.streams.length, 2);
+});
+
 test('later frames and the close wait for a frame that is being decompressed', async () => {
   const t = start();
   await t.open().answer('hello', welcome());

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -300,6 +301,40 @@ func TestARelayedWelcomeCrossesANarrowLink(t *testing.T) {
 		start := time.Now()
 		w.bb.user("ann")
 		require.Greater(t, time.Since(start), 2*time.Minute)
+	})
+}
+
+func TestARelayedWelcomeOnAnEventStreamLastsWhileItsBytesArrive(t *testing.T) {
+	runDistant(t, twoRegions, func(t *testing.T, w *world) {
+		w.fill(1, longText, w.openRooms(10, "ann")...)
+		w.WaitLinked()
+		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", 16*wan.Kbit))
+		start, token := time.Now(), w.Token("ann", "aa")
+		proxy := &accessLink{world: w.World, kbits: 100_000, blocksSockets: true}
+		cfg := client.Config{URLs: w.bb.nodes.URLs(), Token: client.StaticToken(token), Dial: proxy.dial}
+		ann := w.Connect("ann", cfg)
+		ctx, cancel := context.WithTimeout(w.ctx, time.Minute)
+		defer cancel()
+		_, err := ann.Connected(ctx)
+		require.NoError(t, err)
+		require.Greater(t, time.Since(start), 35*time.Second, "longer than the timeouts of client and node")
+		_, err = ann.Ping(w.ctx, wire.Ping{})
+		require.NoError(t, err)
+		ann.Close()
+
+		hello := strings.NewReader(`{"progress":true}`)
+		request, err := http.NewRequestWithContext(w.ctx, http.MethodPost, w.bb.nodes.URL()+"/v1/stream", hello)
+		require.NoError(t, err)
+		request.Header.Set("Authorization", "Bearer "+token)
+		response, err := w.HTTP.Do(request)
+		require.NoError(t, err)
+		w.Cut("aa", "bb")
+		start = time.Now()
+		body, err := io.ReadAll(response.Body)
+		require.NoError(t, errors.Join(err, response.Body.Close()))
+		want := `^(data: {"t":"progress"}\n\n)+data: {"t":"error","re":1,"code":"unavailable".*}\n\n$`
+		require.Regexp(t, want, string(body))
+		require.Less(t, time.Since(start), 30*time.Second)
 	})
 }
 
