@@ -15,6 +15,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -423,7 +424,8 @@ func (p *peer) home(ctx context.Context, q *linkpb.HomeRequest) (string, error) 
 const (
 	// pageTimeout is how long a region may take to begin a page or a snapshot.
 	pageTimeout = time.Minute
-	// maxForwardedBytes bounds a page that this region reads for another one, which can't see that transfer's progress.
+	// maxForwardedBytes bounds a page that this region reads for another one. A node of an earlier version
+	// can't see that transfer's progress.
 	maxForwardedBytes = 64 << 10
 )
 
@@ -448,7 +450,7 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 	if !q.Before.IsZero() {
 		request.Before = &logpb.Pos{Origin: q.Before.Origin, Seq: q.Before.Seq}
 	}
-	reply, err := p.client.Page(ctx, request)
+	reply, err := p.client.Page(ctx, request, rpc.ForwardedProgress{})
 	if err != nil {
 		return history.Page{}, p.fromStatus(err)
 	}

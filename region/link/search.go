@@ -6,6 +6,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/querypb"
 )
@@ -21,7 +22,7 @@ func (l *Links) Search(ctx context.Context, name string, q commitlog.Search) (co
 		return commitlog.Found{}, err
 	}
 	defer cancel()
-	reply, err := p.client.Search(ctx, querypb.FromSearch(q))
+	reply, err := p.client.Search(ctx, querypb.FromSearch(q), rpc.ForwardedProgress{})
 	if err != nil {
 		return commitlog.Found{}, p.fromStatus(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -49,10 +50,12 @@ type Service struct {
 	tunnels      *tunnelService
 }
 
+var _ linkpb.RegionServer = (*Service)(nil)
+
 // Register adds the service to a server.
 func Register(s *grpc.Server) *Service {
 	service := &Service{opened: make(chan struct{}), tunnels: &tunnelService{open: make(map[string]int)}}
-	linkpb.RegisterRegionServer(s, service)
+	s.RegisterService(rpc.WithForwarding(linkpb.Region_ServiceDesc, "Page", "Search"), service)
 	linkpb.RegisterDetourServer(s, service.tunnels)
 	return service
 }

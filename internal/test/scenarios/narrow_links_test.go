@@ -234,6 +234,39 @@ func TestRemoteHistoryAndSearchCrossANarrowLink(t *testing.T) {
 	})
 }
 
+// Cid's home asks bb, which asks aa. The link that cc can see is idle meanwhile.
+func TestForwardedHistoryAndSearchCrossANarrowLink(t *testing.T) {
+	runDistant(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		old := w.open("ann")
+		w.fill(6, longText, old)
+		w.add(old, "ann", "ben")
+		cid := w.cc.user("cid")
+		w.Cut("aa", "cc") // or aa would become the history region of cc
+		w.add(old, "ben", "cid")
+		w.Eventually("the indexes are up to date", func() bool {
+			found, err := cid.Search(w.ctx, wire.Search{Query: "tea"})
+			return err == nil && !found.Incomplete && len(found.Results) == 6
+		})
+		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", 24*wan.Kbit))
+
+		found, err := cid.Search(w.ctx, wire.Search{Query: "tea"})
+		require.NoError(t, err)
+		require.False(t, found.Incomplete)
+		require.Len(t, found.Results, 6)
+
+		page, err := cid.History(w.ctx, wire.History{Conv: old.id})
+		require.NoError(t, err)
+		require.Greater(t, len(page.Events), 6)
+
+		time.AfterFunc(5*time.Second, func() { w.Cut("aa", "bb") })
+		start := time.Now()
+		found, err = cid.Search(w.ctx, wire.Search{Query: "tea"})
+		require.NoError(t, err)
+		require.True(t, found.Incomplete)
+		require.Less(t, time.Since(start), 10*time.Second)
+	})
+}
+
 // Ben's home reads the page from aa, and Ann's request is relayed there.
 func TestAnHTTPRequestWaitsForAPageOnANarrowLink(t *testing.T) {
 	runDistant(t, twoRegions, func(t *testing.T, w *world) {

@@ -48,6 +48,9 @@ func (c *observedCalls) interceptCall(
 	if !progress.IsObserved(ctx) {
 		return invoke(ctx, method, request, reply, conn, opts...)
 	}
+	if wantsForwardedProgress(opts) {
+		return invokeForwarded(ctx, method, request, reply, conn, opts...) // passes interceptStream
+	}
 	ctx, id := c.add(ctx)
 	defer c.remove(id)
 	return invoke(ctx, method, request, reply, conn, opts...)

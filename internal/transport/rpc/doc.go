@@ -11,4 +11,6 @@
 // behind the messages of other calls (backlog.go). Heartbeats and quick calls are not progress, so the reader of a
 // stream restarts its own timeout after each message. This needs nothing from the server, whose handlers get no
 // reports. A congested connection is closed after five seconds of silence instead of two.
+//
+// A handler that passes a call on to another server can send the progress of that transfer back (forwarding.go).
 package rpc
