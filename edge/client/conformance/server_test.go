@@ -34,6 +34,8 @@ type server struct {
 	http   *httptest.Server
 	peers  chan *peer
 	stream atomic.Pointer[slowStream] // nil without event streams
+	// blocksSockets refuses new WebSockets, as some proxies do.
+	blocksSockets atomic.Bool
 
 	mu      sync.Mutex
 	isDown  bool
@@ -63,6 +65,10 @@ func (s *server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	if isDown || r.URL.Path != "/v1/ws" {
 		http.Error(w, "not here", http.StatusServiceUnavailable)
+		return
+	}
+	if s.blocksSockets.Load() {
+		http.Error(w, "no WebSockets here", http.StatusForbidden)
 		return
 	}
 	up := websocket.Upgrader{Subprotocols: []string{piecesProtocol, "parley.v1.json"}}

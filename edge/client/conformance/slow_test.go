@@ -17,6 +17,8 @@ const (
 	piecesProtocol = "parley.v1.json.pieces"
 	// bytesPerSecond is 16 kbit/s.
 	bytesPerSecond = 2000
+	// relaySeconds is how long a welcome takes between regions. Clients wait 10 s without progress.
+	relaySeconds = 12
 )
 
 // slowSituations are those of a slow or broken network. Each takes 10 to 30 s.
@@ -38,6 +40,26 @@ var slowSituations = map[string]func(*testing.T, *server, *client){
 		next, _ := s.welcome()
 		next.send(messageEvent(us, 4))
 		c.receives(us + "/4")
+	},
+	"waits for a welcome while progress frames arrive": func(t *testing.T, s *server, c *client) {
+		p, hello := s.accept()
+		needProgress(t, hello)
+		for range relaySeconds {
+			p.send(frame{"t": "progress"})
+			delay(time.Second)
+		}
+		require.Empty(t, s.peers, "the client has connected again")
+		p.welcome(hello, []frame{about()}, false)
+		p.send(messageEvent(us, 4))
+		c.receives(us + "/4")
+	},
+	"waits on an event stream while progress frames arrive": func(t *testing.T, s *server, c *client) {
+		stream := s.offerStream(true)
+		p, hello := s.accept()
+		needProgress(t, hello)
+		s.blocksSockets.Store(true)
+		p.cut()
+		stream.check(t, c)
 	},
 	"stays while answers wait behind a large frame": func(_ *testing.T, s *server, c *client) {
 		p, _ := s.welcome()
@@ -77,18 +99,17 @@ var slowSituations = map[string]func(*testing.T, *server, *client){
 		c.follows(missed...)
 	},
 	"tries an event stream if a WebSocket carries nothing": func(t *testing.T, s *server, c *client) {
-		stream := &slowStream{server: s, opened: make(chan struct{}, 100), answers: make(chan frame, 1000)}
-		s.stream.Store(stream)
-		select {
-		case <-stream.opened:
-		case <-time.After(patience):
-			require.NotEmpty(t, *command, "the client opens no event stream")
-			t.Skip("the client has no fallback, which is optional")
-		}
-		c.receives(us + "/4")
-		c.write(frame{"send": frame{"conv": conv, "text": "hello"}})
-		c.writes("sent", us+"/5")
+		s.offerStream(false).check(t, c)
 	},
+}
+
+// needProgress skips a situation if the client doesn't ask for progress frames. The clients of this repository must.
+func needProgress(t *testing.T, hello frame) {
+	t.Helper()
+	if wants, _ := hello["progress"].(bool); !wants {
+		require.NotEmpty(t, *command, "the client doesn't ask for progress frames")
+		t.Skip("the client doesn't ask for progress frames, which are optional")
+	}
 }
 
 // lasting returns a frame as JSON that takes a number of seconds at bytesPerSecond.
@@ -127,9 +148,36 @@ func (p *peer) trickle(text []byte, isCompleted bool) {
 
 // slowStream is an event stream whose welcome takes 12 s. It then has an event, and answers requests.
 type slowStream struct {
-	server  *server
-	opened  chan struct{}
-	answers chan frame
+	server    *server
+	isRelayed bool // the time passes before the welcome begins, with progress frames
+	opened    chan struct{}
+	answers   chan frame
+}
+
+func (s *server) offerStream(isRelayed bool) *slowStream {
+	stream := &slowStream{
+		server:    s,
+		isRelayed: isRelayed,
+		opened:    make(chan struct{}, 100),
+		answers:   make(chan frame, 1000),
+	}
+	s.stream.Store(stream)
+	return stream
+}
+
+// check waits for the client to open the stream, and checks that it receives and sends there.
+func (s *slowStream) check(t *testing.T, c *client) {
+	t.Helper()
+	select {
+	case <-s.opened:
+	case <-time.After(patience):
+		require.NotEmpty(t, *command, "the client opens no event stream")
+		t.Skip("the client has no fallback, which is optional")
+	}
+	c.receives(us + "/4")
+	c.write(frame{"send": frame{"conv": conv, "text": "hello"}})
+	c.writes("sent", us+"/5")
+	require.Empty(t, s.opened, "the client has opened another stream")
 }
 
 func (s *slowStream) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -159,7 +207,15 @@ func (s *slowStream) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			delay(time.Second)
 		}
 	}
-	trickle(lasting(12, welcomeFrame(f, []frame{about()}, false)))
+	welcome := welcomeFrame(f, []frame{about()}, false)
+	if s.isRelayed {
+		for range relaySeconds {
+			trickle([]byte(`{"t":"progress"}`))
+		}
+		trickle(lasting(0, welcome))
+	} else {
+		trickle(lasting(12, welcome))
+	}
 	s.server.record(messageEvent(us, 4))
 	s.answers <- messageEvent(us, 4)
 	for {
