@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -72,6 +73,51 @@ func TestStandbyTakesOverAfterTheConfiguredSilence(t *testing.T) {
 		require.True(t, takesOver(newWatchedRegion(r, "aa"), time.Minute))
 		require.Equal(t, after, time.Since(link.silentSince))
 	})
+}
+
+// leaderlessLink is a congested link to a region in which a shard has no leader. Each check waits behind the data of
+// the other shards for queueTime.
+type leaderlessLink struct {
+	peers.Links
+
+	// isRefused means that the region then refuses the check. Otherwise it answers only other requests.
+	isRefused  bool
+	answeredAt time.Time
+}
+
+const queueTime = 4 * time.Second
+
+func (l *leaderlessLink) Info(string) peers.Info {
+	return peers.Info{IsKnown: true, AnsweredAt: l.answeredAt}
+}
+
+func (l *leaderlessLink) Positions(ctx context.Context, _ string) (peers.Positions, error) {
+	for range queueTime / time.Second {
+		time.Sleep(time.Second) // virtual time
+		progress.Report(ctx)
+	}
+	if !l.isRefused {
+		<-ctx.Done()
+		l.answeredAt = time.Now()
+	}
+	return peers.Positions{}, shard.ErrUnavailable
+}
+
+func TestStandbyTakesOverFromALeaderlessShardBehindACongestedLink(t *testing.T) {
+	const after = 10 * time.Second
+	for name, isRefused := range map[string]bool{"checks are refused": true, "checks time out": false} {
+		t.Run(name, func(t *testing.T) {
+			clocktest.Bubble(t, func(t *testing.T) {
+				start := time.Now()
+				w := newWatchedRegion(newFailovers("bb", nil, &leaderlessLink{isRefused: isRefused}).local, "aa")
+				for !w.shouldServe(t.Context(), false, after) {
+					require.Less(t, time.Since(start), after, "a check has failed after the configured silence")
+					time.Sleep(w.nextCheck(after)) // virtual time
+				}
+				require.GreaterOrEqual(t, time.Since(start), after)
+			})
+		})
+	}
 }
 
 func TestAFailoverWithoutALeaderSaysToRepeatIt(t *testing.T) {
