@@ -1,7 +1,44 @@
-// A distant network between a browser and a node, which counts what crosses it.
+// A distant or narrow network between a browser and a node, which counts what crosses it.
 
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const PACKET_BYTES = 1400;
+
+/**
+ * Returns one direction of a link, which all connections share.
+ * @param {number} delay in ms
+ */
+function direction(delay) {
+  let freeAt = 0;
+  let previous = Promise.resolve();
+  const link = {
+    kbit: Infinity,
+    /**
+     * Calls a function once some bytes have crossed, after all earlier ones.
+     * @param {number} bytes
+     * @param {() => void} onArrival
+     */
+    carry(bytes, onArrival) {
+      freeAt = Math.max(freeAt, performance.now()) + (8 * bytes) / link.kbit;
+      const arrival = sleep(freeAt + delay - performance.now());
+      previous = previous.then(() => arrival).then(onArrival);
+    },
+    /**
+     * @param {Buffer} data
+     * @param {(packet: Buffer) => void} onPacket
+     */
+    send(data, onPacket) {
+      const size = link.kbit === Infinity ? data.length : PACKET_BYTES;
+      for (let offset = 0; offset < data.length; offset += size) {
+        const packet = data.subarray(offset, offset + size);
+        link.carry(packet.length, () => onPacket(packet));
+      }
+    },
+  };
+  return link;
+}
 
 /**
  * Forwards TCP connections with a delay. A connection's round trips are its longest chain of requests and responses
@@ -12,28 +49,29 @@ import { connect, createServer } from 'node:net';
 export async function startDistance(url, roundTrip) {
   const node = new URL(url);
   let counts = [];
-  const later = (f) => setTimeout(f, roundTrip / 2);
+  const up = direction(roundTrip / 2);
+  const down = direction(roundTrip / 2);
   const forward = (client) => {
     const upstream = connect(Number(node.port), node.hostname).setNoDelay().on('error', () => {}); // close follows
     const count = { asked: 1, answered: 1, bytes: 0 };
     counts.push(count);
     client.on('data', (data) => {
       const trip = count.answered + 1;
-      later(() => {
+      up.send(data, (packet) => {
         count.asked = trip;
-        upstream.write(data);
+        upstream.write(packet);
       });
     });
     upstream.on('data', (data) => {
       const trip = count.asked;
-      later(() => {
+      down.send(data, (packet) => {
         count.answered = trip;
-        count.bytes += data.length;
-        client.write(data);
+        count.bytes += packet.length;
+        client.write(packet);
       });
     });
-    client.on('close', () => later(() => upstream.destroy()));
-    upstream.on('close', () => later(() => client.end()));
+    client.on('close', () => up.carry(0, () => upstream.destroy()));
+    upstream.on('close', () => down.carry(0, () => client.end()));
   };
   const server = createServer((client) => {
     client.setNoDelay().on('error', () => {});
@@ -43,6 +81,11 @@ export async function startDistance(url, roundTrip) {
   return {
     /** The argument that leads Chromium through this network. */
     flag: `--host-resolver-rules=MAP ${node.host} 127.0.0.1:${server.address().port}`,
+    /** @param {number} kbit the bandwidth in each direction, in kbit/s */
+    limit(kbit) {
+      up.kbit = kbit;
+      down.kbit = kbit;
+    },
     reset() { counts = []; },
     /** Returns the round trips of the busiest connection, and the bytes that the browser has received on all. */
     totals: () => ({

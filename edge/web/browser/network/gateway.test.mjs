@@ -65,7 +65,9 @@ test('stored messages show on a silent network, even after a gateway has sent it
   handle = () => {};
   await page.reload({ waitUntil: 'commit' });
   await alice.receives('see you at nine');
-  t.diagnostic(`readable after ${Math.round(await page.evaluate(() => performance.now()))} ms`);
+  const took = Math.round(await page.evaluate(() => performance.now()));
+  t.diagnostic(`readable after ${took} ms`);
+  assert.ok(took <= 5000, `${took} ms`);
   await alice.leave();
 });
 

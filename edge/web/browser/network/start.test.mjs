@@ -1,4 +1,4 @@
-// Measures what a signed-in user's browser needs until a new message is readable, 600 ms from the node.
+// Measures what a signed-in user's browser needs until a new message is readable, on distant and narrow networks.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -19,39 +19,70 @@ const prose = readdirSync(docs).filter((name) => name.endsWith('.md'))
   .flatMap((name) => readFileSync(new URL(name, docs), 'utf8').match(/^[A-Z][^`[]*?$/gm) ?? []).join(' ');
 const passage = (n) => prose.slice((n * LETTERS) % (prose.length - LETTERS)).slice(0, LETTERS);
 
-const distance = await startDistance(NODE, 600);
-
-for (const size of [10, 1000]) {
-  test(`a start with ${size} conversations takes at most ${MAX_TRIPS} round trips`, async (t) => {
-    const user = `reader${size}`;
-    await actAs(user);
-    const writer = await actAs(`writer${size}`);
-    let conv;
-    for (let n = 0; n < size; n++) {
-      conv = await writer.create({ kind: 'room', name: `Room ${n}`, members: [user] });
-      await writer.say(conv, passage(n));
-    }
-    const profile = mkdtempSync(join(tmpdir(), 'profile-'));
-    t.after(() => rmSync(profile, { recursive: true }));
-    for (const start of ['cold', 'warm']) {
-      const text = `News for the ${start} start`;
+/**
+ * Creates a user with a number of rooms, and a browser profile.
+ * @param {import('node:test').TestContext} t
+ * @param {number} size
+ */
+async function readerOf(t, size) {
+  const user = `reader${size}`;
+  await actAs(user);
+  const writer = await actAs(`writer${size}`);
+  let conv;
+  for (let n = 0; n < size; n++) {
+    conv = await writer.create({ kind: 'room', name: `Room ${n}`, members: [user] });
+    await writer.say(conv, passage(n));
+  }
+  const profile = mkdtempSync(join(tmpdir(), 'profile-'));
+  t.after(() => rmSync(profile, { recursive: true }));
+  return {
+    /**
+     * Posts a message, starts the browser, and returns what it needed to show the message.
+     * @param {Awaited<ReturnType<typeof startDistance>>} network
+     * @param {string} text
+     */
+    async start(network, text) {
       await writer.say(conv, text);
-      distance.reset();
-      const context = await launch({ profile, serviceWorkers: 'allow', args: [TRUST, distance.flag] });
+      network.reset();
+      const context = await launch({ profile, serviceWorkers: 'allow', args: [TRUST, network.flag] });
       try {
         const routes = (page) => page.addInitScript((token) => {
           localStorage.setItem('parley.token', JSON.stringify(token));
         }, tokenOf(user));
         const options = { context, routes, enter: () => {}, offline: true };
         const { page } = await Person.open(null, user, `${NODE}/#conv=${conv}`, options);
-        await page.waitForFunction((news) => document.querySelector('[role=log]')?.textContent.includes(news), text);
-        const { trips, bytes } = distance.totals();
-        t.diagnostic(`${start}, ${size} conversations: ${trips} round trips, ${Math.round(bytes / 1000)} KB`);
-        assert.ok(trips <= MAX_TRIPS, `${trips} round trips`);
+        const isShown = (news) => document.querySelector('[role=log]')?.textContent.includes(news);
+        await page.waitForFunction(isShown, text, { timeout: 120_000 });
+        const needed = { ...network.totals(), seconds: await page.evaluate(() => performance.now() / 1000) };
         await untilStored(page, text);
+        return needed;
       } finally {
         await context.close();
       }
+    },
+  };
+}
+
+for (const size of [10, 1000]) {
+  test(`a start with ${size} conversations takes at most ${MAX_TRIPS} round trips`, async (t) => {
+    const reader = await readerOf(t, size);
+    const distance = await startDistance(NODE, 600);
+    for (const start of ['cold', 'warm']) {
+      const { trips, bytes } = await reader.start(distance, `News for the ${start} start`);
+      t.diagnostic(`${start}, ${size} conversations: ${trips} round trips, ${Math.round(bytes / 1000)} KB`);
+      assert.ok(trips <= MAX_TRIPS, `${trips} round trips`);
     }
   });
 }
+
+test('the stored app gets online with 200 conversations within 10 s at 64 kbit/s, and at 16 kbit/s too', async (t) => {
+  const reader = await readerOf(t, 200);
+  const network = await startDistance(NODE, 0);
+  await reader.start(network, 'News on a fast network');
+  for (const [kbit, maxSeconds] of [[64, 10], [16, 60]]) {
+    network.limit(kbit);
+    const { seconds, bytes } = await reader.start(network, `News at ${kbit} kbit/s`);
+    t.diagnostic(`warm, 200 conversations, ${kbit} kbit/s: ${seconds.toFixed(1)} s, ${Math.round(bytes / 1000)} KB`);
+    assert.ok(seconds <= maxSeconds, `${seconds} s`);
+  }
+});
