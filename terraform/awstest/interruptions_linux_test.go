@@ -3,6 +3,7 @@ package awstest
 import (
 	"io"
 	"os"
+	"os/signal"
 	"regexp"
 	"strings"
 	"syscall"
@@ -50,8 +51,12 @@ func (c *cloud) exceedQuota(t *testing.T) {
 
 // interrupt runs a command until AWS has created a VPC for it. Before AWS responds, it closes the command's output
 // and signals all its processes, as a terminal does. It returns the VPC once all of them have ended.
-func (c *cloud) interrupt(t *testing.T, script string, signal syscall.Signal) (vpc string) {
+func (c *cloud) interrupt(t *testing.T, script string, sig syscall.Signal) (vpc string) {
 	t.Helper()
+	// Under nohup, the command would inherit an ignored SIGHUP, and never end. It doesn't inherit a handler.
+	hangUps := make(chan os.Signal, 1)
+	signal.Notify(hangUps, syscall.SIGHUP)
+	defer signal.Stop(hangUps)
 	c.write(t, "calls", "")
 	c.write(t, "hold", "")
 	ended, running, err := os.Pipe()
@@ -78,7 +83,7 @@ func (c *cloud) interrupt(t *testing.T, script string, signal syscall.Signal) (v
 		}
 	}
 	require.NoError(t, terminal.Close())
-	require.NoError(t, syscall.Kill(-cmd.Process.Pid, signal))
+	require.NoError(t, syscall.Kill(-cmd.Process.Pid, sig))
 	require.Error(t, cmd.Wait())
 	require.NoError(t, os.Remove(c.path("hold")))
 	_, err = io.ReadAll(ended)
