@@ -65,6 +65,7 @@ func TestFullSocketDelaysNobody(t *testing.T) {
 			slow, _ := n.connect("ben")
 			halting, _ := n.connect("cyd")
 			conv := ann.room(slow, halting)
+			halting.ws.SetPingHandler(func(string) error { return nil }) // a pong would continue its frame
 			_, err := halting.ws.NetConn().Write([]byte{0x80 | websocket.TextMessage})
 			require.NoError(t, err)
 
