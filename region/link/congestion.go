@@ -30,9 +30,10 @@ var errLagUnknown = errors.New("the link is congested, and its lag has not been 
 type congestion struct {
 	noted chan struct{} // wakes watchLag; has room for one signal
 
-	mu      sync.Mutex
-	notedAt time.Time
-	sample  lagSample // the latest one during this congestion
+	mu            sync.Mutex
+	notedAt       time.Time
+	transferredAt time.Time // when a large message was last under way
+	sample        lagSample // the latest one during this congestion
 }
 
 // lagSample is the result of a request for a region's positions.
@@ -53,6 +54,24 @@ func (c *congestion) NoteCongestion() {
 	select {
 	case c.noted <- struct{}{}:
 	default:
+	}
+}
+
+// NoteTransfer implements rpc.Pace.
+func (c *congestion) NoteTransfer() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.transferredAt = time.Now()
+}
+
+// noteLateGreeting counts an unanswered greeting as congestion if it has waited behind a transfer. At the start of a
+// backlog, the connection may not have noticed that yet.
+func (c *congestion) noteLateGreeting() {
+	c.mu.Lock()
+	isBehindTransfer := time.Since(c.transferredAt) <= congestionMemory
+	c.mu.Unlock()
+	if isBehindTransfer {
+		c.NoteCongestion()
 	}
 }
 

@@ -80,6 +80,9 @@ const (
 func (l *Links) status(ctx context.Context, p *peer) Status {
 	s := l.measure(ctx, p)
 	isLate := s.Err != nil && !s.IsCongested && ctx.Err() != nil && !p.conn.isUnreachable()
+	if isLate && s.Node == "" {
+		p.conn.pace.noteLateGreeting()
+	}
 	if isLate && p.conn.pace.wasCongestedWithin(lagMemory) {
 		_, err := p.recallStatus(&s)
 		s.Err = cmp.Or(err, errLagUnknown)

@@ -107,13 +107,26 @@ func TestABacklogCrossesANarrowLink(t *testing.T) {
 	}
 }
 
+// A connection notices congestion on a heartbeat's tick, so each case begins at another point between two ticks.
+func TestStatusShowsNoDeadRegionAtTheStartOfABacklog(t *testing.T) {
+	for _, pause := range []time.Duration{240 * time.Millisecond, 260 * time.Millisecond} {
+		runDistant(t, twoRegions, func(t *testing.T, w *world) {
+			tea := w.open("ann", "ben")
+			time.Sleep(pause) // virtual time
+			require.NoError(t, w.WAN.SetBandwidth("aa", "bb", narrow))
+			w.fill(160, longText, tea)
+			require.NotContains(t, w.bb.statusTable(), "NOT READY", "after a pause of %v", pause)
+		})
+	}
+}
+
 func TestStatusShowsACongestedLinkAsLagging(t *testing.T) {
 	runDistant(t, twoRegions, func(t *testing.T, w *world) {
 		tea := w.open("ann", "ben")
 		require.NoError(t, w.WAN.SetBandwidth("aa", "bb", narrow))
 		w.fill(160, longText, tea)
-		for range 20 {
-			require.NotContains(t, w.bb.statusTable(), "NOT READY")
+		for second := range 20 {
+			require.NotContains(t, w.bb.statusTable(), "NOT READY", "after %d s", second)
 			time.Sleep(time.Second) // virtual time
 		}
 		require.Contains(t, w.bb.statusTable(), "the link is congested")

@@ -68,6 +68,9 @@ func (b *backlog) update(ctx context.Context) (isAlive, isCongested bool) {
 	return t.hasReceived, isCongested
 }
 
+// isTransferring reports whether the latest update has seen a transfer under way.
+func (b *backlog) isTransferring() bool { return b.echoedAt.Equal(b.updatedAt) }
+
 // mayBeRetransmitting reports whether a full queue could explain the connection's silence so far.
 func (b *backlog) mayBeRetransmitting() bool {
 	isBusy := time.Since(b.congestedAt) < 2*maxRetransmission || b.conn.isInsideMessage.Load()

@@ -104,6 +104,9 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		if isCongested && how.pace != nil {
 			how.pace.NoteCongestion()
 		}
+		if queue.isTransferring() && how.pace != nil {
+			how.pace.NoteTransfer()
+		}
 		isQuiet := how.pace != nil && how.pace.IsQuiet()
 		if queue.mayBeRetransmitting() {
 			left = max(left, 2) // for one more interval

@@ -61,6 +61,8 @@ type Pace interface {
 	Suspect()
 	// NoteCongestion is called twice a second while calls wait behind the data of others.
 	NoteCongestion()
+	// NoteTransfer is called twice a second while a large message is under way. It may precede congestion by a second.
+	NoteTransfer()
 }
 
 // DialWithPace is Dial for one of many connections that are mostly idle.
