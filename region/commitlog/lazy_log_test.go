@@ -11,27 +11,35 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // A voter that was away receives large entries in requests of bounded size. Raft holds none of their data while they
-// wait. The test is not parallel, because the leader must stay while it writes all entries at once.
+// wait. The test is not parallel, because it writes all entries at once, which starves the leaders of other tests.
 func TestReturningVoterGetsBoundedRequests(t *testing.T) {
 	const messages = 300 // of 16 KiB each: several requests
 	v := newVotersWith(t, func(_ string, cfg *Config) { cfg.TrailingEntries = 10_000 })
 	v.stop("n3")
 	var answered sync.WaitGroup
-	leader := v.leader()
+	message := func(i int) *logpb.Command { return say(v.conv, "ann", fmt.Sprint(i), strings.Repeat("x", 16<<10)) }
+	leader, errs := v.leader(), make([]error, messages)
 	for i := range messages {
 		answered.Add(1)
-		require.NoError(t, leader.Append(t.Context(), say(v.conv, "ann", fmt.Sprint(i), strings.Repeat("x", 16<<10)), func(_ state.Result, err error) {
-			defer answered.Done()
-			if err != nil {
-				t.Error(err)
-			}
-		}))
+		record := func(_ state.Result, err error) {
+			errs[i] = err
+			answered.Done()
+		}
+		if err := leader.Append(t.Context(), message(i), record); err != nil {
+			record(state.Result{}, err)
+		}
 	}
 	answered.Wait()
+	for i, err := range errs {
+		if err != nil { // a CPU-starved leader loses its lease
+			v.do(message(i))
+		}
+	}
 	v.largest.Store(0)
 	first := v.last("n3") + 1
 	n3 := v.start("n3")
