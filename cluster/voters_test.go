@@ -63,7 +63,7 @@ var runningRegions = make(chan struct{}, 2)
 func newNodes(t *testing.T, founders ...string) *nodes {
 	runningRegions <- struct{}{}
 	t.Cleanup(func() { <-runningRegions })
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute) // only ends a hang, even on a starved machine
 	r := &nodes{t: t, ctx: ctx, dir: t.TempDir(), first: founders, all: make(map[string]*Cluster), found: make(map[string]*gossip.Members), clock: make(map[string]*clock.Settable)}
 	t.Cleanup(func() {
 		cancel()
