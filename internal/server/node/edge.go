@@ -104,6 +104,7 @@ func (n *Node) drainClients() {
 	n.beginDrain()
 	n.http.stopAcceptingClients()
 	n.edge.Close()
+	n.http.finishClientResponses()
 	n.presence.Close()
 }
 

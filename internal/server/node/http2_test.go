@@ -101,6 +101,7 @@ func TestNodeWithTLSServesHTTP2BesideWebSockets(t *testing.T) {
 	await("see the file")
 	closeNode()
 	await(`"goaway"`)
+	await("event: close")
 }
 
 func TestAddressesShareThePlacesThatConnectionsLeave(t *testing.T) {

@@ -130,6 +130,17 @@ func (h *httpServers) stopAcceptingClients() {
 	_ = h.clientServer.Shutdown(canceled)
 }
 
+// finishTimeout bounds the wait for clients' responses once their sessions have ended.
+const finishTimeout = time.Second
+
+// finishClientResponses waits until the last frames of event streams have left. HTTP/2 still buffers them after a
+// flush, and close would discard them.
+func (h *httpServers) finishClientResponses() {
+	ctx, cancel := context.WithTimeout(context.Background(), finishTimeout)
+	defer cancel()
+	_ = h.clientServer.Shutdown(ctx) // close ends the responses that are left
+}
+
 // close closes the listeners and their connections.
 func (h *httpServers) close() error {
 	var errs []error
