@@ -46,7 +46,7 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 	for _, want := range []string{
 		`parley_shard_votes{node="us-east-1",region="us-east",shard="0"} 1`,
 		`parley_shard_applied_index{node="us-east-1",region="us-east",shard="0"} `,
-		`parley_shard_entry_version{node="us-east-1",region="us-east",shard="0"} 6`,
+		`parley_shard_entry_version{node="us-east-1",region="us-east",shard="0"} 7`,
 		`parley_disk_free_bytes{node="us-east-1",region="us-east"} `,
 		`parley_disk_reserve_bytes{node="us-east-1",region="us-east"} `,
 		`parley_disk_write_seconds_bucket{node="us-east-1",region="us-east",le="+Inf"} `,

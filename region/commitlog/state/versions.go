@@ -5,7 +5,7 @@ package state
 // Voters with different binaries must apply an entry alike. So every effect on the state that is new since a release
 // has a constant below, and applies only to entries from that version on (txn.version). The constants of a released
 // version never change.
-const Version = 6
+const Version = 7
 
 // Versions 1 to 3 are released.
 const (
@@ -145,7 +145,7 @@ const (
 	VersionSignUp = 5
 )
 
-// Version 6.
+// Version 6 is released.
 const (
 	// VersionTenures is the first version that notices when its disks were rolled back: see rollback.go.
 	VersionTenures = 6
