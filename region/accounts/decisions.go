@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// decide reads a user's account in a shard, and adds the decision to give or take some rights. The sender of the
-// request is its author. The caller writes the account to all shards.
+// decide reads a user's account in a shard, and adds the decision to give or take some rights, unless that only repeats
+// a grant. The sender of the request is its author. The caller writes the account to all shards.
 func (a *Accounts) decide(
 	ctx context.Context, sh shard.Shard, user string, now time.Time, changes ...*logpb.RightChange,
 ) (*logpb.Account, error) {
@@ -19,7 +19,7 @@ func (a *Accounts) decide(
 	if err != nil {
 		return nil, err
 	}
-	basis, err := a.basisOf(ctx, sh)
+	basis, author, err := a.basisOf(ctx, sh)
 	if err != nil {
 		return nil, err
 	}
@@ -32,29 +32,33 @@ func (a *Accounts) decide(
 			c.WasHeld = !state.IsDeactivated(account)
 		}
 	}
+	if state.IsRepeatedGrant(account, author, basis, changes...) {
+		return account, nil
+	}
 	return account, state.Decide(account, bootstrap.GetOrigin(), now.UnixMilli(), basis, changes...)
 }
 
-// basisOf returns the authority of the sender of a request. It checks an administrator's role again, after decide has
-// read which decisions the shard has: a decision must not stand because it claims to know of the role's end.
-func (a *Accounts) basisOf(ctx context.Context, sh shard.Shard) (*logpb.Basis, error) {
+// basisOf returns the authority of the sender of a request, and the sender's account unless that is an operator. It
+// checks an administrator's role again, after decide has read which decisions the shard has: a decision must not stand
+// because it claims to know of the role's end.
+func (a *Accounts) basisOf(ctx context.Context, sh shard.Shard) (*logpb.Basis, *logpb.Account, error) {
 	user := shard.AdministratorOf(ctx)
 	if user == "" {
-		return &logpb.Basis{}, nil
+		return &logpb.Basis{}, nil, nil
 	}
 	account, err := sh.Account(ctx, user)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	login, err := readLogin(ctx, a.shards.OfUser(user), user)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	role := state.LoginField(login, state.FieldAdministrator)
 	if role == nil || state.HasLostRole(account) {
-		return nil, state.NotAdministrator()
+		return nil, nil, state.NotAdministrator()
 	}
-	return &logpb.Basis{User: user, Rank: logpb.Basis_ADMINISTRATOR, SinceTs: role.GetStamp()}, nil
+	return &logpb.Basis{User: user, Rank: logpb.Basis_ADMINISTRATOR, SinceTs: role.GetStamp()}, account, nil
 }
 
 // roleChange returns the change that gives or takes the administrator role of the user with a login.

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // withAnn is a region with the account ann, whose password has the hash "old".
@@ -259,4 +260,36 @@ func TestDeactivationEndsGrantsAndErasureEndsCredentials(t *testing.T) {
 	l, err := r.Logins.ResetPassword(ctx, r.link(accounts.ResetByAdministrator, ""), "new", nil)
 	require.NoError(t, err)
 	require.Equal(t, "new", l.PasswordHash)
+}
+
+func TestOnlyTheSameAuthorsRepeatedGrantStoresNoDecision(t *testing.T) {
+	t.Parallel()
+	r, operator := newWithAnn(t), t.Context()
+	ann, ben := shard.AsAdministrator(operator, "ann"), shard.AsAdministrator(operator, "ben")
+	requireDecisions := func(want int, why string, request func() error) {
+		t.Helper()
+		require.NoError(t, errors.Join(request(), request()))
+		for _, sh := range r.Shards() {
+			account, err := sh.Account(operator, "ann")
+			require.NoError(t, err)
+			require.Len(t, account.GetDecisions(), want, why)
+		}
+	}
+	setRole := func(by context.Context, isGrant bool) func() error {
+		return func() error { return r.Logins.SetAdministrator(by, "ann", isGrant) }
+	}
+	require.NoError(t, r.Logins.SetAdministrator(operator, "ben", true))
+
+	requireDecisions(1, "an operator", setRole(operator, true))
+	requireDecisions(2, "the user herself", setRole(ann, true))
+	requireDecisions(3, "another administrator", setRole(ben, true))
+	require.NoError(t, r.Logins.SetAdministrator(operator, "ben", false))
+	require.NoError(t, r.Logins.SetAdministrator(operator, "ben", true))
+	requireDecisions(4, "after decisions about the author", setRole(ben, true))
+	requireDecisions(5, "another grant", func() error {
+		_, err := r.Accounts.Reactivate(ben, "ann", time.Now())
+		return err
+	})
+	requireDecisions(6, "after another decision", setRole(ben, true))
+	requireDecisions(8, "a restriction", setRole(ben, false))
 }

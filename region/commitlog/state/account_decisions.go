@@ -74,6 +74,23 @@ func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, chang
 	return nil
 }
 
+// IsRepeatedGrant reports whether a grant on an account needs no decision: it changes nothing, and the same author has
+// made it before, in the knowledge of all other decisions about both accounts. Whatever voids or overrides the earlier
+// grant would do the same to this one. author is nil for an operator.
+func IsRepeatedGrant(a, author *logpb.Account, basis *logpb.Basis, changes ...*logpb.RightChange) bool {
+	if len(changes) != 1 || !changes[0].GetIsGrant() || !changes[0].GetWasHeld() || len(a.GetDecisions()) == 0 {
+		return false
+	}
+	last := a.GetDecisions()[len(a.GetDecisions())-1]
+	earlier := last.GetChanges()[0]
+	isSameGrant := earlier.GetIsGrant() && earlier.GetRight() == changes[0].GetRight() && !earlier.GetIsVoid()
+	if !isSameGrant || last.GetBasis().GetUser() != basis.GetUser() {
+		return false
+	}
+	isUnseen := func(d *logpb.Decision) bool { return !authority.HasSeen(last, d) && !proto.Equal(d, last) }
+	return !slices.ContainsFunc(a.GetDecisions(), isUnseen) && !slices.ContainsFunc(author.GetDecisions(), isUnseen)
+}
+
 // hasRoomFor reports whether an administrator may add a decision to an account. There is always room for one that takes
 // a right away. Another of those needs a grant first, so the account stays bounded.
 func hasRoomFor(a *logpb.Account, d *logpb.Decision) bool {
