@@ -30,7 +30,7 @@ type Query struct {
 	User  string // for whom Joined is set; may be ""
 }
 
-// Page has rooms, sorted by name.
+// Page has rooms, sorted by name. It may have fewer than the limit, or none, even if it isn't the last.
 type Page struct {
 	Rooms       []*logpb.ListedRoom
 	Next        string   // "" on the last page
@@ -56,6 +56,9 @@ func (r *Rooms) List(ctx context.Context, q Query) (Page, error) {
 	page := Page{Rooms: found.GetRooms(), Unreachable: unreachable, IsCutShort: found.GetIsCutShort()}
 	if found.GetMore() {
 		page.Next = after.advance(page.Rooms).String()
+	}
+	if q.Scope != logpb.RoomsQuery_ALL { // which includes former copies anyway
+		page.Rooms, page.Unreachable = r.checkKeepers(ctx, q.Scope, page.Rooms, unreachable)
 	}
 	return page, ctx.Err()
 }
@@ -95,12 +98,11 @@ func (r *Rooms) listEverywhere(
 
 // ListHere merges the pages of this region's shards.
 func (r *Rooms) ListHere(ctx context.Context, q *logpb.RoomsQuery) *logpb.ListedRooms {
-	shards := r.cfg.Shards
-	if conv, err := event.ConvFromBytes(q.GetConv()); err == nil {
-		shards = append(shards[:0:0], shards.Of(conv))
-	}
 	list := func(ctx context.Context, sh shard.Shard) (*logpb.ListedRooms, error) { return sh.Rooms(ctx, q) }
-	return merge(pagesOf(fanout.Each(ctx, shardTimeout, shards, list)), int(q.GetLimit()))
+	if conv, err := event.ConvFromBytes(q.GetConv()); err == nil {
+		return pagesOf(fanout.Each(ctx, shardTimeout, []shard.Shard{r.cfg.Shards.Of(conv)}, list))[0]
+	}
+	return merge(pagesOf(fanout.Each(ctx, shardTimeout, r.cfg.Shards, list)), int(q.GetLimit()))
 }
 
 // pagesOf returns the page in each answer. A page that could not be read is empty and incomplete.
@@ -117,7 +119,7 @@ func pagesOf[Target any](answers []fanout.Answer[Target, *logpb.ListedRooms]) []
 // How current a region's copy of a room is.
 const (
 	formerCopy = iota // it may be out of date
-	keptCopy          // the room is empty, unless it has since been joined and left this region behind
+	keptCopy          // the room is empty, if checkKeepers confirms that
 	liveCopy          // the region has members
 )
 

@@ -17,7 +17,7 @@
 //
 // A region without a member of a room gets no events, so its copy may be stale. A region therefore lists a room, and
 // admits users to it, only while it has a member there, or if the room is empty and its last member left in that
-// region.
+// region. The other regions must confirm that an empty room's copy is current (keepers.go).
 //
 // Registering a user also lists them as a newcomer (state/public_rooms.go). The leader of the user's shard adds
 // newcomers to the default rooms, and retries while a region is unreachable.

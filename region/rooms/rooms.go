@@ -113,7 +113,7 @@ func (r *Rooms) RegionOf(ctx context.Context, conv event.Conv) (string, error) {
 
 // locate returns a room as the region with the most current copy lists it, or nil if none does.
 func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv event.Conv) (*logpb.ListedRoom, error) {
-	q := &logpb.RoomsQuery{Scope: scope, Conv: conv[:], Limit: 1, Region: r.cfg.Region, Zones: r.cfg.Zones.Names()}
+	q := r.queryFor(scope, conv[:])
 	own, err := r.cfg.Shards.Of(conv).Rooms(ctx, q)
 	if err != nil {
 		return nil, err
@@ -122,14 +122,20 @@ func (r *Rooms) locate(ctx context.Context, scope logpb.RoomsQuery_Scope, conv e
 		return own.GetRooms()[0], nil
 	}
 	found, unreachable := r.listEverywhere(ctx, cursor{}, q)
-	if len(found.GetRooms()) == 0 {
+	listed, unreachable := r.checkKeepers(ctx, scope, found.GetRooms(), unreachable)
+	if len(listed) == 0 {
 		return nil, errUnreachable(unreachable)
 	}
-	room := found.GetRooms()[0]
+	room := listed[0]
 	if currencyOf(room) == formerCopy { // a change would not reach the keeper, if that is among the unreachable
 		err = errUnreachable(unreachable)
 	}
 	return room, err
+}
+
+// queryFor returns a query about one room.
+func (r *Rooms) queryFor(scope logpb.RoomsQuery_Scope, conv []byte) *logpb.RoomsQuery {
+	return &logpb.RoomsQuery{Scope: scope, Conv: conv, Limit: 1, Region: r.cfg.Region, Zones: r.cfg.Zones.Names()}
 }
 
 // errUnreachable returns the error for a result that lacks the rooms of some regions, or nil if there are none.

@@ -354,6 +354,7 @@ type ListedRooms struct {
 	More          bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
 	Incomplete    bool                   `protobuf:"varint,3,opt,name=incomplete,proto3" json:"incomplete,omitempty"`                        // a shard did not answer
 	IsCutShort    bool                   `protobuf:"varint,3500,opt,name=is_cut_short,json=isCutShort,proto3" json:"is_cut_short,omitempty"` // a search has skipped rooms whose names don't begin with its text
+	Heads         []*Pos                 `protobuf:"bytes,3600,rep,name=heads,proto3" json:"heads,omitempty"`                                // for a query about one room: of this region's copy, even if that isn't listed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -416,6 +417,13 @@ func (x *ListedRooms) GetIsCutShort() bool {
 	return false
 }
 
+func (x *ListedRooms) GetHeads() []*Pos {
+	if x != nil {
+		return x.Heads
+	}
+	return nil
+}
+
 type ListedRoom struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -426,9 +434,11 @@ type ListedRoom struct {
 	Members       uint32                 `protobuf:"varint,6,opt,name=members,proto3" json:"members,omitempty"`
 	Settings      *RoomSettings          `protobuf:"bytes,7,opt,name=settings,proto3" json:"settings,omitempty"`
 	Joined        bool                   `protobuf:"varint,8,opt,name=joined,proto3" json:"joined,omitempty"`
-	Owners        []string               `protobuf:"bytes,9,rep,name=owners,proto3" json:"owners,omitempty"`                   // the first few
-	Region        string                 `protobuf:"bytes,10,opt,name=region,proto3" json:"region,omitempty"`                  // that has listed it
-	IsKept        bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"` // it has no members, and the last one left in that region
+	Owners        []string               `protobuf:"bytes,9,rep,name=owners,proto3" json:"owners,omitempty"`                                    // the first few
+	Region        string                 `protobuf:"bytes,10,opt,name=region,proto3" json:"region,omitempty"`                                   // that has listed it
+	IsKept        bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`                  // it has no members, and the last one left in that region
+	Heads         []*Pos                 `protobuf:"bytes,3600,rep,name=heads,proto3" json:"heads,omitempty"`                                   // with is_kept: of that region's copy
+	OtherRegions  []string               `protobuf:"bytes,3601,rep,name=other_regions,json=otherRegions,proto3" json:"other_regions,omitempty"` // with is_kept: the other regions that are known to have had the room
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -538,6 +548,20 @@ func (x *ListedRoom) GetIsKept() bool {
 		return x.IsKept
 	}
 	return false
+}
+
+func (x *ListedRoom) GetHeads() []*Pos {
+	if x != nil {
+		return x.Heads
+	}
+	return nil
+}
+
+func (x *ListedRoom) GetOtherRegions() []string {
+	if x != nil {
+		return x.OtherRegions
+	}
+	return nil
 }
 
 // Newcomer is a new user who has yet to join the default rooms.
@@ -666,7 +690,7 @@ var File_region_commitlog_logpb_rooms_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\n" +
-	"\"region/commitlog/logpb/rooms.proto\x12\rparley.log.v1\"B\n" +
+	"\"region/commitlog/logpb/rooms.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/position.proto\"B\n" +
 	"\fRoomSettings\x122\n" +
 	"\x06latest\x18\x01 \x03(\v2\x1a.parley.log.v1.RoomSettingR\x06latest\"W\n" +
 	"\vRoomSetting\x12\x12\n" +
@@ -693,7 +717,7 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\n" +
 	"\x06PUBLIC\x10\x00\x12\v\n" +
 	"\aDEFAULT\x10\x01\x12\a\n" +
-	"\x03ALL\x10\x02\"\x95\x01\n" +
+	"\x03ALL\x10\x02\"\xc0\x01\n" +
 	"\vListedRooms\x12/\n" +
 	"\x05rooms\x18\x01 \x03(\v2\x19.parley.log.v1.ListedRoomR\x05rooms\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1e\n" +
@@ -701,7 +725,8 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"incomplete\x18\x03 \x01(\bR\n" +
 	"incomplete\x12!\n" +
 	"\fis_cut_short\x18\xac\x1b \x01(\bR\n" +
-	"isCutShort\"\xaf\x02\n" +
+	"isCutShort\x12)\n" +
+	"\x05heads\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x80\x03\n" +
 	"\n" +
 	"ListedRoom\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x1a\n" +
@@ -715,7 +740,9 @@ const file_region_commitlog_logpb_rooms_proto_rawDesc = "" +
 	"\x06owners\x18\t \x03(\tR\x06owners\x12\x16\n" +
 	"\x06region\x18\n" +
 	" \x01(\tR\x06region\x12\x18\n" +
-	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\"`\n" +
+	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\x12)\n" +
+	"\x05heads\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\x05heads\x12$\n" +
+	"\rother_regions\x18\x91\x1c \x03(\tR\fotherRegions\"`\n" +
 	"\bNewcomer\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x10\n" +
@@ -749,19 +776,22 @@ var file_region_commitlog_logpb_rooms_proto_goTypes = []any{
 	(*ListedRoom)(nil),    // 6: parley.log.v1.ListedRoom
 	(*Newcomer)(nil),      // 7: parley.log.v1.Newcomer
 	(*Newcomers)(nil),     // 8: parley.log.v1.Newcomers
+	(*Pos)(nil),           // 9: parley.log.v1.Pos
 }
 var file_region_commitlog_logpb_rooms_proto_depIdxs = []int32{
 	2, // 0: parley.log.v1.RoomSettings.latest:type_name -> parley.log.v1.RoomSetting
 	2, // 1: parley.log.v1.HiddenRoom.deletion:type_name -> parley.log.v1.RoomSetting
 	0, // 2: parley.log.v1.RoomsQuery.scope:type_name -> parley.log.v1.RoomsQuery.Scope
 	6, // 3: parley.log.v1.ListedRooms.rooms:type_name -> parley.log.v1.ListedRoom
-	1, // 4: parley.log.v1.ListedRoom.settings:type_name -> parley.log.v1.RoomSettings
-	7, // 5: parley.log.v1.Newcomers.users:type_name -> parley.log.v1.Newcomer
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	9, // 4: parley.log.v1.ListedRooms.heads:type_name -> parley.log.v1.Pos
+	1, // 5: parley.log.v1.ListedRoom.settings:type_name -> parley.log.v1.RoomSettings
+	9, // 6: parley.log.v1.ListedRoom.heads:type_name -> parley.log.v1.Pos
+	7, // 7: parley.log.v1.Newcomers.users:type_name -> parley.log.v1.Newcomer
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_rooms_proto_init() }
@@ -769,6 +799,7 @@ func file_region_commitlog_logpb_rooms_proto_init() {
 	if File_region_commitlog_logpb_rooms_proto != nil {
 		return
 	}
+	file_region_commitlog_logpb_position_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

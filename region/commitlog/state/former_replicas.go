@@ -56,6 +56,9 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 	if err := t.sendLeaves(c, later, informed...); err != nil {
 		return err
 	}
+	if err := t.sendHeadsToKeeper(c); err != nil {
+		return err
+	}
 	if !hadReplica || len(info.Left) == 0 {
 		return nil // a row would make the database copy the history of a dropped replica again
 	}

@@ -28,8 +28,8 @@ const (
 // beginning if start is nil. next is the key at which to continue, or nil at the end.
 //
 // For a conversation of which the region no longer needs a replica, it returns only that region's memberships, the
-// leaves and the deletions, and no thread marks. It returns the records of recordKinds whose audience and zone have
-// the region.
+// leaves and the deletions, and no thread marks. The keeper of an empty room also gets its heads. It returns the
+// records of recordKinds whose audience and zone have the region.
 func (r Reader) Reconcile(region string, start []byte) (items []*logpb.ReplicationItem, next []byte, err error) {
 	keys, size := 0, 0
 	add := func(item *logpb.ReplicationItem) {
@@ -72,9 +72,15 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			if err := x.UnmarshalVT(value); err != nil {
 				return err
 			}
-			snapshot, err := r.reconcileSnapshot(decodeConversation(event.Conv(key[1:]), &x), region)
-			if snapshot != nil {
-				add(&logpb.ReplicationItem{Snapshot: snapshot})
+			c := decodeConversation(event.Conv(key[1:]), &x)
+			snapshot, err := r.reconcileSnapshot(c, region)
+			if err != nil || snapshot == nil {
+				return err
+			}
+			add(&logpb.ReplicationItem{Snapshot: snapshot})
+			heads, err := r.headsForKeeper(c, region)
+			if heads != nil {
+				add(&logpb.ReplicationItem{Snapshot: heads})
 			}
 			return err
 		}},
@@ -331,6 +337,9 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 		return err
 	}
 	if err := t.sendLeaves(c, later, append([]string{from}, c.replicaRegions(t.s.region)...)...); err != nil {
+		return err
+	}
+	if err := t.sendHeadsToKeeper(c); err != nil {
 		return err
 	}
 	if len(info.Joined)+len(info.Left) == 0 {

@@ -81,22 +81,6 @@ func (r Reader) isInScope(c *conversation, scope logpb.RoomsQuery_Scope) (bool, 
 	return r.keepsRoom(c)
 }
 
-// keepsRoom reports whether a room is empty and its last member left in this region, which therefore has all of it.
-// Every region that had the room learns of all leaves, so they agree on its keeper.
-func (r Reader) keepsRoom(c *conversation) (bool, error) {
-	if c.memberCount() > 0 || len(c.heads) == 0 {
-		return false, nil
-	}
-	var last event.Place
-	err := r.eachMembership(c.id, "", func(m *logpb.Membership) bool {
-		if last.Before(membershipPlace(m)) {
-			last = membershipPlace(m)
-		}
-		return true
-	})
-	return event.RegionOf(last.Origin) == r.region, err
-}
-
 // indexRoom updates the directory after a room's name, topic or settings may have changed.
 func (t *txn) indexRoom(c *conversation) error {
 	if t.version < VersionRooms || c.kind != event.ConvRoom {
@@ -160,13 +144,7 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 	defer func() { err = errors.Join(err, done()) }()
 	page = &logpb.ListedRooms{}
 	if id, err := event.ConvFromBytes(q.GetConv()); err == nil {
-		room, err := r.listedRoom(id, q)
-		if room != nil {
-			page.Rooms = append(page.Rooms, room)
-		} else if err == nil {
-			page.Incomplete, err = r.isHandingOver(id)
-		}
-		return page, err
+		return r.pageOfRoom(id, q)
 	}
 	page.IsCutShort, err = r.searchDirectory(q, maxSearchedRooms, func(position []byte) (bool, error) {
 		id := event.Conv(position[len(position)-len(event.Conv{}):])
@@ -184,6 +162,30 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 		return !page.GetMore(), err
 	})
 	return page, err
+}
+
+// pageOfRoom answers a query about one room.
+func (r Reader) pageOfRoom(id event.Conv, q *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
+	page := &logpb.ListedRooms{}
+	c, err := r.conversation(id)
+	if err != nil || c == nil {
+		return page, err
+	}
+	if c.kind == event.ConvRoom && c.isInZoneOf(q) {
+		page.Heads = logpb.FromCursor(c.heads)
+	}
+	room, err := r.listedRoom(id, q)
+	if room != nil {
+		page.Rooms = append(page.Rooms, room)
+	} else if err == nil {
+		page.Incomplete, err = r.isHandingOver(id)
+	}
+	return page, err
+}
+
+// isInZoneOf reports whether the region that has sent a query may learn about a room.
+func (c *conversation) isInZoneOf(q *logpb.RoomsQuery) bool {
+	return c.zone == nil || (c.zone.Allows(q.GetRegion()) && slices.Contains(q.GetZones(), c.zone.GetName()))
 }
 
 // searchDirectory calls f with the position of each room that has the words of a query, or whose name looks like its
@@ -261,7 +263,7 @@ func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.List
 	if isListed, err := r.isInScope(c, q.GetScope()); err != nil || !isListed {
 		return nil, err
 	}
-	if c.zone != nil && (!c.zone.Allows(q.GetRegion()) || !slices.Contains(q.GetZones(), c.zone.GetName())) {
+	if !c.isInZoneOf(q) {
 		return nil, nil
 	}
 	room = &logpb.ListedRoom{
@@ -274,6 +276,9 @@ func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.List
 	}
 	if room.IsKept, err = r.keepsRoom(c); err != nil {
 		return nil, err
+	}
+	if room.GetIsKept() {
+		room.Heads, room.OtherRegions = logpb.FromCursor(c.heads), c.regionsWithEvents(r.region)
 	}
 	if q.GetScope() != logpb.RoomsQuery_ALL {
 		room.Topic = c.topic.GetText()

@@ -180,3 +180,10 @@ const (
 	// versionDeletedPins is the first version in which a deletion also ends the pin of a join, leave or room change.
 	versionDeletedPins = 6
 )
+
+// Version 7.
+const (
+	// versionKeepers is the first version that sends a former replica the events that it needs after a concurrent leave,
+	// or as the keeper of an empty room: see keepers.go.
+	versionKeepers = 7
+)

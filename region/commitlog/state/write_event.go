@@ -62,6 +62,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 			return err
 		}
 	}
+	recipients := destinations
 	if source.region != "" && !source.isInGap {
 		isForAll := t.version >= versionReplicas && e.Kind == event.KindLeave || restricts(decision)
 		destinations = source.replicasToNotify(destinations, e, isForAll)
@@ -104,7 +105,10 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if row.Event = e; source.region == "" && !source.isBackfilled && !e.Imported && t.receivedAt != 0 {
 		row.Trace = &logpb.DeliveryTrace{AcceptedAt: t.receivedAt, AcceptedBy: t.acceptedBy}
 	}
-	if err := t.addRow(row, destinations...); err != nil || e.Ref.IsZero() {
+	if err := t.addRow(row, destinations...); err != nil {
+		return err
+	}
+	if err := t.repairCopies(c, e, source, recipients); err != nil || e.Ref.IsZero() {
 		return err
 	}
 	return t.followThread(c, e, source)

@@ -1,0 +1,90 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The keeper of an empty room is the region in which its last member left. Every region that had the room learns of all
+// leaves, so they agree on the keeper. Usually it has all events.
+//
+// But a region stops sending events to another one when it removes that region's last member. If someone leaves there
+// concurrently, the other region may take itself for the keeper although it has missed events, and even members. No
+// region can tell that from its own state, so package rooms compares the heads of all copies before it trusts a keeper.
+//
+// Two rules repair such a copy. Both send it a brief snapshot, which makes it fetch what it lacks:
+//
+//   - A region that receives a leave from a former replica answers with its heads. This also reconnects two regions
+//     that have each removed the other's last member, and have both admitted someone since.
+//   - A region that finds a room empty sends its heads to the keeper.
+
+// keeperOf returns the region that keeps a conversation, or "" unless it is an empty room.
+func (r Reader) keeperOf(c *conversation) (string, error) {
+	if c.memberCount() > 0 || len(c.heads) == 0 {
+		return "", nil
+	}
+	var last event.Place
+	err := r.eachMembership(c.id, "", func(m *logpb.Membership) bool {
+		if last.Before(membershipPlace(m)) {
+			last = membershipPlace(m)
+		}
+		return true
+	})
+	return event.RegionOf(last.Origin), err
+}
+
+// keepsRoom reports whether this region is a room's keeper, as far as it knows.
+func (r Reader) keepsRoom(c *conversation) (bool, error) {
+	keeper, err := r.keeperOf(c)
+	return keeper == r.region, err
+}
+
+// repairCopies applies both rules after an event was written. recipients are the other regions that had a replica just
+// before or after it.
+func (t *txn) repairCopies(c *conversation, e *event.Event, source eventSource, recipients []string) error {
+	isLeave := e.Kind == event.KindLeave
+	isOwnChange := source.region == "" && e.Kind != event.KindDelete // deletions reach former replicas anyway
+	if t.version < versionKeepers || source.isBackfilled || (!isLeave && !isOwnChange) {
+		return nil
+	}
+	writer := event.RegionOf(e.Origin)
+	isFromFormerReplica := len(source.destinations) > 0 && !slices.Contains(recipients, writer)
+	if isFromFormerReplica {
+		if err := t.sendHeads(c, writer); err != nil {
+			return err
+		}
+	}
+	return t.sendHeadsToKeeper(c)
+}
+
+// sendHeadsToKeeper does nothing unless c is an empty room.
+func (t *txn) sendHeadsToKeeper(c *conversation) error {
+	if t.version < versionKeepers {
+		return nil
+	}
+	keeper, err := t.keeperOf(c)
+	if err != nil || keeper == "" {
+		return err
+	}
+	return t.sendHeads(c, keeper)
+}
+
+func (t *txn) sendHeads(c *conversation, region string) error {
+	if region == t.s.region || !c.zone.Allows(region) {
+		return nil
+	}
+	return t.addRow(&SnapshotSent{c.briefSnapshot()}, region)
+}
+
+// headsForKeeper returns what a region that reconciles needs of a room if it is the keeper, or else nil.
+func (r Reader) headsForKeeper(c *conversation, region string) (*logpb.ConversationSnapshot, error) {
+	keeper, err := r.keeperOf(c)
+	if err != nil || keeper != region || !c.zone.Allows(region) {
+		return nil, err
+	}
+	snapshot := c.briefSnapshot()
+	snapshot.Brief = false // a region that has lost the room would refuse a brief one, but it skips this one
+	return snapshot, nil
+}

@@ -1,0 +1,80 @@
+package rooms
+
+import (
+	"context"
+	"slices"
+
+	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
+
+// A region can take itself for the keeper of an empty room by mistake (state/keepers.go). So its copy counts only if no
+// other region has members or later events, and if all regions that are known to have had the room confirm that. Nobody
+// can join the room elsewhere in the meantime, because two regions with the same events agree on the keeper.
+
+// copyCheck is a question to one region about an empty room that another region keeps.
+type copyCheck struct {
+	room   *logpb.ListedRoom
+	region string
+}
+
+// isRequired reports whether the keeper's copy can't be trusted without the answer.
+func (c copyCheck) isRequired() bool { return slices.Contains(c.room.GetOtherRegions(), c.region) }
+
+// isContradictedBy reports whether an answer shows that the keeper has missed something. An earlier release reports
+// only its members.
+func (c copyCheck) isContradictedBy(answer *logpb.ListedRooms) bool {
+	isLive := func(room *logpb.ListedRoom) bool { return currencyOf(room) == liveCopy }
+	hasLaterEvents := !logpb.ToCursor(c.room.GetHeads()).Covers(logpb.ToCursor(answer.GetHeads()))
+	return hasLaterEvents || slices.ContainsFunc(answer.GetRooms(), isLive)
+}
+
+// checkKeepers turns the kept rooms that can't be confirmed into former copies, which only the scope ALL includes. It
+// returns the remaining rooms, and adds the regions whose answer is missing to those that were already unreachable.
+func (r *Rooms) checkKeepers(
+	ctx context.Context, scope logpb.RoomsQuery_Scope, rooms []*logpb.ListedRoom, unreachable []string,
+) ([]*logpb.ListedRoom, []string) {
+	ask := func(ctx context.Context, c copyCheck) (*logpb.ListedRooms, error) {
+		q := r.queryFor(logpb.RoomsQuery_ALL, c.room.GetConv())
+		switch {
+		case c.region == r.cfg.Region:
+			return r.ListHere(ctx, q), nil
+		case slices.Contains(unreachable, c.region): // don't wait for it twice
+			return &logpb.ListedRooms{Incomplete: true}, nil
+		}
+		return r.cfg.Remote.ListRooms(ctx, c.region, q)
+	}
+	checks := r.checksFor(rooms)
+	for i, answer := range pagesOf(fanout.Each(ctx, regionTimeout, checks, ask)) {
+		c := checks[i]
+		isMissing := answer.GetIncomplete() && c.isRequired()
+		if isMissing {
+			unreachable = append(unreachable, c.region)
+		}
+		if isMissing || c.isContradictedBy(answer) {
+			c.room.IsKept = false
+		}
+	}
+	if scope != logpb.RoomsQuery_ALL {
+		rooms = slices.DeleteFunc(rooms, func(room *logpb.ListedRoom) bool { return currencyOf(room) == formerCopy })
+	}
+	slices.Sort(unreachable)
+	return rooms, slices.Compact(unreachable)
+}
+
+// checksFor returns the questions about the kept ones of some rooms. A room that has never left its region needs none.
+func (r *Rooms) checksFor(rooms []*logpb.ListedRoom) (checks []copyCheck) {
+	regions := append([]string{r.cfg.Region}, r.cfg.Peers.Names()...)
+	for _, room := range rooms {
+		if !room.GetIsKept() || len(room.GetOtherRegions()) == 0 {
+			continue
+		}
+		for _, region := range regions {
+			mayHaveRoom := room.GetZone() == "" || r.isInZone(region, room.GetZone())
+			if region != room.GetRegion() && mayHaveRoom {
+				checks = append(checks, copyCheck{room, region})
+			}
+		}
+	}
+	return checks
+}
