@@ -38,6 +38,10 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	if err := checkReader(ctx, shard, bootstrap, nil); err != nil {
 		return err
 	}
+	positions, err := shard.ReadPositions(ctx)
+	if err != nil {
+		return toStatus(err)
+	}
 	if q.GetLost() == "" {
 		if err := recordPosition(ctx, shard, &logpb.ReaderPosition{Region: q.GetRegion(), Row: row, Reconciles: true}); err != nil {
 			return toStatus(err)
@@ -60,7 +64,13 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 		if q.GetLost() != "" {
 			items = slices.DeleteFunc(items, func(item *logpb.ReplicationItem) bool { return isUntouchedBy(item, q.GetLost()) })
 		}
-		batch := &linkpb.ReconcileBatch{Origin: origin, Row: row, Tenure: bootstrap.GetTenure(), Items: items}
+		batch := &linkpb.ReconcileBatch{
+			Origin:    origin,
+			Row:       row,
+			Tenure:    bootstrap.GetTenure(),
+			Positions: positions,
+			Items:     items,
+		}
 		if err := stream.Send(batch); err != nil {
 			return err
 		}
@@ -128,6 +138,7 @@ func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBa
 	}
 	batch := &logpb.ReplicationBatch{Origin: source.GetOrigin(), Shard: uint32(r.shard), Items: items, Reconciliation: &logpb.Reconciliation{Done: isLast}}
 	batch.Reconciliation.Zones = r.zones
+	batch.Reconciliation.Positions = source.GetPositions()
 	batch.Reconciliation.KeepsPosition = r.lost != ""
 	if isLast {
 		batch.Upto, batch.Tenure = source.GetRow(), source.GetTenure()

@@ -138,6 +138,7 @@ type AskRequest struct {
 	//	*AskRequest_Home
 	//	*AskRequest_Link
 	//	*AskRequest_Confirmation
+	//	*AskRequest_ReadPositions
 	//	*AskRequest_Event
 	//	*AskRequest_Conversation
 	//	*AskRequest_Conversations
@@ -277,6 +278,15 @@ func (x *AskRequest) GetConfirmation() string {
 		}
 	}
 	return ""
+}
+
+func (x *AskRequest) GetReadPositions() bool {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_ReadPositions); ok {
+			return x.ReadPositions
+		}
+	}
+	return false
 }
 
 func (x *AskRequest) GetEvent() *EventQuery {
@@ -724,6 +734,10 @@ type AskRequest_Confirmation struct {
 	Confirmation string `protobuf:"bytes,2301,opt,name=confirmation,proto3,oneof"` // as link, and the reply also has last_row
 }
 
+type AskRequest_ReadPositions struct {
+	ReadPositions bool `protobuf:"varint,3600,opt,name=read_positions,json=readPositions,proto3,oneof"`
+}
+
 type AskRequest_Event struct {
 	Event *EventQuery `protobuf:"bytes,6,opt,name=event,proto3,oneof"`
 }
@@ -917,6 +931,8 @@ func (*AskRequest_Home) isAskRequest_Of() {}
 func (*AskRequest_Link) isAskRequest_Of() {}
 
 func (*AskRequest_Confirmation) isAskRequest_Of() {}
+
+func (*AskRequest_ReadPositions) isAskRequest_Of() {}
 
 func (*AskRequest_Event) isAskRequest_Of() {}
 
@@ -2488,6 +2504,7 @@ type AskReply struct {
 	Bootstrap            *logpb.Bootstrap              `protobuf:"bytes,2,opt,name=bootstrap,proto3" json:"bootstrap,omitempty"`
 	Home                 string                        `protobuf:"bytes,3,opt,name=home,proto3" json:"home,omitempty"`
 	Link                 *logpb.LinkPosition           `protobuf:"bytes,4,opt,name=link,proto3" json:"link,omitempty"`
+	ReadPositions        []*logpb.Pos                  `protobuf:"bytes,3600,rep,name=read_positions,json=readPositions,proto3" json:"read_positions,omitempty"`
 	Events               []*logpb.Event                `protobuf:"bytes,5,rep,name=events,proto3" json:"events,omitempty"`
 	More                 bool                          `protobuf:"varint,6,opt,name=more,proto3" json:"more,omitempty"`
 	Views                []*View                       `protobuf:"bytes,7,rep,name=views,proto3" json:"views,omitempty"`
@@ -2597,6 +2614,13 @@ func (x *AskReply) GetHome() string {
 func (x *AskReply) GetLink() *logpb.LinkPosition {
 	if x != nil {
 		return x.Link
+	}
+	return nil
+}
+
+func (x *AskReply) GetReadPositions() []*logpb.Pos {
+	if x != nil {
+		return x.ReadPositions
 	}
 	return nil
 }
@@ -3525,7 +3549,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xdd\x14\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x87\x15\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3533,7 +3557,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\tbootstrap\x18\x03 \x01(\bH\x00R\tbootstrap\x12\x14\n" +
 	"\x04home\x18\x04 \x01(\tH\x00R\x04home\x12\x14\n" +
 	"\x04link\x18\x05 \x01(\tH\x00R\x04link\x12%\n" +
-	"\fconfirmation\x18\xfd\x11 \x01(\tH\x00R\fconfirmation\x123\n" +
+	"\fconfirmation\x18\xfd\x11 \x01(\tH\x00R\fconfirmation\x12(\n" +
+	"\x0eread_positions\x18\x90\x1c \x01(\bH\x00R\rreadPositions\x123\n" +
 	"\x05event\x18\x06 \x01(\v2\x1b.parley.query.v1.EventQueryH\x00R\x05event\x12$\n" +
 	"\fconversation\x18\a \x01(\fH\x00R\fconversation\x12K\n" +
 	"\rconversations\x18\b \x01(\v2#.parley.query.v1.ConversationsQueryH\x00R\rconversations\x129\n" +
@@ -3712,13 +3737,14 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xac\x12\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xe8\x12\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
 	"\tbootstrap\x18\x02 \x01(\v2\x18.parley.log.v1.BootstrapR\tbootstrap\x12\x12\n" +
 	"\x04home\x18\x03 \x01(\tR\x04home\x12/\n" +
-	"\x04link\x18\x04 \x01(\v2\x1b.parley.log.v1.LinkPositionR\x04link\x12,\n" +
+	"\x04link\x18\x04 \x01(\v2\x1b.parley.log.v1.LinkPositionR\x04link\x12:\n" +
+	"\x0eread_positions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\rreadPositions\x12,\n" +
 	"\x06events\x18\x05 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12+\n" +
 	"\x05views\x18\a \x03(\v2\x15.parley.query.v1.ViewR\x05views\x121\n" +
@@ -3971,57 +3997,58 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	47, // 42: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
 	48, // 43: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
 	49, // 44: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	50, // 45: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 46: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	51, // 47: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	52, // 48: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	53, // 49: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	54, // 50: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	46, // 51: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	44, // 52: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	34, // 53: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	55, // 54: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,  // 55: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	56, // 56: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	41, // 57: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
-	57, // 58: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	29, // 59: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	58, // 60: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	59, // 61: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	60, // 62: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	61, // 63: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	62, // 64: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	63, // 65: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	43, // 66: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	64, // 67: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	65, // 68: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	66, // 69: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 70: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	67, // 71: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	68, // 72: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	69, // 73: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	46, // 74: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	45, // 75: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	70, // 76: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	71, // 77: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	28, // 78: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 79: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	50, // 80: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	50, // 81: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	52, // 82: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	46, // 83: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	46, // 84: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	50, // 85: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	50, // 86: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	46, // 87: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 88: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	72, // 89: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	45, // 90: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	91, // [91:91] is the sub-list for method output_type
-	91, // [91:91] is the sub-list for method input_type
-	91, // [91:91] is the sub-list for extension type_name
-	91, // [91:91] is the sub-list for extension extendee
-	0,  // [0:91] is the sub-list for field type_name
+	46, // 45: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	50, // 46: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	30, // 47: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	51, // 48: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	52, // 49: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	53, // 50: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	54, // 51: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	46, // 52: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	44, // 53: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	34, // 54: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	55, // 55: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	5,  // 56: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	56, // 57: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	41, // 58: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
+	57, // 59: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	29, // 60: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	58, // 61: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	59, // 62: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	60, // 63: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	61, // 64: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	62, // 65: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	63, // 66: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	43, // 67: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	64, // 68: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	65, // 69: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	66, // 70: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	26, // 71: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	67, // 72: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	68, // 73: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	69, // 74: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	46, // 75: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	45, // 76: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	70, // 77: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	71, // 78: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	28, // 79: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	27, // 80: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	50, // 81: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	50, // 82: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	52, // 83: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	46, // 84: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	46, // 85: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	50, // 86: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	50, // 87: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	46, // 88: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	31, // 89: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	72, // 90: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	45, // 91: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	92, // [92:92] is the sub-list for method output_type
+	92, // [92:92] is the sub-list for method input_type
+	92, // [92:92] is the sub-list for extension type_name
+	92, // [92:92] is the sub-list for extension extendee
+	0,  // [0:92] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4035,6 +4062,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Home)(nil),
 		(*AskRequest_Link)(nil),
 		(*AskRequest_Confirmation)(nil),
+		(*AskRequest_ReadPositions)(nil),
 		(*AskRequest_Event)(nil),
 		(*AskRequest_Conversation)(nil),
 		(*AskRequest_Conversations)(nil),

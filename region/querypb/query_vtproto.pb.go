@@ -1189,6 +1189,27 @@ func (m *AskRequest_Roamers) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	}
 	return len(dAtA) - i, nil
 }
+func (m *AskRequest_ReadPositions) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_ReadPositions) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	i--
+	if m.ReadPositions {
+		dAtA[i] = 1
+	} else {
+		dAtA[i] = 0
+	}
+	i--
+	dAtA[i] = 0x1
+	i--
+	dAtA[i] = 0xe1
+	i--
+	dAtA[i] = 0x80
+	return len(dAtA) - i, nil
+}
 func (m *SearchQuery) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
@@ -2599,6 +2620,22 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if len(m.ReadPositions) > 0 {
+		for iNdEx := len(m.ReadPositions) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.ReadPositions[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+			i--
+			dAtA[i] = 0x1
+			i--
+			dAtA[i] = 0xe1
+			i--
+			dAtA[i] = 0x82
+		}
 	}
 	if len(m.Roamers) > 0 {
 		for iNdEx := len(m.Roamers) - 1; iNdEx >= 0; iNdEx-- {
@@ -4466,6 +4503,15 @@ func (m *AskRequest_Roamers) SizeVT() (n int) {
 	}
 	return n
 }
+func (m *AskRequest_ReadPositions) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	n += 4
+	return n
+}
 func (m *SearchQuery) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -5256,6 +5302,12 @@ func (m *AskReply) SizeVT() (n int) {
 	}
 	if len(m.Roamers) > 0 {
 		for _, e := range m.Roamers {
+			l = e.SizeVT()
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
+	}
+	if len(m.ReadPositions) > 0 {
+		for _, e := range m.ReadPositions {
 			l = e.SizeVT()
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
@@ -7375,6 +7427,27 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 				m.Of = &AskRequest_Roamers{Roamers: v}
 			}
 			iNdEx = postIndex
+		case 3600:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReadPositions", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			b := bool(v != 0)
+			m.Of = &AskRequest_ReadPositions{ReadPositions: b}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -12452,6 +12525,40 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Roamers = append(m.Roamers, &logpb.Roamer{})
 			if err := m.Roamers[len(m.Roamers)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3600:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReadPositions", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.ReadPositions = append(m.ReadPositions, &logpb.Pos{})
+			if err := m.ReadPositions[len(m.ReadPositions)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

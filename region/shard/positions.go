@@ -128,6 +128,22 @@ var linkPositionQuery = register(query[string, *logpb.LinkPosition]{
 	decodeReply:   field((*reply).GetLink),
 })
 
+// ReadPositions returns the shard's position in each region's log, for a region that reconciles with it.
+func (s Shard) ReadPositions(ctx context.Context) ([]*logpb.Pos, error) {
+	return readPositionsQuery.ask(ctx, s, noArgs{})
+}
+
+var readPositionsQuery = register(query[noArgs, []*logpb.Pos]{
+	encodeRequest: func(noArgs) *request {
+		return &request{Of: &querypb.AskRequest_ReadPositions{ReadPositions: true}}
+	},
+	decodeRequest:      decodeNoArgs,
+	read:               func(l leader, _ noArgs) ([]*logpb.Pos, error) { return l.ReadPositions() },
+	encodeReply:        func(positions []*logpb.Pos) *reply { return &reply{ReadPositions: positions} },
+	decodeReply:        field((*reply).GetReadPositions),
+	emptyIfUnsupported: true,
+})
+
 // Confirmation is how far a shard had replicated another region's log, and written its own, at one moment.
 type Confirmation struct {
 	Read *logpb.LinkPosition

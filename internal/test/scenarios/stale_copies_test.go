@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -93,4 +94,46 @@ func TestTheKeeperOfAnEmptyRoomGetsWhatItHasMissed(t *testing.T) {
 		aa.waitForHistory(tea)
 		require.Equal(t, []string{"last words"}, aa.user("abe").Messages(tea.id))
 	})
+}
+
+// aa has no position in the log of bb, or only an old one. It knows of bmal's earlier work only because cc does.
+func TestARecoveredRegionVoidsWhatAUserDidAfterTheCut(t *testing.T) {
+	for name, hasBackup := range map[string]bool{"empty": false, "from a backup": true} {
+		t.Run(name, func(t *testing.T) {
+			run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+				aa, bb := w.aa, w.bb
+				startAgain := aa.start
+				if hasBackup {
+					backup := aa.nodes.Backup()
+					startAgain = func() { aa.restore(backup) }
+				}
+				mal, bea := bb.user("bmal"), bb.user("bea")
+				publish := func(conv event.Conv) {
+					require.NoError(t, mal.Configure(w.ctx, wire.Configure{Conv: conv, Public: new(true)}))
+				}
+				before, after := mal.CreateRoom("before", bea), mal.CreateRoom("after", bea)
+				deleted := &room{id: mal.CreateRoom("deleted", bea)}
+				publish(before)
+				w.waitUntilReplicated()
+
+				w.Isolate("bb")
+				aa.destroy()
+				startAgain()
+				for _, sh := range aa.Shards() {
+					w.Eventually("aa has reconciled with cc", func() bool {
+						p, err := sh.LinkPosition(w.ctx, "cc")
+						return err == nil && p.GetOrigin() != ""
+					})
+				}
+				require.NoError(t, aa.Accounts.Deactivate(w.ctx, "bmal", time.Now(), time.Time{}))
+				publish(after)
+				require.NoError(t, mal.DeleteRoom(w.ctx, deleted.id))
+
+				w.Heal()
+				w.waitUntilReplicated()
+				require.Equal(t, []string{"before"}, bb.directory())
+				bb.waitForRole(deleted, "bea", event.RoleOwner)
+			})
+		})
+	}
 }

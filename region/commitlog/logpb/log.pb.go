@@ -6125,6 +6125,7 @@ type Reconciliation struct {
 	Done          bool                   `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`                                          // the last batch: read the log from upto on
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                      // with done: the zones whose rooms were requested; from version 4 on
 	KeepsPosition bool                   `protobuf:"varint,950,opt,name=keeps_position,json=keepsPosition,proto3" json:"keeps_position,omitempty"` // from version 4 on: the link reads on meanwhile, and the items are those of a lost region
+	Positions     []*Pos                 `protobuf:"bytes,3600,rep,name=positions,proto3" json:"positions,omitempty"`                              // how far the other region had read each log when it began; from version 7 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6178,6 +6179,13 @@ func (x *Reconciliation) GetKeepsPosition() bool {
 		return x.KeepsPosition
 	}
 	return false
+}
+
+func (x *Reconciliation) GetPositions() []*Pos {
+	if x != nil {
+		return x.Positions
+	}
+	return nil
 }
 
 type ReplicationItem struct {
@@ -6883,6 +6891,7 @@ type Meta struct {
 	CompactedBytes     uint64                 `protobuf:"varint,51,opt,name=compacted_bytes,json=compactedBytes,proto3" json:"compacted_bytes,omitempty"` // of all rows up to that one
 	Outcomes           *Outcomes              `protobuf:"bytes,60,opt,name=outcomes,proto3" json:"outcomes,omitempty"`
 	AccountDecisions   []*Pos                 `protobuf:"bytes,2400,rep,name=account_decisions,json=accountDecisions,proto3" json:"account_decisions,omitempty"`           // covers the decisions of all accounts
+	InheritedPositions []*Pos                 `protobuf:"bytes,3600,rep,name=inherited_positions,json=inheritedPositions,proto3" json:"inherited_positions,omitempty"`     // see state/read_positions.go; from version 7 on
 	AuditEntries       uint64                 `protobuf:"varint,1500,opt,name=audit_entries,json=auditEntries,proto3" json:"audit_entries,omitempty"`                      // how many are stored
 	Unindexed          []byte                 `protobuf:"bytes,380,opt,name=unindexed,proto3" json:"unindexed,omitempty"`                                                  // where the index of threads continues; empty if it is complete
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
@@ -7009,6 +7018,13 @@ func (x *Meta) GetOutcomes() *Outcomes {
 func (x *Meta) GetAccountDecisions() []*Pos {
 	if x != nil {
 		return x.AccountDecisions
+	}
+	return nil
+}
+
+func (x *Meta) GetInheritedPositions() []*Pos {
+	if x != nil {
+		return x.InheritedPositions
 	}
 	return nil
 }
@@ -8122,11 +8138,12 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0ereconciliation\x18\x06 \x01(\v2\x1d.parley.log.v1.ReconciliationR\x0ereconciliation\x12\x1b\n" +
 	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\x12>\n" +
 	"\frestore_step\x18\xe6\x10 \x01(\x0e2\x1a.parley.log.v1.RestoreStepR\vrestoreStep\x12\x17\n" +
-	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\"c\n" +
+	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\"\x96\x01\n" +
 	"\x0eReconciliation\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12&\n" +
-	"\x0ekeeps_position\x18\xb6\a \x01(\bR\rkeepsPosition\"\x8f\x03\n" +
+	"\x0ekeeps_position\x18\xb6\a \x01(\bR\rkeepsPosition\x121\n" +
+	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"\x8f\x03\n" +
 	"\x0fReplicationItem\x12*\n" +
 	"\x05event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\x05event\x12?\n" +
 	"\bsnapshot\x18\x02 \x01(\v2#.parley.log.v1.ConversationSnapshotR\bsnapshot\x12\"\n" +
@@ -8194,7 +8211,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xcc\a\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\x92\b\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -8207,7 +8224,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tcompacted\x182 \x01(\x04R\tcompacted\x12'\n" +
 	"\x0fcompacted_bytes\x183 \x01(\x04R\x0ecompactedBytes\x123\n" +
 	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12@\n" +
-	"\x11account_decisions\x18\xe0\x12 \x03(\v2\x12.parley.log.v1.PosR\x10accountDecisions\x12$\n" +
+	"\x11account_decisions\x18\xe0\x12 \x03(\v2\x12.parley.log.v1.PosR\x10accountDecisions\x12D\n" +
+	"\x13inherited_positions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\x12inheritedPositions\x12$\n" +
 	"\raudit_entries\x18\xdc\v \x01(\x04R\fauditEntries\x12\x1d\n" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +
@@ -8564,50 +8582,52 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	62,  // 166: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
 	61,  // 167: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
 	0,   // 168: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	2,   // 169: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 170: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	63,  // 171: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 172: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	105, // 173: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 174: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	73,  // 175: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	73,  // 176: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	73,  // 177: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	67,  // 178: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	66,  // 179: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 180: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	73,  // 181: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	73,  // 182: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 183: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	78,  // 184: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 185: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	80,  // 186: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	77,  // 187: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	73,  // 188: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 189: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 190: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	73,  // 191: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	31,  // 192: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	82,  // 193: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	83,  // 194: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	70,  // 195: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	84,  // 196: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	72,  // 197: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 198: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 199: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	105, // 200: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 201: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	12,  // 202: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	73,  // 203: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 204: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 205: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	78,  // 206: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 207: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	208, // [208:208] is the sub-list for method output_type
-	208, // [208:208] is the sub-list for method input_type
-	208, // [208:208] is the sub-list for extension type_name
-	208, // [208:208] is the sub-list for extension extendee
-	0,   // [0:208] is the sub-list for field type_name
+	73,  // 169: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 170: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 171: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	63,  // 172: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 173: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	105, // 174: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 175: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	73,  // 176: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	73,  // 177: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	73,  // 178: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	67,  // 179: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	66,  // 180: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 181: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	73,  // 182: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	73,  // 183: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 184: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	78,  // 185: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	79,  // 186: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	80,  // 187: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	77,  // 188: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	73,  // 189: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 190: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 191: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	73,  // 192: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	73,  // 193: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	31,  // 194: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	82,  // 195: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	83,  // 196: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	70,  // 197: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	84,  // 198: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	72,  // 199: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 200: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 201: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	105, // 202: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 203: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 204: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	73,  // 205: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 206: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 207: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	78,  // 208: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	79,  // 209: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	210, // [210:210] is the sub-list for method output_type
+	210, // [210:210] is the sub-list for method input_type
+	210, // [210:210] is the sub-list for extension type_name
+	210, // [210:210] is the sub-list for extension extendee
+	0,   // [0:210] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

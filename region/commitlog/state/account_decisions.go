@@ -165,18 +165,6 @@ func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, 
 	return added, err
 }
 
-// readPositions returns how far this shard has read the log of each region, its own included.
-func (t *txn) readPositions() ([]*logpb.Pos, error) {
-	positions := []*logpb.Pos{{Origin: t.origin(), Seq: t.s.meta.GetRows()}}
-	err := t.scan([]byte{tableLink}, []byte{tableLink + 1}, func(_, value []byte) (bool, error) {
-		p := &logpb.LinkPosition{}
-		err := p.UnmarshalVT(value)
-		positions = append(positions, &logpb.Pos{Origin: p.GetOrigin(), Seq: p.GetRow()})
-		return true, err
-	})
-	return positions, err
-}
-
 // judgeAccount judges the decisions of an account, and returns the rights of the added ones and of those with a new
 // verdict. It reads the accounts of their authors, and of those who have decided about the authors.
 func (t *txn) judgeAccount(a *logpb.Account, added []*logpb.Decision) (map[authority.Right]bool, error) {

@@ -225,21 +225,6 @@ func isBacked(account *authority.Ledger, origin string, b *logpb.Basis) bool {
 	return !slices.ContainsFunc(needsOfAuthor(b), func(r authority.Right) bool { return !account.Backs(r, relate) })
 }
 
-// hadRead reports whether a region with some positions in the logs of all regions had read a row. Rows of an earlier
-// log count as read, and so do those of a region without a position, such as a removed one: they may be years old.
-func hadRead(positions []*logpb.Pos, origin string, row uint64) bool {
-	for _, p := range positions {
-		if event.RegionOf(p.GetOrigin()) != event.RegionOf(origin) {
-			continue
-		}
-		if SameLog(p.GetOrigin(), origin) {
-			return p.GetSeq() >= row
-		}
-		return event.Founded(origin) < event.Founded("."+bootstrapSuffix(p.GetOrigin()))
-	}
-	return true
-}
-
 // raiseToCover returns a cursor that also covers some decisions.
 func raiseToCover(cursor []*logpb.Pos, decisions []*logpb.Decision) []*logpb.Pos {
 	raised := logpb.ToCursor(cursor)

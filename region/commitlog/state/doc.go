@@ -46,8 +46,8 @@
 // them the successor (inheritance.go).
 //
 // A region that deactivates or demotes a user may not have that user's rooms, so it can't name the events that it has
-// seen there. Instead it records how far it had read each region's log. The user's decisions in later rows count as
-// concurrent.
+// seen there. Instead it records how far it had read each region's log (read_positions.go). The user's decisions in
+// later rows count as concurrent.
 //
 // A snapshot has all decisions of its room. horizon.go says what a region does if it may still lack some. Entries of
 // version 5 judge a room only when two decisions conflict directly, and grants.go has the narrower rule of version 4.

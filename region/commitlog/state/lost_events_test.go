@@ -104,8 +104,11 @@ func (s *testRegion) compare(from *testRegion) { s.compareAs(from, from.origin) 
 func (s *testRegion) compareAs(from *testRegion, name string) {
 	t := s.w.t
 	t.Helper()
+	positions, err := from.ReadPositions()
+	require.NoError(t, err)
 	taken := func(items ...*logpb.ReplicationItem) *logpb.ReplicationBatch {
-		return &logpb.ReplicationBatch{Origin: name, Items: items, Reconciliation: &logpb.Reconciliation{}}
+		reconciliation := &logpb.Reconciliation{Positions: positions}
+		return &logpb.ReplicationBatch{Origin: name, Items: items, Reconciliation: reconciliation}
 	}
 	write := func(batch *logpb.ReplicationBatch) bool {
 		if r := s.apply(&logpb.Entry{Replicated: batch})[0]; r.Refusal != nil {

@@ -173,6 +173,7 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	if refusal, err := t.writeItems(from, batch); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
+	t.inheritPositions(batch.GetReconciliation().GetPositions())
 	if err := t.forwardHeads(from, batch.GetItems()); err != nil || keepsPosition || !batch.GetReconciliation().GetDone() {
 		return Result{}, err
 	}

@@ -186,4 +186,7 @@ const (
 	// versionKeepers is the first version that sends a former replica the events that it needs after a concurrent leave,
 	// or as the keeper of an empty room: see keepers.go.
 	versionKeepers = 7
+	// versionInheritedPositions is the first version that takes over the positions of the region that it reconciles
+	// with: see read_positions.go.
+	versionInheritedPositions = 7
 )

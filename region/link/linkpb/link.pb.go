@@ -780,7 +780,8 @@ type ReconcileBatch struct {
 	Origin        string                   `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`
 	Row           uint64                   `protobuf:"varint,2,opt,name=row,proto3" json:"row,omitempty"` // the same in each batch
 	Items         []*logpb.ReplicationItem `protobuf:"bytes,3,rep,name=items,proto3" json:"items,omitempty"`
-	Tenure        uint64                   `protobuf:"fixed64,3300,opt,name=tenure,proto3" json:"tenure,omitempty"` // in which the log had reached the row
+	Tenure        uint64                   `protobuf:"fixed64,3300,opt,name=tenure,proto3" json:"tenure,omitempty"`     // in which the log had reached the row
+	Positions     []*logpb.Pos             `protobuf:"bytes,3600,rep,name=positions,proto3" json:"positions,omitempty"` // as in Reconciliation
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -841,6 +842,13 @@ func (x *ReconcileBatch) GetTenure() uint64 {
 		return x.Tenure
 	}
 	return 0
+}
+
+func (x *ReconcileBatch) GetPositions() []*logpb.Pos {
+	if x != nil {
+		return x.Positions
+	}
+	return nil
 }
 
 type GreetRequest struct {
@@ -2025,12 +2033,13 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04lost\x18\xb6\a \x01(\tR\x04lost\x12\x1b\n" +
 	"\x06origin\x182 \x01(\tH\x00R\x06origin\x88\x01\x01\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zonesB\t\n" +
-	"\a_origin\"\x89\x01\n" +
+	"\a_origin\"\xbc\x01\n" +
 	"\x0eReconcileBatch\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x124\n" +
 	"\x05items\x18\x03 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x17\n" +
-	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\"^\n" +
+	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x121\n" +
+	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"^\n" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
@@ -2200,9 +2209,9 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.Invitation)(nil),           // 28: parley.log.v1.Invitation
 	(*logpb.PositionCheck)(nil),        // 29: parley.log.v1.PositionCheck
 	(*logpb.ReplicationItem)(nil),      // 30: parley.log.v1.ReplicationItem
-	(*logpb.Failover)(nil),             // 31: parley.log.v1.Failover
-	(*logpb.Rollback)(nil),             // 32: parley.log.v1.Rollback
-	(*logpb.Pos)(nil),                  // 33: parley.log.v1.Pos
+	(*logpb.Pos)(nil),                  // 31: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 32: parley.log.v1.Failover
+	(*logpb.Rollback)(nil),             // 33: parley.log.v1.Rollback
 	(*logpb.Event)(nil),                // 34: parley.log.v1.Event
 	(*logpb.ThreadView)(nil),           // 35: parley.log.v1.ThreadView
 	(*logpb.UserHome)(nil),             // 36: parley.log.v1.UserHome
@@ -2231,69 +2240,70 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	30, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
 	7,  // 4: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
 	30, // 5: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	7,  // 6: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	31, // 7: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	14, // 8: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	32, // 9: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
-	33, // 10: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	33, // 11: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	33, // 12: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	33, // 13: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	34, // 14: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	35, // 15: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	36, // 16: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	24, // 17: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	33, // 18: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	26, // 19: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 20: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 21: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 22: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 23: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	15, // 24: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	37, // 25: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	38, // 26: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	39, // 27: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	17, // 28: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	19, // 29: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	22, // 30: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	20, // 31: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	2,  // 32: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	40, // 33: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	41, // 34: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 35: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 36: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	42, // 37: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	28, // 38: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	43, // 39: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	44, // 40: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	25, // 41: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 42: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 43: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 44: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 45: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	16, // 46: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	45, // 47: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	46, // 48: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	47, // 49: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	18, // 50: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	48, // 51: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	23, // 52: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	21, // 53: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	3,  // 54: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	49, // 55: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 56: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	50, // 57: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	50, // 58: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	51, // 59: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 60: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	52, // 61: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	53, // 62: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	25, // 63: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	42, // [42:64] is the sub-list for method output_type
-	20, // [20:42] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	31, // 6: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	7,  // 7: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	32, // 8: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	14, // 9: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	33, // 10: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
+	31, // 11: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	31, // 12: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	31, // 13: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	31, // 14: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	34, // 15: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	35, // 16: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	36, // 17: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	24, // 18: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	31, // 19: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	26, // 20: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 21: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 22: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 23: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 24: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	15, // 25: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	37, // 26: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	38, // 27: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	39, // 28: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	17, // 29: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	19, // 30: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	22, // 31: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	20, // 32: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	2,  // 33: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	40, // 34: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	41, // 35: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 36: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 37: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	42, // 38: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	28, // 39: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	43, // 40: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	44, // 41: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	25, // 42: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 43: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 44: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 45: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 46: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	16, // 47: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	45, // 48: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	46, // 49: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	47, // 50: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	18, // 51: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	48, // 52: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	23, // 53: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	21, // 54: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	3,  // 55: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	49, // 56: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 57: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	50, // 58: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	50, // 59: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	51, // 60: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 61: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	52, // 62: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	53, // 63: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	25, // 64: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	43, // [43:65] is the sub-list for method output_type
+	21, // [21:43] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }
