@@ -21,18 +21,25 @@ func (l LeaderView) CheckRollback() error {
 	return nil
 }
 
-// checkRecoverable returns an error if a shard has issued event IDs since it was rolled back. A new origin wouldn't take
-// those back, so the regions would keep different events under one ID.
+// checkRecoverable returns an error if a shard has issued event IDs since its history parted from a reader's. A new
+// origin wouldn't take those back, so the regions would keep different events under one ID.
 func (cfg Config) checkRecoverable(number int) (err error) {
 	st, err := cfg.openState(filepath.Join(cfg.Dir, shardDir(number)))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, st.Close()) }()
-	if r := st.Rollback(); r.GetHasEvents() {
-		return fmt.Errorf("commit log shard %d: %s. It may have reused their event IDs since, so this data can't be "+
-			"recovered: replace %s with that earlier copy again, or empty it and recover from a backup that was "+
-			"taken before the rollback", number, state.DescribeRollback(r), cfg.Dir)
+	r := st.Rollback()
+	if !r.GetHasEvents() {
+		return nil
 	}
-	return nil
+	if r.GetIsSecondCopy() {
+		return fmt.Errorf("commit log shard %d: %s. This node has accepted events since that copy was made, which may "+
+			"have the same IDs as the copy's, so this data can't be recovered: replace %s with the copy's data, or "+
+			"empty it and recover from a backup that was taken before the copy was made",
+			number, state.DescribeRollback(r), cfg.Dir)
+	}
+	return fmt.Errorf("commit log shard %d: %s. It may have reused their event IDs since, so this data can't be "+
+		"recovered: replace %s with that earlier copy again, or empty it and recover from a backup that was "+
+		"taken before the rollback", number, state.DescribeRollback(r), cfg.Dir)
 }

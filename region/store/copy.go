@@ -50,7 +50,10 @@ func (w *writer) copyState(ctx context.Context, at position) (position, error) {
 			return at, err
 		}
 	}
-	next := position{origin: bootstrap.GetOrigin(), row: end, tenure: bootstrap.GetTenure()}
+	next, err := w.advance(ctx, at, bootstrap.GetOrigin(), end, bootstrap.GetTenure())
+	if err != nil {
+		return at, err
+	}
 	c := newChanges(w.s.cfg.Region)
 	c.records.removed = [][]byte{completeKey} // so that startRecords copies them too
 	return next, w.writeCopy(ctx, c, at, next)

@@ -260,7 +260,10 @@ func (s *Store) WrittenUpTo(shard int) uint64 {
 // position returns the position up to which a shard is written.
 func (s *Store) position(ctx context.Context, shard int) (at position, err error) {
 	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		err := s.pool.QueryRow(ctx, queries["position"], s.cfg.Region, shard).Scan(&at.origin, &at.row, &at.tenure)
+		var tenures []byte
+		row := s.pool.QueryRow(ctx, queries["position"], s.cfg.Region, shard)
+		err := row.Scan(&at.origin, &at.row, &at.tenure, &tenures)
+		at.tenures = string(tenures)
 		if errors.Is(err, pgx.ErrNoRows) {
 			return nil
 		}
@@ -274,4 +277,6 @@ type position struct {
 	origin string
 	row    uint64
 	tenure uint64 // in which the log had reached the row
+
+	tenures string // those up to tenure, as state.Reader.Tenures returns them
 }

@@ -155,7 +155,13 @@ func (w *writer) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	check := &logpb.PositionCheck{Reader: "the database", Origin: at.origin, Row: at.row, Tenure: at.tenure}
+	check := &logpb.PositionCheck{
+		Reader:  "the database",
+		Origin:  at.origin,
+		Row:     at.row,
+		Tenure:  at.tenure,
+		Tenures: []byte(at.tenures),
+	}
 	if err := w.shard.CheckPosition(ctx, bootstrap, check); err != nil {
 		return err
 	}
@@ -212,7 +218,10 @@ func (w *writer) follow(ctx context.Context) error {
 			w.caughtUpAt.Store(time.Now())
 			continue
 		}
-		next := position{origin: bootstrap.GetOrigin(), row: b.Upto, tenure: b.Tenure}
+		next, err := w.advance(ctx, at, bootstrap.GetOrigin(), b.Upto, b.Tenure)
+		if err != nil {
+			return err
+		}
 		if err := w.write(ctx, b, at, next, hasRecords); err != nil {
 			return err
 		}
@@ -222,6 +231,20 @@ func (w *writer) follow(ctx context.Context) error {
 			w.caughtUpAt.Store(time.Now())
 		}
 	}
+}
+
+// advance returns the position that follows at. It reads the log's tenures only when another one has begun.
+func (w *writer) advance(ctx context.Context, at position, origin string, row, tenure uint64) (position, error) {
+	next := position{origin: origin, row: row, tenure: tenure, tenures: at.tenures}
+	if tenure == at.tenure {
+		return next, nil
+	}
+	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
+		tenures, err := l.Tenures(tenure)
+		next.tenures = string(tenures)
+		return err
+	})
+	return next, err
 }
 
 // write writes a batch of rows and the position after them.
@@ -282,7 +305,7 @@ func (w *writer) checkPlace(ctx context.Context) error {
 // queuePosition adds the statement that moves the position. It changes no row if another node has moved the position.
 func (w *writer) queuePosition(b *pgx.Batch, queries map[string]string, at, next position) {
 	b.Queue(queries["written"], w.s.cfg.Region, w.number, next.origin, int64(next.row), at.origin, int64(at.row),
-		int64(next.tenure))
+		int64(next.tenure), []byte(next.tenures))
 }
 
 // signalOlderEvents wakes copyOlderEvents if the changes add older events to copy.

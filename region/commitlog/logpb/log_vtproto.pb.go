@@ -7126,6 +7126,15 @@ func (m *Meta) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.RowOfLastEvent != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.RowOfLastEvent))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xe7
+		i--
+		dAtA[i] = 0xa0
+	}
 	if len(m.InheritedPositions) > 0 {
 		for iNdEx := len(m.InheritedPositions) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.InheritedPositions[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -10648,6 +10657,9 @@ func (m *Meta) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.RowOfLastEvent != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.RowOfLastEvent))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -30352,6 +30364,25 @@ func (m *Meta) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 3700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RowOfLastEvent", wireType)
+			}
+			m.RowOfLastEvent = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.RowOfLastEvent |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -143,7 +143,8 @@ type PositionCheck struct {
 	Reader        string                 `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"` // a region's name, or "the database"
 	Origin        string                 `protobuf:"bytes,2,opt,name=origin,proto3" json:"origin,omitempty"`
 	Row           uint64                 `protobuf:"varint,3,opt,name=row,proto3" json:"row,omitempty"`
-	Tenure        uint64                 `protobuf:"fixed64,4,opt,name=tenure,proto3" json:"tenure,omitempty"` // 0 if the reader's version has none
+	Tenure        uint64                 `protobuf:"fixed64,4,opt,name=tenure,proto3" json:"tenure,omitempty"`    // 0 if the reader's version has none
+	Tenures       []byte                 `protobuf:"bytes,3700,opt,name=tenures,proto3" json:"tenures,omitempty"` // the latest ones up to tenure, from state.Reader.Tenures; only the database has them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -206,12 +207,20 @@ func (x *PositionCheck) GetTenure() uint64 {
 	return 0
 }
 
-// Rollback records that a log's disks were replaced by an earlier copy.
+func (x *PositionCheck) GetTenures() []byte {
+	if x != nil {
+		return x.Tenures
+	}
+	return nil
+}
+
+// Rollback records that a log's disks were replaced by an earlier copy, or that a second copy of them has run.
 type Rollback struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Reader        string                 `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`                         // whose position has shown that
-	Since         int64                  `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`                          // when the copy got its first leader, Unix milliseconds; 0 if that is unknown
-	HasEvents     bool                   `protobuf:"varint,3,opt,name=has_events,json=hasEvents,proto3" json:"has_events,omitempty"` // the log may have issued event IDs since then
+	Reader        string                 `protobuf:"bytes,1,opt,name=reader,proto3" json:"reader,omitempty"`                                       // whose position has shown that
+	Since         int64                  `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`                                        // when the copy got its first leader, Unix milliseconds; 0 if that is unknown
+	HasEvents     bool                   `protobuf:"varint,3,opt,name=has_events,json=hasEvents,proto3" json:"has_events,omitempty"`               // the log may have issued event IDs that the reader has for other events
+	IsSecondCopy  bool                   `protobuf:"varint,3700,opt,name=is_second_copy,json=isSecondCopy,proto3" json:"is_second_copy,omitempty"` // this log is the original, and the reader has rows of the copy; from version 7 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -267,6 +276,13 @@ func (x *Rollback) GetHasEvents() bool {
 	return false
 }
 
+func (x *Rollback) GetIsSecondCopy() bool {
+	if x != nil {
+		return x.IsSecondCopy
+	}
+	return false
+}
+
 var File_region_commitlog_logpb_position_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_position_proto_rawDesc = "" +
@@ -278,17 +294,19 @@ const file_region_commitlog_logpb_position_proto_rawDesc = "" +
 	"\x05Place\x12\x0e\n" +
 	"\x02ts\x18\x01 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x02 \x01(\rR\x01n\x12\x16\n" +
-	"\x06origin\x18\x03 \x01(\tR\x06origin\"i\n" +
+	"\x06origin\x18\x03 \x01(\tR\x06origin\"\x84\x01\n" +
 	"\rPositionCheck\x12\x16\n" +
 	"\x06reader\x18\x01 \x01(\tR\x06reader\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x03 \x01(\x04R\x03row\x12\x16\n" +
-	"\x06tenure\x18\x04 \x01(\x06R\x06tenure\"W\n" +
+	"\x06tenure\x18\x04 \x01(\x06R\x06tenure\x12\x19\n" +
+	"\atenures\x18\xf4\x1c \x01(\fR\atenures\"~\n" +
 	"\bRollback\x12\x16\n" +
 	"\x06reader\x18\x01 \x01(\tR\x06reader\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x03R\x05since\x12\x1d\n" +
 	"\n" +
-	"has_events\x18\x03 \x01(\bR\thasEventsB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"has_events\x18\x03 \x01(\bR\thasEvents\x12%\n" +
+	"\x0eis_second_copy\x18\xf4\x1c \x01(\bR\fisSecondCopyB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_position_proto_rawDescOnce sync.Once

@@ -144,6 +144,17 @@ func (m *PositionCheck) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.Tenures) > 0 {
+		i -= len(m.Tenures)
+		copy(dAtA[i:], m.Tenures)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Tenures)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xe7
+		i--
+		dAtA[i] = 0xa2
+	}
 	if m.Tenure != 0 {
 		i -= 8
 		binary.LittleEndian.PutUint64(dAtA[i:], uint64(m.Tenure))
@@ -201,6 +212,20 @@ func (m *Rollback) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.IsSecondCopy {
+		i--
+		if m.IsSecondCopy {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xe7
+		i--
+		dAtA[i] = 0xa0
 	}
 	if m.HasEvents {
 		i--
@@ -284,6 +309,10 @@ func (m *PositionCheck) SizeVT() (n int) {
 	if m.Tenure != 0 {
 		n += 9
 	}
+	l = len(m.Tenures)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -303,6 +332,9 @@ func (m *Rollback) SizeVT() (n int) {
 	}
 	if m.HasEvents {
 		n += 2
+	}
+	if m.IsSecondCopy {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -653,6 +685,40 @@ func (m *PositionCheck) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Tenure = uint64(binary.LittleEndian.Uint64(dAtA[iNdEx:]))
 			iNdEx += 8
+		case 3700:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Tenures", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Tenures = append(m.Tenures[:0], dAtA[iNdEx:postIndex]...)
+			if m.Tenures == nil {
+				m.Tenures = []byte{}
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -775,6 +841,26 @@ func (m *Rollback) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.HasEvents = bool(v != 0)
+		case 3700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsSecondCopy", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsSecondCopy = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -156,7 +156,7 @@ func (t *txn) origin() string { return t.s.meta.GetBootstrap().GetOrigin() }
 
 // assignSeq gives an event of this log its sequence number and stamp.
 func (t *txn) assignSeq(c *conversation, e *event.Event) {
-	t.s.meta.TenureOfLastEvent = t.s.meta.GetTenure()
+	t.recordIssuedID()
 	e.Conv, e.Origin = c.id, t.origin()
 	e.Seq = c.heads.Get(e.Origin) + 1
 	if e.Imported = t.importedAt != 0; e.Imported {

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math/rand/v2"
 	"time"
@@ -16,6 +17,13 @@ import (
 // election, which are never removed. A reader's position names the tenure in which it has read. If the log lacks that
 // tenure, or the tenure ended before the reader's row, the log was rolled back. It then refuses everything until it is
 // recovered with a new origin.
+//
+// The database's position is just as unknown after a second copy of the disks has written to it. So the database also
+// keeps its latest tenures, which show at which row the two histories part. A log that has issued no event ID since
+// that row can be recovered.
+
+// maxTenures is how many tenures Reader.Tenures returns, and tenureBytes the size of each.
+const maxTenures, tenureBytes = 32, 16
 
 // tenureRandomBits is how many of a tenure's lowest bits are random. The others are its start, in Unix milliseconds.
 const tenureRandomBits = 20
@@ -37,6 +45,39 @@ func tenureKey(tenure uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{tableTenure}, tenure)
 }
 
+// Tenures returns the latest tenures up to one, for a PositionCheck. Each is an ID and the last row before it.
+func (r Reader) Tenures(upto uint64) (list []byte, err error) {
+	err = r.scan(tenureKey(0), tenureKey(upto+1), func(key, value []byte) (bool, error) {
+		list = append(append(list, key[1:]...), value...)
+		list = list[max(0, len(list)-maxTenures*tenureBytes):]
+		return true, nil
+	})
+	return list, err
+}
+
+// tenureStart is an item of Reader.Tenures.
+type tenureStart struct{ id, after uint64 }
+
+// tenuresOf returns the tenures of a position. It returns nil if they don't lead up to the position, because an earlier
+// release has moved it since.
+func tenuresOf(x *logpb.PositionCheck) (all []tenureStart) {
+	for b := x.GetTenures(); len(b) >= tenureBytes; b = b[tenureBytes:] {
+		all = append(all, tenureStart{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])})
+	}
+	if len(all) == 0 || all[len(all)-1].id != x.GetTenure() {
+		return nil
+	}
+	return all
+}
+
+// recordIssuedID records that the log is issuing an event ID.
+func (t *txn) recordIssuedID() {
+	t.s.meta.TenureOfLastEvent = t.s.meta.GetTenure()
+	if t.version >= versionSecondCopies {
+		t.s.meta.RowOfLastEvent = t.s.meta.GetRows() + 1
+	}
+}
+
 // beginTenure records the tenure of an entry, if it is new.
 func (t *txn) beginTenure(tenure uint64) error {
 	if t.version < VersionTenures || tenure <= t.s.meta.GetTenure() {
@@ -55,20 +96,9 @@ func (t *txn) checkPosition(x *logpb.PositionCheck) (Result, error) {
 	if !SameLog(x.GetOrigin(), t.origin()) {
 		return Result{}, nil
 	}
-	isKnown, end, next := true, meta.GetRows(), uint64(0) // the tenure's last row, and the first tenure after it
-	if x.GetTenure() != 0 {                               // otherwise the reader's version has no tenures
-		isKnown = false
-		err := t.scan(tenureKey(x.GetTenure()), []byte{tableTenure + 1}, func(key, value []byte) (bool, error) {
-			if tenure := binary.BigEndian.Uint64(key[1:]); tenure != x.GetTenure() {
-				next, end = tenure, binary.BigEndian.Uint64(value)
-				return false, nil
-			}
-			isKnown = true
-			return true, nil
-		})
-		if err != nil {
-			return Result{}, err
-		}
+	isKnown, end, next, err := t.findTenure(x.GetTenure())
+	if err != nil {
+		return Result{}, err
 	}
 	if isKnown && x.GetRow() <= end {
 		return Result{}, nil
@@ -76,12 +106,64 @@ func (t *txn) checkPosition(x *logpb.PositionCheck) (Result, error) {
 	if next == meta.GetTenureOfUpgrade() { // the copy may have run at an earlier version before
 		next = 0
 	}
-	meta.Rollback = &logpb.Rollback{
+	r := &logpb.Rollback{
 		Reader:    x.GetReader(),
 		Since:     int64(next >> tenureRandomBits),
 		HasEvents: meta.GetTenureOfLastEvent() >= next,
 	}
-	return refuseForRollback(meta.GetRollback()), nil
+	if !isKnown && t.version >= versionSecondCopies {
+		if err := t.compareTenures(tenuresOf(x), r); err != nil {
+			return Result{}, err
+		}
+	}
+	meta.Rollback = r
+	return refuseForRollback(r), nil
+}
+
+// findTenure returns whether the log has a tenure, its last row, and the first tenure after it or 0. A reader whose
+// version has no tenures names 0, which stands for the whole log.
+func (t *txn) findTenure(id uint64) (isKnown bool, end, next uint64, err error) {
+	end = t.s.meta.GetRows()
+	if id == 0 {
+		return true, end, 0, nil
+	}
+	err = t.scan(tenureKey(id), []byte{tableTenure + 1}, func(key, value []byte) (bool, error) {
+		if tenure := binary.BigEndian.Uint64(key[1:]); tenure != id {
+			next, end = tenure, binary.BigEndian.Uint64(value)
+			return false, nil
+		}
+		isKnown = true
+		return true, nil
+	})
+	return isKnown, end, next, err
+}
+
+// compareTenures corrects r by the tenures of the reader's history, if this log shares one of them.
+func (t *txn) compareTenures(theirs []tenureStart, r *logpb.Rollback) error {
+	for i := len(theirs) - 1; i > 0; i-- {
+		shared, other := theirs[i-1].id, theirs[i]
+		isKnown, end, next, err := t.findTenure(shared)
+		if err != nil {
+			return err
+		}
+		if !isKnown {
+			continue
+		}
+		if next == 0 && end < other.after { // a snapshot with memory has continued the tenure from an unknown row
+			r.Since, r.HasEvents = 0, true
+			return nil
+		}
+		// A copy leaves the shared tenure at an earlier row than the original or, at the same row, at a later time.
+		isOriginal := end > other.after || (end == other.after && next < other.id)
+		if isOriginal {
+			next = other.id
+		}
+		r.IsSecondCopy, r.Since = isOriginal, int64(next>>tenureRandomBits)
+		tenure, row := t.s.meta.GetTenureOfLastEvent(), cmp.Or(t.s.meta.GetRowOfLastEvent(), end)
+		r.HasEvents = tenure > shared || (tenure == shared && row > other.after)
+		return nil
+	}
+	return nil
 }
 
 // refuseForRollback returns the result of any request to a log that was rolled back. Clients repeat theirs, so that the
@@ -92,9 +174,13 @@ func refuseForRollback(r *logpb.Rollback) Result {
 
 // DescribeRollback says what has happened to a shard, for operators.
 func DescribeRollback(r *logpb.Rollback) string {
-	text := "its disk was rolled back to an earlier copy"
+	started := ""
 	if r.GetSince() != 0 {
-		text += ", which started at " + time.UnixMilli(r.GetSince()).UTC().Format(time.DateTime) + " UTC"
+		started = ", which started at " + time.UnixMilli(r.GetSince()).UTC().Format(time.DateTime) + " UTC"
 	}
-	return text + ": " + r.GetReader() + " has read rows that the commit log no longer has"
+	if r.GetIsSecondCopy() {
+		return "a second copy of its disk" + started + ", has written to " + r.GetReader()
+	}
+	return "its disk was rolled back to an earlier copy" + started + ": " + r.GetReader() +
+		" has read rows that the commit log no longer has"
 }

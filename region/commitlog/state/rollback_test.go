@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 	"time"
@@ -56,6 +57,75 @@ func TestOnlyAPositionFromTheLogsOwnPastIsAccepted(t *testing.T) {
 
 			aa.apply(&logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: event.NewOrigin("aa", time.Now()), Shards: 1}})
 			require.Nil(t, register(third), "a recovered log accepts commands")
+		})
+	}
+}
+
+// Each history has a letter for each entry: a digit begins that tenure, e issues an event ID, and r writes other rows.
+func TestTenuresShowWhereTwoHistoriesPart(t *testing.T) {
+	rollback := func(since int64, hasEvents bool) *logpb.Rollback {
+		return &logpb.Rollback{Since: since, HasEvents: hasEvents}
+	}
+	secondCopy := func(since int64, hasEvents bool) *logpb.Rollback {
+		return &logpb.Rollback{Since: since, HasEvents: hasEvents, IsSecondCopy: true}
+	}
+	for name, c := range map[string]struct {
+		own, stored string
+		version     uint32
+		isStale     bool // an earlier release has written the last tenure to the database
+		want        *logpb.Rollback
+	}{
+		"an idle original":                 {own: "1e", stored: "1e2e", want: secondCopy(2, false)},
+		"an original with other rows":      {own: "1er", stored: "1e2e", want: secondCopy(2, false)},
+		"an original with an event":        {own: "1ee", stored: "1e2e", want: secondCopy(2, true)},
+		"an original that has restarted":   {own: "1e2", stored: "1e3e", want: secondCopy(3, false)},
+		"an event before a restart":        {own: "1ee3", stored: "1e2e", want: secondCopy(2, true)},
+		"an event after a restart":         {own: "1e2e", stored: "1e3e", want: secondCopy(3, true)},
+		"a copy that has restarted":        {own: "1e2e", stored: "1e2e3e4e", want: secondCopy(3, false)},
+		"a rollback":                       {own: "1e3", stored: "1ee2e", want: rollback(3, false)},
+		"a rollback to a stopped node":     {own: "1e3", stored: "1e2e", want: rollback(3, false)},
+		"a rollback with an event":         {own: "1e3e", stored: "1ee2e", want: rollback(3, true)},
+		"a rollback with an earlier clock": {own: "1e2e", stored: "1ee3e", want: rollback(2, true)},
+		"a snapshot with memory":           {own: "1ee", stored: "1eee2e", want: rollback(0, true)},
+		"no shared tenure":                 {own: "1e", stored: "2e3e", want: rollback(0, true)},
+		"stale tenures":                    {own: "1e", stored: "1e2e3e", isStale: true, want: rollback(0, true)},
+		"an earlier version": {
+			own: "1e", stored: "1e2e", version: versionSecondCopies - 1, want: rollback(0, true),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			live := func(history string) *testRegion {
+				rs := newTestRegions(t, "aa")
+				t.Cleanup(rs.close)
+				aa := rs.at("aa")
+				aa.version = cmp.Or(c.version, Version)
+				room := aa.room("ann")
+				for i, step := range history {
+					switch step {
+					case 'e':
+						aa.say(room, "ann", fmt.Sprint(i))
+					case 'r':
+						aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: fmt.Sprint("user", i), Home: "aa"}})
+					default:
+						tenure := uint64(step-'0') << tenureRandomBits
+						aa.apply(&logpb.Entry{Tenure: tenure, Commands: []*logpb.Command{{Upgrade: true}}})
+					}
+				}
+				return aa
+			}
+			own, stored := live(c.own), live(c.stored)
+			tenures, err := stored.Tenures(stored.Tenure())
+			require.NoError(t, err)
+			if c.isStale {
+				tenures = tenures[:len(tenures)-tenureBytes]
+			}
+			own.append(&logpb.Command{CheckPosition: &logpb.PositionCheck{
+				Origin:  own.origin,
+				Row:     uint64(len(stored.live)),
+				Tenure:  stored.Tenure(),
+				Tenures: tenures,
+			}})
+			require.Equal(t, c.want.String(), own.Rollback().String())
 		})
 	}
 }

@@ -189,4 +189,6 @@ const (
 	// versionInheritedPositions is the first version that takes over the positions of the region that it reconciles
 	// with: see read_positions.go.
 	versionInheritedPositions = 7
+	// versionSecondCopies is the first version that tells a second copy of its disks from a rollback: see rollback.go.
+	versionSecondCopies = 7
 )
