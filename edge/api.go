@@ -17,9 +17,7 @@ import (
 // Authenticate implements api.Server.
 func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *wire.Error) {
 	if c := s.cutOff.Load(); c != nil { // the node would not learn of revocations
-		e := request.Unavailable(0, cutOffReason)
-		e.RetryMS = c.RetryDelay(s.rules.Load().Limits.ReconnectsPerSecond).Milliseconds()
-		return api.Caller{}, e
+		return api.Caller{}, s.refuseRequest(c)
 	}
 	identity, scope, err := s.verifier.VerifyCached(ctx, token)
 	switch {

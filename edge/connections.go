@@ -114,10 +114,10 @@ func (s *Server) serveSocket(socket *connection.Socket, r *http.Request, release
 func (s *Server) ServeRoaming(c *link.RoamingClient) {
 	conn := connection.NewRoaming(c)
 	s.mu.Lock()
-	if s.draining || s.cutOff.Load() != nil {
-		reason := cutOffReason
-		if s.draining {
-			reason = drainReason
+	if cut := s.cutOff.Load(); s.draining || cut != nil {
+		reason := drainReason
+		if !s.draining {
+			reason = cut.reason
 		}
 		s.mu.Unlock()
 		conn.Refuse(reason)

@@ -1,46 +1,73 @@
 package edge
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/shard"
 )
 
-// cutOffReason is the reason in goaway and close frames.
-const cutOffReason = "this node cannot reach the rest of its region"
+// The reasons that clients get.
+const (
+	cutOffReason     = "this node cannot reach the rest of its region"
+	rolledBackReason = "this region is temporarily unavailable"
+)
 
-// cutOff is a time in which this node cannot reach the leader of a shard that is not known to be lost. The node has no
-// clients then: they could neither send nor receive, but would appear to be online.
+// cutOff is a time in which this node cannot reach the leader of a shard that is not known to be lost, or in which its
+// region waits for a recovery after a rollback. The node has no clients then: they could neither send nor receive, but
+// would appear to be online, and no revocation would reach them.
 type cutOff struct {
 	limits.Outage
 
-	shard int // the first one that was missed
+	reason string // for clients
+	err    error  // for operators
 }
 
-// beginCutOff sends all clients away at once. Their retry delays spread the load on the other nodes.
-func (s *Server) beginCutOff(shard int) {
+// cutOffFromLeader begins a cutOff for the first shard whose leader was missed.
+func (s *Server) cutOffFromLeader(number int) {
+	err := fmt.Errorf("commit log shard %d has no leader that this node can reach", number)
+	clients := s.beginCutOff(cutOffReason, err)
+	s.log.Warn("shard leader is unreachable: sending clients to other nodes", "shard", number, "clients", clients)
+}
+
+// cutOffIfRolledBack reports whether the region was rolled back. The first time, it begins a cutOff that never ends.
+func (s *Server) cutOffIfRolledBack() bool {
+	err := s.region.CheckRollback()
+	if err != nil && !errors.Is(s.checkCutOff(), shard.ErrRolledBack) {
+		clients := s.beginCutOff(rolledBackReason, err)
+		s.log.Error("the region is out of service: sending clients to other regions", "err", err, "clients", clients)
+	}
+	return err != nil
+}
+
+// beginCutOff sends all clients away at once, and returns their number. Their retry delays spread the load on the other
+// nodes.
+func (s *Server) beginCutOff(reason string, err error) int {
 	s.mu.Lock()
-	s.cutOff.Store(&cutOff{Outage: limits.Outage{Since: time.Now()}, shard: shard})
+	s.cutOff.Store(&cutOff{Outage: limits.Outage{Since: time.Now()}, reason: reason, err: err})
 	clients := s.conns.all()
 	s.mu.Unlock()
-	s.log.Warn("shard leader is unreachable: sending clients to other nodes", "shard", shard, "clients", len(clients))
 	places := s.cfg.RegionURLs()
 	for _, conn := range clients {
-		goaway := &wire.Goaway{Reason: cutOffReason, RetryMS: s.reconnectMS(), Regions: places}
+		goaway := &wire.Goaway{Reason: reason, RetryMS: s.reconnectMS(), Regions: places}
 		go conn.GoAway(goaway) // ends within sendqueue.CloseTimeout
 	}
+	return len(clients)
 }
 
-// IsCutOff reports whether the node refuses clients because it cannot reach the leader of a shard.
+// IsCutOff reports whether the node refuses clients because it cannot reach the leader of a shard, or because its
+// region was rolled back.
 func (s *Server) IsCutOff() bool { return s.cutOff.Load() != nil }
 
 // checkCutOff returns an error while the node is cut off.
 func (s *Server) checkCutOff() error {
 	if c := s.cutOff.Load(); c != nil {
-		return fmt.Errorf("commit log shard %d has no leader that this node can reach", c.shard)
+		return c.err
 	}
 	return nil
 }
@@ -54,7 +81,22 @@ func (s *Server) refuseCutOff(h *clientHello) *helloRefusal {
 	s.cfg.Latency.Failed(h.requestType(), h.receivedAt)
 	delay := c.RetryDelay(s.rules.Load().Limits.ReconnectsPerSecond)
 	return &helloRefusal{
-		goaway: &wire.Goaway{Reason: cutOffReason, RetryMS: delay.Milliseconds(), Regions: s.cfg.RegionURLs()},
-		end:    &connection.CloseError{Code: wire.CloseGoingAway, Reason: cutOffReason},
+		goaway: &wire.Goaway{Reason: c.reason, RetryMS: delay.Milliseconds(), Regions: s.cfg.RegionURLs()},
+		end:    &connection.CloseError{Code: wire.CloseGoingAway, Reason: c.reason},
 	}
+}
+
+// refuseRequest returns the response to an HTTP request during a cutOff.
+func (s *Server) refuseRequest(c *cutOff) *wire.Error {
+	e := request.Unavailable(0, c.reason)
+	e.RetryMS = c.RetryDelay(s.rules.Load().Limits.ReconnectsPerSecond).Milliseconds()
+	return e
+}
+
+// RefuseIfRolledBack implements api.Server.
+func (s *Server) RefuseIfRolledBack() *wire.Error {
+	if c := s.cutOff.Load(); c != nil && errors.Is(c.err, shard.ErrRolledBack) {
+		return s.refuseRequest(c)
+	}
+	return nil
 }

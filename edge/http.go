@@ -30,17 +30,17 @@ func (s *Server) Handler(page http.Handler) http.Handler {
 func (s *Server) newGate(page http.Handler) *api.Gate {
 	files := api.Files{Files: s.cfg.Files, URL: s.cfg.FilesURL, Downloads: s.cfg.Downloads, Logger: s.log}
 	routes := append([]api.Route{
-		// The hello has the token.
-		{Pattern: "GET /v1/ws", Policy: policy.Public, Serve: s.connect, IsLongLived: true},
-		{Pattern: "GET /v1/locate", Policy: policy.Public, Serve: s.locate},
+		// The hello has the token, and its response names the other regions if this one is unavailable.
+		{Pattern: "GET /v1/ws", Policy: policy.Public, Serve: s.connect, IsLongLived: true, IsStateless: true},
+		{Pattern: "GET /v1/locate", Policy: policy.Public, Serve: s.locate, IsStateless: true},
 		{Pattern: "GET /v1/team", Policy: policy.Public, Serve: s.requests.ServeTeam, AllowsApps: true},
 		{
 			Pattern: "GET " + request.PicturesPath + "{user}/{picture}",
 			Policy:  policy.Public,
 			Serve:   s.requests.ServePicture,
 		},
-		{Pattern: "GET /livez", Policy: policy.HealthCheck, Serve: serveLiveness},
-		{Pattern: "GET /readyz", Policy: policy.HealthCheck, Serve: s.serveReadiness},
+		{Pattern: "GET /livez", Policy: policy.HealthCheck, Serve: serveLiveness, IsStateless: true},
+		{Pattern: "GET /readyz", Policy: policy.HealthCheck, Serve: s.serveReadiness, IsStateless: true},
 	}, signin.NewHandler(signInNode{s}, s.cfg.Metrics, s.log).Routes()...)
 	routes = append(routes, recipients.Routes(s.region.Recipients, s.cfg.Notifier, s.log)...)
 	routes = append(routes, s.login.Routes()...)
@@ -51,7 +51,7 @@ func (s *Server) newGate(page http.Handler) *api.Gate {
 		routes = append(routes, api.ExportRoute(s.cfg.Export))
 	}
 	if page != nil {
-		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP})
+		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP, IsStateless: true})
 	}
 	streams := new(api.Streams)
 	if s.cfg.Streams != nil {

@@ -34,7 +34,8 @@ type leaderCheck struct {
 
 // watchLeaders acts when the leader of a shard has not responded for longer than an election takes. If no node has a
 // leader for it, the shard is lost, and clients use the other shards. Otherwise this node is cut off, and sends its
-// clients away until the leader responds. watchLeaders ends with the server.
+// clients away until the leader responds. It does so for good if a leader reports a rollback. watchLeaders ends
+// with the server.
 //
 // An open feed is not enough, because it outlasts a cut by the time to detect the silence, and a one-way cut by more.
 // The time is counted in checks, so that a pause of this process counts as one.
@@ -65,9 +66,11 @@ func (s *Server) watchLeaders() {
 		if lost == len(s.leaders) { // nothing is left to serve, and no revocation would arrive
 			unreachable = 0
 		}
+		isRolledBack := s.cutOffIfRolledBack()
 		switch present := s.cutOff.Load(); {
+		case isRolledBack: // nothing ends that cut-off
 		case unreachable >= 0 && present == nil:
-			s.beginCutOff(unreachable)
+			s.cutOffFromLeader(unreachable)
 		case unreachable < 0 && present != nil:
 			s.cutOff.Store(nil)
 			s.log.Info("all shard leaders are reachable again: accepting clients",
@@ -104,10 +107,7 @@ func (c *leaderCheck) update(hasFeed bool, maxMissed int) {
 func (s *Server) askLeader(shard int) {
 	c := &s.leaders[shard]
 	if c.answer == nil {
-		c.answer = askInBackground(s, func(ctx context.Context) error {
-			_, err := s.region.Shards()[shard].LastRow(ctx)
-			return err
-		})
+		c.answer = askInBackground(s, func(ctx context.Context) error { return s.region.CheckLeader(ctx, shard) })
 	}
 	if c.missed > 0 && c.verdict == nil && s.cfg.IsLeaderless != nil {
 		c.verdict = askInBackground(s, func(ctx context.Context) bool { return s.cfg.IsLeaderless(ctx, shard) })

@@ -19,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/internal/workers"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Server serves the clients of one node.
@@ -78,6 +79,7 @@ func New(cfg Config) *Server {
 	s.connectParts()
 	s.registerGauges(cfg.Metrics)
 	s.SetRules(cfg.Rules)
+	s.cutOffIfRolledBack()
 	for i := range cfg.Region.Shards() {
 		s.background.Go(func() { s.hub.Run(s.ctx, i) })
 	}
@@ -173,6 +175,9 @@ func (s *Server) Ready() error {
 	s.mu.Unlock()
 	if draining {
 		return errors.New(drainReason)
+	}
+	if err := s.checkCutOff(); errors.Is(err, shard.ErrRolledBack) { // mending anything else wouldn't help
+		return err
 	}
 	if s.cfg.CheckHealth != nil {
 		if err := s.cfg.CheckHealth(); err != nil {

@@ -1,5 +1,6 @@
 // Package region assembles the parts of a region that need more than one shard of its commit log, or other regions.
-// A Region holds one of each part, and has no logic of its own but the Compactor, which removes rows from the log.
+// A Region holds one of each part, and has no logic of its own but the Compactor, which removes rows from the log, and
+// the check that takes a region out of service after a rollback (rollback.go).
 //
 // The parts do not import this package. Each takes the parts that it needs, and declares the requests that it sends to
 // other regions in an interface of its own. The doc.go of each states its guarantees.

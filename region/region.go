@@ -60,6 +60,9 @@ type Region struct {
 	name     string
 	shards   shard.Set
 	breakers []shard.Breaker // the clients of shards
+
+	intact        context.Context // a lifetime, which ends when the node learns of a rollback
+	setRolledBack context.CancelCauseFunc
 }
 
 // New returns the region with a name and the shards of its commit log. others may be nil for a region that never has
@@ -70,6 +73,7 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 		breakers[i].Client, shards[i].Client = c.Client, &breakers[i]
 	}
 	r := &Region{name: name, shards: shards, breakers: breakers}
+	r.intact, r.setRolledBack = context.WithCancelCause(context.Background())
 	r.Peers = peers.New(name, shards, others)
 	r.Zones = zones.New(name, shards, r.Peers)
 	r.History = history.New(name, shards, r.Peers, others)

@@ -96,7 +96,8 @@ type Shard struct {
 	MostComplete []string          `json:"most_complete,omitempty"`
 	Format       *commitlog.Format `json:"format,omitempty"`  // the versions of the log's entries; missing if the voters do not report them
 	Backlog      *Backlog          `json:"backlog,omitempty"` // missing if the region has no database, or if the leader did not answer
-	// Rollback says how the shard knows that its disks were replaced by an earlier copy. It then accepts nothing.
+	// Rollback says how the shard knows that its disks were replaced by an earlier copy, or that a second copy has
+	// written. It then accepts nothing.
 	Rollback string `json:"rollback,omitempty"`
 }
 

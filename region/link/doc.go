@@ -14,6 +14,7 @@
 //     region has them.
 //   - A region that has lost its log gets back the events that other regions have.
 //   - A reader applies nothing from a log that has lost rows which it has read, until that has a new origin (rollback.go).
+//     Meanwhile, that log's region counts as down.
 //   - Events of a lost region that one region has read reach all others with a replica.
 //   - A pinned room is sent only to regions that it lists, and that name its zone in their request: see zones.go.
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.

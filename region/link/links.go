@@ -204,10 +204,11 @@ func (l *Links) sortedPeers() []*peer {
 	return slices.SortedFunc(maps.Values(l.allPeers()), func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
 }
 
-// IsUnreachable reports whether no address of a region answers. A cut is detected when this node next needs the region.
+// IsUnreachable reports whether no address of a region answers, or the region waits for a recovery. A cut is detected
+// when this node next needs the region.
 func (l *Links) IsUnreachable(region string) bool {
 	p := l.allPeers()[region]
-	return p != nil && p.conn.isUnreachable()
+	return p != nil && p.isDown()
 }
 
 // Close ends all links.

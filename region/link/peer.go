@@ -10,6 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -48,6 +51,7 @@ type peer struct {
 	node      string               // the one that has last answered
 	url       string               // for the region's clients; "" if unknown
 	refusal   error                // why the regions' configurations are incompatible; nil if they are not
+	rollback  error                // why the region has refused the latest greeting that it answered, or nil
 	reading   map[int]bool         // the shards that are being read
 	alarms    map[string]time.Time // when the log last had an error about the clock of a region, by region
 	changed   chan struct{}        // closed and replaced when one of these fields changes
@@ -204,6 +208,10 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 			p.info.SilentSince = silentSince
 		}
 		p.mu.Unlock()
+		if status.Code(err) == codes.DataLoss {
+			p.setRolledBack(err)
+			return nil, fmt.Errorf("%w: region %s: %s", shard.ErrUnavailable, p.name, status.Convert(err).Message())
+		}
 		return nil, p.fromStatus(err)
 	}
 	p.compareClock(sentAt, reply.GetClock())
@@ -216,7 +224,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	}
 	p.mu.Lock()
 	p.info, p.greetedAt = peers.Info{IsKnown: true, Standby: reply.GetStandby(), Failovers: reply.GetFailovers(), Reachable: reachable, Version: p.info.Version}, time.Now()
-	p.info.Zones, p.node = reply.GetZones(), reply.GetNode()
+	p.info.Zones, p.node, p.rollback = reply.GetZones(), reply.GetNode(), nil
 	p.mu.Unlock()
 	return reply, nil
 }
@@ -231,11 +239,15 @@ func (p *peer) distance() time.Duration {
 	return p.roundTrip
 }
 
-// isAway reports whether the region has not answered for at least the time minSilence.
+// isDown reports whether no address of the region answers, or the region waits for a recovery.
+func (p *peer) isDown() bool { return p.conn.isUnreachable() || p.checkRollback() != nil }
+
+// isAway reports whether the region is down, and has not answered for at least the time minSilence.
 func (p *peer) isAway(minSilence time.Duration) bool {
+	isDown := p.isDown()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.conn.isUnreachable() && time.Since(p.greetedAt) >= minSilence
+	return isDown && time.Since(p.greetedAt) >= minSilence
 }
 
 // update calls change, which changes fields guarded by mu, and wakes the callers of waitUntil.
@@ -296,9 +308,9 @@ func (p *peer) whileReachable(ctx context.Context) (context.Context, context.Can
 }
 
 // whileLinked returns a context for a request to the region, which ends with the link at the latest. If the region
-// cannot be reached, it returns an error at once.
+// is down, it returns an error at once.
 func (p *peer) whileLinked(ctx context.Context) (context.Context, context.CancelFunc, error) {
-	if p.conn.isUnreachable() {
+	if p.isDown() {
 		return nil, nil, fmt.Errorf("%w: region %s is unreachable", shard.ErrUnavailable, p.name)
 	}
 	ctx, cancel := context.WithCancel(ctx)

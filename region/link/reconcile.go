@@ -35,7 +35,7 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	if err != nil {
 		return toStatus(err)
 	}
-	if err := checkReader(ctx, shard, bootstrap, nil); err != nil {
+	if err := s.checkReader(ctx, shard, bootstrap, nil); err != nil {
 		return err
 	}
 	positions, err := shard.ReadPositions(ctx)

@@ -17,7 +17,8 @@ import (
 )
 
 // A reader presents its position each time it connects. A log that has never been there was rolled back, and from then
-// on refuses all readers with codes.DataLoss: see state/rollback.go.
+// on refuses all readers with codes.DataLoss: see state/rollback.go. Its region then answers greetings with that code
+// too, and the other regions treat it as down until a greeting succeeds.
 
 // positionChecks returns what a region has read of another one's present and previous log, even if it has to reconcile
 // before it reads on.
@@ -30,22 +31,39 @@ func positionChecks(p *logpb.LinkPosition) []*logpb.PositionCheck {
 	return all
 }
 
-// checkReader returns the status with which a shard refuses a reader, if it was rolled back. q may be nil.
-func checkReader(ctx context.Context, sh shard.Shard, b *logpb.Bootstrap, q *linkpb.ReadRequest) error {
+// checkReader returns the status with which a shard refuses a reader, if the region was rolled back. The shard checks
+// the position even then, because a recovery must know of every shard that has reused event IDs. q may be nil.
+func (s *Service) checkReader(ctx context.Context, sh shard.Shard, b *logpb.Bootstrap, q *linkpb.ReadRequest) error {
 	x := &logpb.PositionCheck{Origin: q.GetOrigin(), Row: q.GetAfter()} // all that an earlier version sends
 	isOfThisLog := func(x *logpb.PositionCheck) bool { return state.SameLog(x.GetOrigin(), b.GetOrigin()) }
 	if i := slices.IndexFunc(q.GetRead(), isOfThisLog); i >= 0 {
 		x = q.GetRead()[i]
 	}
 	x.Reader = q.GetRegion()
-	err := sh.CheckPosition(ctx, b, x)
+	err := cmp.Or(sh.CheckPosition(ctx, b, x), s.region.CheckRollback())
 	if errors.Is(err, shard.ErrRolledBack) {
 		return status.Error(codes.DataLoss, err.Error())
 	}
 	return toStatus(err)
 }
 
-// rollbackError returns an error if the region says that one of its shards was rolled back.
+// setRolledBack records a greeting that the region has refused with codes.DataLoss. As a standby, that region no longer
+// serves anyone, and its decisions may be those of its earlier copy.
+func (p *peer) setRolledBack(refusal error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.rollback, p.info.Failovers = errors.New(status.Convert(refusal).Message()), nil
+}
+
+// checkRollback returns an error if the region's latest answer to a greeting was that it needs a recovery.
+func (p *peer) checkRollback() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.rollback
+}
+
+// rollbackError returns an error if the region says that one of its shards was rolled back. It is for regions of
+// earlier releases, which keep answering greetings.
 func (p *peer) rollbackError(ctx context.Context) error {
 	reply, err := p.client.Greet(ctx, &linkpb.GreetRequest{Version: true})
 	if err != nil || reply.GetRollback() == nil {

@@ -102,7 +102,7 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 	if err != nil {
 		return toStatus(err)
 	}
-	if err := checkReader(stream.Context(), sh, bootstrap, q); err != nil {
+	if err := s.checkReader(stream.Context(), sh, bootstrap, q); err != nil {
 		return err
 	}
 	origin, after := q.GetOrigin(), q.GetAfter()
@@ -127,7 +127,7 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 	}
 	for heartbeatDue := time.Now(); ; {
 		batch, err := feed.Next(stream.Context())
-		if err != nil {
+		if err := cmp.Or(err, s.region.CheckRollback()); err != nil {
 			return toStatus(err)
 		}
 		if batch.Upto == after && time.Now().Before(heartbeatDue) {

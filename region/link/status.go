@@ -79,6 +79,9 @@ const (
 
 func (l *Links) status(ctx context.Context, p *peer) Status {
 	s := l.measure(ctx, p)
+	if err := p.checkRollback(); err != nil && s.Err != nil {
+		s.Err = err
+	}
 	isLate := s.Err != nil && !s.IsCongested && ctx.Err() != nil && !p.conn.isUnreachable()
 	if isLate && s.Node == "" {
 		p.conn.pace.noteLateGreeting()

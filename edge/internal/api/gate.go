@@ -34,6 +34,8 @@ type Route struct {
 	IsLongLived bool
 	// AllowsApps lets web pages of the allowed origins read the response. Requests from other origins are still served.
 	AllowsApps bool
+	// IsStateless means that the response has none of the region's data, so a region that was rolled back still gives it.
+	IsStateless bool
 
 	token        func(*http.Request) string // nil for bearerToken
 	checksOrigin bool                       // only web pages of the allowed origins may send it
@@ -124,6 +126,11 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 
 // authorize checks the token of a request, if its route needs one, and whether the sender may send the request now.
 func (h *handler) authorize(ctx context.Context, route *Route, r *http.Request, c *call) (failure *wire.Error) {
+	if !route.IsStateless {
+		if failure := h.server.RefuseIfRolledBack(); failure != nil {
+			return failure
+		}
+	}
 	if route.Policy.Bucket == policy.Address {
 		return h.server.AdmitAnonymous(ctx, r, bearerToken(r), route.Policy.Cost)
 	}

@@ -71,7 +71,7 @@ func (h *handler) routes(frameRoutes []FrameRoute) []Route {
 			token:       streamToken,
 		},
 		{Pattern: "POST /v1/hooks/{conv}/{token}", Policy: asFrame, Serve: h.serveHook, token: hookToken},
-		{Pattern: "GET /v1/openapi.json", Policy: policy.Public, Serve: serveDescription},
+		{Pattern: "GET /v1/openapi.json", Policy: policy.Public, Serve: serveDescription, IsStateless: true},
 
 		{Pattern: "OPTIONS /v1/files", Policy: policy.Public, Serve: h.serveUpload},
 		{Pattern: "POST /v1/files", Policy: newUpload, Serve: h.serveUpload, IsLongLived: true},

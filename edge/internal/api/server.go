@@ -24,6 +24,8 @@ type Server interface {
 	// AdmitAnonymous charges a request that needs no token to its address, or returns an error if it has to wait. token
 	// is the one that it has anyway, or "".
 	AdmitAnonymous(ctx context.Context, r *http.Request, token string, cost int) *wire.Error
+	// RefuseIfRolledBack returns an error if the region's state is out of date until an operator recovers it.
+	RefuseIfRolledBack() *wire.Error
 	// Authenticate checks that a token is valid and not revoked.
 	Authenticate(ctx context.Context, token string) (Caller, *wire.Error)
 	// ResolveUser returns the user whom a typed username means, or else the name itself. It also finds users whom the

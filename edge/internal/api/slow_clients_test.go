@@ -48,6 +48,8 @@ type openServer struct{ Server }
 
 func (openServer) AdmitAnonymous(context.Context, *http.Request, string, int) *wire.Error { return nil }
 
+func (openServer) RefuseIfRolledBack() *wire.Error { return nil }
+
 func TestResponseGainsTimeUnlessItTrickles(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		for bytesPerSecond, want := range map[int]error{2000: nil, 100: os.ErrDeadlineExceeded} {

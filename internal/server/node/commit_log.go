@@ -101,7 +101,7 @@ func (n *Node) newPeerServer() *grpc.Server {
 		Refused: &transport.Refusals{},
 		Logger:  n.log,
 	}
-	return rpc.NewServer(access.Check)
+	return rpc.NewServer(access.Check, n.refuseIfRolledBack)
 }
 
 // commitLogGauges exports the node's clock offset and, if it is a voter, the state of its shards and its disk.
@@ -115,7 +115,8 @@ func (n *Node) commitLogGauges() *gauges {
 		voterUp = g.add("parley_voter_up", "1 if this voter sees the other voter in gossip, else 0.", "voter")
 
 		rolledBack = g.add("parley_shard_rolled_back",
-			"1 if the shard accepts nothing because its disks were replaced by an earlier copy, else 0.", "shard")
+			"1 if the shard accepts nothing because its disks were rolled back or a second copy has written, else 0.",
+			"shard")
 
 		diskFree    = g.add("parley_disk_free_bytes", "Free space on the disk that holds this voter's commit log.")
 		diskReserve = g.add("parley_disk_reserve_bytes", "Space to keep free on that disk (log.reserve_bytes).")

@@ -19,7 +19,7 @@ func exportsPart(n *Node) part {
 	return part{
 		start: func(context.Context) error {
 			cfg := export.Config{Node: n.cfg.Node, AppendEvent: wire.AppendEvent, Logger: n.log}
-			exporter = export.New(cfg, n.region, n.cluster.WaitLeadership)
+			exporter = export.New(cfg, n.region, n.waitForLeadership)
 			exporter.SetTargets(n.loaded.exportTargets)
 			n.metrics.register(exporter)
 			return nil

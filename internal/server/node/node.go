@@ -146,6 +146,7 @@ type Node struct {
 	signInPage atomic.Pointer[string] // changes with a reload
 
 	startedSearch atomic.Pointer[search.Indexes] // search, for goroutines that began before it started
+	checkedRegion atomic.Pointer[region.Region]  // region, for the peer port, once rollbackPart has started
 }
 
 // New reads the files that a configuration names, opens the listeners, and starts gossip. The caller must close the
@@ -185,9 +186,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	n.storage.Store(storageOf(cfg))
 	n.commitLog = n.commitLogConfig()
 	n.metrics = newMetrics(cfg.Region, cfg.Node, n.loaded.certificateValidities)
-	n.jobs = &job.Runner{Logger: n.log, Leadership: func(ctx context.Context, shard int) (<-chan struct{}, error) {
-		return n.cluster.WaitLeadership(ctx, shard) // the cluster starts later
-	}}
+	n.jobs = &job.Runner{Logger: n.log, Leadership: n.waitForLeadership}
 	n.metrics.register(n.jobs)
 	n.peerServer = n.newPeerServer()
 	n.report = report.Register(n.peerServer, cfg.Node, n.members)

@@ -30,7 +30,7 @@ func notificationsPart(n *Node) part {
 			return nil
 		},
 		status: func(s *report.Sources) { s.FailedNotifications = n.notifier.Failures },
-		run:    func(ctx context.Context) { n.notifier.Run(ctx, n.cluster.WaitLeadership) },
+		run:    func(ctx context.Context) { n.notifier.Run(ctx, n.waitForLeadership) },
 	}
 }
 

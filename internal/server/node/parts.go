@@ -15,6 +15,7 @@ var parts = []func(*Node) part{
 	recoveryPart, // rewrites the commit log, so it must come before anything is opened
 	commitLogPart,
 	regionPart,
+	rollbackPart,
 
 	// Storage is attached to the region before anything reads from the region.
 	encryptionPart,

@@ -21,7 +21,7 @@ func replicationPart(n *Node) part {
 			service.IsCutOff = n.edge.IsCutOff
 			service.Open(n.region, n.edge)
 			service.CarryDetours(n.links)
-			n.links.Follow(n.region, n.cluster.WaitLeadership)
+			n.links.Follow(n.region, n.waitForLeadership)
 			n.metrics.register(linkGauges(n.links, service))
 			return nil
 		},

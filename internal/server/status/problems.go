@@ -127,7 +127,7 @@ func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
 		l.add(where, unavailable)
 	}
 	if shard.Rollback != "" {
-		l.add(where, "%s. The shard accepts nothing until you stop the region and start a voter with --recover",
+		l.add(where, "%s. The region is out of service until you stop its nodes and start a voter with --recover",
 			shard.Rollback)
 		return
 	}

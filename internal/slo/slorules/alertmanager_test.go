@@ -56,6 +56,10 @@ func TestAlertmanagerSendsOnePageForEachFault(t *testing.T) {
 		{name: "a slow link", firing: slowLink, want: []string{"BudgetBurnsFast"}},
 		{name: "a full disk", firing: fullDisk, want: []string{"DiskLow us"}},
 		{
+			name:   "a region that was rolled back",
+			firing: []string{"LogRolledBack region=us", "NodeNotReady region=us node=us-1", "LinkDown region=eu to=us"},
+			want:   []string{"LogRolledBack us"},
+		}, {
 			name:   "a region that is starting again",
 			ended:  lostRegion[:1],
 			firing: append([]string{"NoLeader region=eu shard=0", "LinkDown region=eu to=us"}, lostRegion[1:]...),

@@ -68,6 +68,7 @@ var pagePolicies = []pagePolicy{
 	{alert: "ParleyNodeNotReady", causes: []cause{
 		lasting("ParleyRegionGone", inRegion),
 		lasting("ParleyNoLeader", inRegion),
+		lasting("ParleyLogRolledBack", inRegion),
 		lasting("ParleyDiskLow", onNode),
 		passing("ParleyCertificateEnds", onNode),
 	}},

@@ -430,9 +430,9 @@ groups:
         labels:
           severity: page
         annotations:
-          description: It accepts no messages until the region is recovered. Run parley status there.
+          description: The region is out of service until it is recovered. Run parley status there.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylogrolledback"
-          summary: The commit log of {{ $labels.region }} was replaced by an earlier copy
+          summary: The commit log of {{ $labels.region }} was rolled back, or a second copy of it has written
       - alert: ParleyTwoCommitLogs
         expr: max by (region, node, other) (parley_other_commit_log) == 1
         for: 1m
