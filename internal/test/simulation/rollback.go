@@ -43,7 +43,8 @@ func (r *run) lastRows(region *worldtest.Region) (rows []uint64) {
 }
 
 // rollBack starts a region from its snapshot, where it outgrows its former log before the other regions hear of it. It
-// must then notice the rollback. The operator follows the manual, and recovers from the snapshot.
+// must then notice the rollback, and go out of service. The operator follows the manual, and recovers from the
+// snapshot.
 func rollBack(c *call) error {
 	region, from := c.world.Region(c.arg(0)), c.faults.snapshots[c.arg(0)]
 	if from.dir == "" || c.settle() != nil {
@@ -66,12 +67,33 @@ func rollBack(c *call) error {
 		})
 		if err != nil {
 			c.report(Violation{Promise: regionsAgree, Case: "event IDs may be reused", Detail: err.Error()})
+		} else if err := worldtest.Poll(c.t.Context(), c.checkDown(region)); err != nil {
+			c.report(Violation{Promise: restrictionsWin, Case: "a stale region serves", Detail: err.Error()})
 		}
 	}
 	region.RollBack(from.dir)
 	region.Recover("")
 	c.faults.snapshots[region.Name] = snapshot{} // its origin is gone
 	return nil
+}
+
+// checkDown returns a check that no node of a region is ready, and that all other regions treat it as down.
+func (c *call) checkDown(region *worldtest.Region) func(context.Context) error {
+	return func(ctx context.Context) error {
+		s, err := region.Admin().Status(ctx)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(s.Nodes, func(n report.Node) bool { return n.Ready }) {
+			return fmt.Errorf("%s is ready after its rollback", region.Name)
+		}
+		for _, other := range c.world.Regions {
+			if other != region && !other.Node().Links().IsUnreachable(region.Name) {
+				return fmt.Errorf("%s doesn't treat %s as down", other.Name, region.Name)
+			}
+		}
+		return nil
+	}
 }
 
 // isReadBeyond reports whether another region has read a region's log beyond some rows.

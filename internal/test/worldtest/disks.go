@@ -1,6 +1,8 @@
 package worldtest
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 
@@ -29,4 +31,17 @@ func (r *Region) RollBack(snapshot string) {
 	for _, n := range r.Nodes {
 		require.NoError(r.world.t, os.CopyFS(n.dir(), os.DirFS(filepath.Join(snapshot, n.Name))))
 	}
+}
+
+// Clone copies the disk of an idle node, which keeps running, to a machine that no other node knows. It returns the
+// node there, which is stopped. A World has room for one clone.
+func (n *Node) Clone() *Node {
+	w := n.region.world
+	w.t.Helper()
+	clone := &Node{Name: n.Name, region: n.region, ip: "127.0.0.2", isClone: true}
+	w.WaitUntil("no file vanishes during the copy", func(context.Context) error {
+		return errors.Join(os.RemoveAll(clone.dir()), os.CopyFS(clone.dir(), os.DirFS(n.dir())))
+	})
+	w.t.Cleanup(clone.Crash)
+	return clone
 }

@@ -37,6 +37,7 @@ type Node struct {
 
 	region   *Region
 	ip       string
+	isClone  bool
 	recovery node.Recovery // for the next start
 	running  *node.Node    // nil while it is stopped
 	host     *host         // the connections of running
@@ -53,9 +54,17 @@ func (n *Node) Admin() *admin.Client {
 	return &admin.Client{URL: "http://" + n.address(adminPort), HTTP: n.region.world.HTTP}
 }
 
+// PeerAddress returns the node's address for other nodes and regions.
+func (n *Node) PeerAddress() string { return n.address(peerPort) }
+
 func (n *Node) address(port string) string { return net.JoinHostPort(n.ip, port) }
 
-func (n *Node) dir() string { return filepath.Join(n.region.Dir(), n.Name) }
+func (n *Node) dir() string {
+	if n.isClone {
+		return filepath.Join(n.region.Dir(), n.Name+"-clone")
+	}
+	return filepath.Join(n.region.Dir(), n.Name)
+}
 
 // Start starts the node, and returns when it serves clients. That needs a majority of the region's voters.
 func (n *Node) Start() {
@@ -162,7 +171,7 @@ func (n *Node) config() *config.Config {
 	c.Files.To, c.Files.Zone = filepath.Join(r.Dir(), "files"), r.Name
 	for _, voter := range r.Nodes {
 		c.Log.Voters = append(c.Log.Voters, voter.Name)
-		if voter != n {
+		if voter.Name != n.Name {
 			c.Gossip.Listen, c.Gossip.Join = n.address(gossipPort), append(c.Gossip.Join, voter.address(gossipPort))
 		}
 	}

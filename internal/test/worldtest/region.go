@@ -138,6 +138,17 @@ func (r *Region) Backup() string {
 	return dir
 }
 
+// RecoveryError starts the first node of a stopped region with --recover, stops it again, and returns why it didn't
+// start.
+func (r *Region) RecoveryError() error {
+	t, n := r.world.t, r.Nodes[0]
+	t.Helper()
+	n.recovery = node.Recovery{Requested: true}
+	require.NoError(t, n.create(t.Context()))
+	defer n.Stop()
+	return n.running.Start(t.Context())
+}
+
 // Recover follows the manual's steps for a destroyed region: the first node starts from a backup, and the others become
 // voters again.
 func (r *Region) Recover(backup string) {
