@@ -3,6 +3,7 @@ package scenarios
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -61,6 +62,41 @@ func TestRegionsCreateTheSameGroupWithFixedMembers(t *testing.T) {
 		require.False(t, isListed())
 		ann.Say(id, "come back")
 		w.Eventually("the group returns", isListed)
+	})
+}
+
+// cat hides a group in a partition, after a message that sorts behind two that she hasn't seen.
+func TestUnseenMessagesBringAHiddenGroupBack(t *testing.T) {
+	run(t, worldtest.Config{Standbys: map[string]string{"cc": "bb"}}, func(t *testing.T, w *world) {
+		ann, ben, cat := w.aa.user("ann"), w.bb.user("ben"), w.cc.user("cat")
+		w.WaitLinked()
+		ann.CreateRoom("tea", ben, cat)
+		group, err := ann.Create(w.ctx, groupWith("ben", "cat"))
+		require.NoError(t, err)
+		w.waitForStandbyOf("cat")
+		w.WaitLinked()
+		isListedIn := func(s *site) bool {
+			list, err := s.user("cat").List(w.ctx, wire.List{Limit: wire.MaxPage})
+			require.NoError(t, err)
+			return slices.ContainsFunc(list.Conversations, func(c *wire.Conversation) bool { return c.ID == group.ID })
+		}
+
+		w.Isolate("cc")
+		ann.Say(group.ID, "from ann")
+		ben.Say(group.ID, "from ben")
+		time.Sleep(100 * time.Millisecond) // virtual time
+		cat.Say(group.ID, "from cat")
+		require.NoError(t, cat.Remove(w.ctx, group.ID, "cat"))
+		require.False(t, isListedIn(w.cc))
+		w.Heal()
+		cat.WaitFor(group.ID, "from ann")
+		cat.WaitFor(group.ID, "from ben")
+		require.True(t, isListedIn(w.cc), "at home")
+
+		w.WaitLinked()
+		w.cc.stop()
+		w.waitUntilServedBy("cat", "bb")
+		require.True(t, isListedIn(w.bb), "at the standby")
 	})
 }
 

@@ -28,7 +28,10 @@ func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*
 		return nil, err
 	}
 	mark, err := r.readMark(conv, q.GetUser())
-	if err != nil || mark.GetDmSettings().GetBlocks() || c.isHiddenFor(mark) {
+	if err != nil || mark.GetDmSettings().GetBlocks() {
+		return nil, err
+	}
+	if isHidden, err := r.isStillHidden(c, mark); err != nil || isHidden {
 		return nil, err
 	}
 	membership, err := r.membership(conv, q.GetUser())

@@ -9,8 +9,8 @@ import (
 )
 
 // The members of a direct conversation never change. Each can leave it, which hides it from their list until there is
-// a new message, and can block the other one unless it is a group. These settings travel with the user's read mark, and
-// the others are not told. The latest change of each setting counts: see fields.go.
+// a message that their region didn't have then, and can block the other one unless it is a group. These settings travel
+// with the user's read mark, and the others are not told. The latest change of each setting counts: see fields.go.
 //
 // Two users may have both a plain and an encrypted conversation, in the same shard. A block in either holds in both.
 
@@ -248,8 +248,19 @@ func (r Reader) blocksBetween(conv event.Conv, user string) (hasBlocked, isBlock
 	return hasBlocked, isBlocked, cmp.Or(err, otherErr)
 }
 
-// isHiddenFor reports whether a user has left a direct conversation that has no new messages since.
-func (c *conversation) isHiddenFor(m *logpb.ReadMark) bool {
-	left := m.GetDmSettings().GetLeft()
-	return len(left) > 0 && logpb.ToCursor(left).Get(c.lastListed.Origin) >= c.lastListed.Seq
+// isStillHidden reports whether the user of a read mark has left a direct conversation, and their region then had all
+// of its messages and calls. Stamps don't tell, because a late message can sort before those that the user has seen.
+// The conversation is shown if this replica can't tell: it lacks some of the other events, or there are too many.
+func (r Reader) isStillHidden(c *conversation, m *logpb.ReadMark) (bool, error) {
+	left := logpb.ToCursor(m.GetDmSettings().GetLeft())
+	if len(left) == 0 || !left.Covers(c.historyStart) {
+		return false, nil
+	}
+	isHidden, examined := true, 0
+	err := r.eachEvent(c, Query{After: left}, func(e *event.Event) bool {
+		examined++
+		isHidden = e.Kind != event.KindMessage && !e.IsCall() && examined <= maxCounted
+		return isHidden
+	})
+	return isHidden, err
 }

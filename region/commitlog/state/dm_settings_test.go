@@ -32,3 +32,55 @@ func TestBlockHoldsInAllRegions(t *testing.T) {
 		aa.do(say)
 	})
 }
+
+// groupToHide creates a group of a0, b0 and c0 in all their regions, and returns the command with which c0 hides it.
+func groupToHide(aa *testRegion) (group event.Conv, hide *logpb.Command) {
+	group = event.Group("a0", "b0", "c0")
+	create := membership(group, "a0", "a0", "b0", "c0")
+	create.Kind, create.Name = event.ConvDM, ""
+	aa.do(&logpb.Command{CreateConversation: create})
+	aa.w.replicateAll(true)
+	return group, &logpb.Command{RemoveMembers: membership(group, "c0", "c0")}
+}
+
+func (s *testRegion) isHiddenForC0(conv event.Conv) bool {
+	s.w.t.Helper()
+	v, err := s.View(conv, "c0")
+	require.NoError(s.w.t, err)
+	return v.Hidden
+}
+
+func TestUnseenMessageBringsAHiddenConversationBack(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, cc, _ *testRegion) {
+		group, hide := groupToHide(aa)
+		aa.say(group, "a0", "unseen")
+		cc.clock += 100
+		last := cc.say(group, "c0", "sorts last")
+		cc.do(hide)
+		bb.pull(cc, all, true)
+		bb.refer(group, "b0", event.KindReaction, "reaction", last)
+		cc.pull(bb, all, true)
+		require.True(t, bb.isHiddenForC0(group), "a reaction is no message")
+		require.True(t, cc.isHiddenForC0(group), "a reaction is no message")
+
+		aa.w.replicateAll(true)
+		for _, s := range []*testRegion{aa, bb, cc} {
+			require.False(t, s.isHiddenForC0(group), s.region)
+		}
+		cc.do(hide)
+		aa.w.replicateAll(true)
+		require.True(t, aa.isHiddenForC0(group))
+	})
+}
+
+// A standby or a new home lacks the events before its history start until it has copied them.
+func TestReplicaShowsAHiddenConversationWhoseLaterEventsItLacks(t *testing.T) {
+	left := event.Cursor{{Origin: "aa.1", Seq: 3}}
+	mark := &logpb.ReadMark{DmSettings: &logpb.DMSettings{Left: logpb.FromCursor(left)}}
+	for seq, want := range map[uint64]bool{3: true, 4: false} {
+		heads := left.With("aa.1", seq)
+		isHidden, err := Reader{}.isStillHidden(&conversation{heads: heads, historyStart: heads}, mark)
+		require.NoError(t, err)
+		require.Equal(t, want, isHidden, "the history starts after %d", seq)
+	}
+}

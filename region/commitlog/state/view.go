@@ -97,8 +97,8 @@ func (r Reader) addUserFields(v *View, c *conversation, user string, limit *coun
 		return err
 	}
 	if c.kind == event.ConvDM {
-		v.Hidden = c.isHiddenFor(m)
-		if c.hasBlocks && !c.id.IsGroup() {
+		v.Hidden, err = r.isStillHidden(c, m)
+		if err == nil && c.hasBlocks && !c.id.IsGroup() {
 			v.HasBlocked, v.IsBlocked, err = r.blocksBetween(c.id, user)
 		}
 		return err
