@@ -24,6 +24,15 @@ type held struct {
 	threadMarks map[threadKey]*wire.ThreadMark
 }
 
+// reopen is for an event that overtakes the held settings of its conversation. They must no longer hide it.
+func (h *held) reopen(conv event.Conv) {
+	if settings := h.dmSettings[conv]; settings != nil && settings.Left {
+		reopened := *settings // other sessions share the original
+		reopened.Left = false
+		h.dmSettings[conv] = &reopened
+	}
+}
+
 // threadKey is a thread.
 type threadKey struct {
 	conv event.Conv

@@ -204,3 +204,17 @@ func TestHeldReadMarksRespectTheScope(t *testing.T) {
 		require.Equal(t, 1, written)
 	})
 }
+
+func TestHeldMarkHidesNoConversationAfterItsNextEvent(t *testing.T) {
+	t.Parallel()
+	r := &reader{read: make(chan struct{}), got: make(chan *Message, 32)}
+	group := newTestGroup(16)
+	q := newTestQueue(t, group, "ann", r)
+	conv := event.Direct("ann", "ben")
+	q.PushReceipt(NewOwnReceipt(conv, "ann", nil, &wire.DMSettings{Left: true, Blocked: true}), false)
+	require.True(t, q.PushEvent(&Message{Event: &event.Event{Conv: conv, Kind: event.KindMessage}}))
+	close(r.read)
+	group.Flush()
+	require.NotNil(t, (<-r.got).Event)
+	require.Equal(t, &wire.DMSettings{Blocked: true}, (<-r.got).Frame.(*wire.MarkNotice).DMSettings)
+}

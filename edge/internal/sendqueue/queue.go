@@ -177,6 +177,9 @@ func (q *Queue) appendLocked(m *Message) bool {
 	if !m.isPermitted(q.to.Scope) {
 		return false
 	}
+	if m.Event != nil && len(q.held.dmSettings) > 0 {
+		q.held.reopen(m.Event.Conv)
+	}
 	if q.buffer == nil {
 		q.buffer, _ = buffers.Get().(*buffer)
 		q.messages = q.buffer[:0]
