@@ -32,6 +32,7 @@ channels:
       client.activity: { $ref: '#/components/messages/client.activity' }
       client.block: { $ref: '#/components/messages/client.block' }
       client.unblock: { $ref: '#/components/messages/client.unblock' }
+      client.blocks: { $ref: '#/components/messages/client.blocks' }
       client.add_bot: { $ref: '#/components/messages/client.add_bot' }
       client.list_bots: { $ref: '#/components/messages/client.list_bots' }
       client.remove_bot: { $ref: '#/components/messages/client.remove_bot' }
@@ -86,6 +87,7 @@ channels:
       client.thread: { $ref: '#/components/messages/client.thread' }
       client.threads: { $ref: '#/components/messages/client.threads' }
       server.activity: { $ref: '#/components/messages/server.activity' }
+      server.blocks: { $ref: '#/components/messages/server.blocks' }
       server.bot: { $ref: '#/components/messages/server.bot' }
       server.bots: { $ref: '#/components/messages/server.bots' }
       server.signal: { $ref: '#/components/messages/server.signal' }
@@ -147,6 +149,14 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.ok' }, { $ref: '#/channels/socket/messages/server.error' }]
+  blocks:
+    action: receive
+    summary: 'Lists the users whom this user has blocked.'
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.blocks' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.blocks' }, { $ref: '#/channels/socket/messages/server.error' }]
   add_bot:
     action: receive
     summary: 'Creates a bot.'
@@ -600,6 +610,10 @@ components:
       name: unblock
       summary: 'Unblocks a user.'
       payload: { $ref: '#/components/schemas/client.unblock' }
+    client.blocks:
+      name: blocks
+      summary: 'Lists the users whom this user has blocked.'
+      payload: { $ref: '#/components/schemas/client.blocks' }
     client.add_bot:
       name: add_bot
       summary: 'Creates a bot.'
@@ -816,6 +830,10 @@ components:
       name: activity
       summary: 'The response to `activity`.'
       payload: { $ref: '#/components/schemas/server.activity' }
+    server.blocks:
+      name: blocks
+      summary: 'The response to `blocks`.'
+      payload: { $ref: '#/components/schemas/server.blocks' }
     server.bot:
       name: bot
       summary: 'Describes a bot. The response to `add_bot` or `renew_bot` includes its token.'
@@ -1001,6 +1019,7 @@ components:
         limit: { $ref: '#/components/schemas/limit' }
     client.block:
       type: object
+      description: 'Nothing that they or their bots send notifies this user, in any conversation.'
       required: [t, id, conv]
       properties:
         t: { const: block }
@@ -1013,6 +1032,12 @@ components:
         t: { const: unblock }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
+    client.blocks:
+      type: object
+      required: [t, id]
+      properties:
+        t: { const: blocks }
+        id: { $ref: '#/components/schemas/id' }
     client.add_bot:
       type: object
       required: [t, id, name]
@@ -1504,9 +1529,17 @@ components:
       properties:
         t: { const: activity }
         re: { $ref: '#/components/schemas/id' }
-        items: { type: array, items: { $ref: '#/components/schemas/activityItem' }, description: 'The latest first. A late event sorts by its `ts`, so it can appear on any page. Deleted and expired content is left out, as are conversations that the user has left or blocked. `@room` counts from when the user joined, and not in replies that stay in their thread.' }
+        items: { type: array, items: { $ref: '#/components/schemas/activityItem' }, description: 'The latest first. A late event sorts by its `ts`, so it can appear on any page. Deleted and expired content is left out, as are conversations that the user has left, and events from blocked users and their bots. `@room` counts from when the user joined, and not in replies that stay in their thread.' }
         next: { type: string, description: 'Pass this value as `after` to get the next page. Any page can be short or empty.' }
         incomplete: { type: boolean, description: 'Items may be missing because a part of the region or its database is unavailable, or older messages are still being copied or indexed.' }
+    server.blocks:
+      type: object
+      required: [t, re, users]
+      properties:
+        t: { const: blocks }
+        re: { $ref: '#/components/schemas/id' }
+        users: { type: array, items: { $ref: '#/components/schemas/user' }, description: 'Sorted by username. A client must not alert its user to events from these users or their bots.' }
+        incomplete: { type: boolean, description: 'Users may be missing because a part of the region is unavailable.' }
     server.bot:
       type: object
       required: [t, name, user, created]

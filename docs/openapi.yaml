@@ -559,6 +559,14 @@ paths:
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
+  /v1/blocks:
+    get:
+      operationId: listBlocks
+      summary: List the users you have blocked
+      tags: [conversations]
+      responses:
+        '200': { description: The blocked users, content: { application/json: { schema: { $ref: '#/components/schemas/server.blocks' } } } }
+        default: { $ref: '#/components/responses/problem' }
   /v1/bots:
     get:
       operationId: listBots

@@ -230,7 +230,7 @@ func (c *Client) Remove(ctx context.Context, conv event.Conv, users ...string) e
 }
 
 // Block prevents the other user of a direct conversation from writing in it, and both from seeing each other's
-// presence.
+// presence. Nothing from that user or their bots notifies this user, in any conversation.
 func (c *Client) Block(ctx context.Context, conv event.Conv) error {
 	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Block{ID: c.newID(), Conv: conv}))
 	return err
@@ -240,6 +240,11 @@ func (c *Client) Block(ctx context.Context, conv event.Conv) error {
 func (c *Client) Unblock(ctx context.Context, conv event.Conv) error {
 	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Unblock{ID: c.newID(), Conv: conv}))
 	return err
+}
+
+// Blocks returns the users whom this user has blocked. Don't alert the user to events from them or their bots.
+func (c *Client) Blocks(ctx context.Context) (*wire.Blocks, error) {
+	return replyAs[*wire.Blocks](c.roundTrip(ctx, &wire.ListBlocks{ID: c.newID()}))
 }
 
 // Rename changes the name of a room.

@@ -13,6 +13,7 @@ const (
 	TypeBan            = "ban"
 	TypeBans           = "bans"
 	TypeBlock          = "block"
+	TypeBlocks         = "blocks"
 	TypeBot            = "bot"
 	TypeBots           = "bots"
 	TypeCall           = "call"
@@ -90,6 +91,7 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeActivity:    func() ClientFrame { return new(ListActivity) },
 	TypeBlock:       func() ClientFrame { return new(Block) },
 	TypeUnblock:     func() ClientFrame { return new(Unblock) },
+	TypeBlocks:      func() ClientFrame { return new(ListBlocks) },
 	TypeAddBot:      func() ClientFrame { return new(AddBot) },
 	TypeListBots:    func() ClientFrame { return new(ListBots) },
 	TypeRemoveBot:   func() ClientFrame { return new(RemoveBot) },
@@ -148,6 +150,7 @@ var clientTypes = map[string]func() ClientFrame{
 // serverTypes lists the frames that servers send, by their t.
 var serverTypes = map[string]func() ServerFrame{
 	TypeActivity:       func() ServerFrame { return new(Activity) },
+	TypeBlocks:         func() ServerFrame { return new(Blocks) },
 	TypeBot:            func() ServerFrame { return new(Bot) },
 	TypeBots:           func() ServerFrame { return new(Bots) },
 	TypeSignal:         func() ServerFrame { return new(SignalNotice) },
@@ -234,8 +237,8 @@ func (f *ListActivity) decode(r reader) *Error {
 type Activity struct {
 	Re uint64
 	// The latest first. A late event sorts by its `ts`, so it can appear on any page. Deleted and expired content is
-	// left out, as are conversations that the user has left or blocked. `@room` counts from when the user joined, and
-	// not in replies that stay in their thread.
+	// left out, as are conversations that the user has left, and events from blocked users and their bots. `@room`
+	// counts from when the user joined, and not in replies that stay in their thread.
 	Items []ActivityItem
 	// Pass this value as `after` to get the next page. Any page can be short or empty.
 	Next string
@@ -312,6 +315,8 @@ func (r *reader) activityItem() (f ActivityItem) {
 }
 
 // Block blocks the other user in a direct conversation. They can no longer message this user or see their presence.
+//
+// Nothing that they or their bots send notifies this user, in any conversation.
 type Block struct {
 	ID   uint64
 	Conv event.Conv
@@ -358,6 +363,60 @@ func (f *Unblock) appendTo(dst []byte) []byte {
 func (f *Unblock) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Conv = r.conv("conv")
+	return r.err
+}
+
+// ListBlocks requests the users whom this user has blocked.
+type ListBlocks struct {
+	ID uint64
+}
+
+// Type returns "blocks".
+func (*ListBlocks) Type() string { return TypeBlocks }
+
+// RequestID returns the frame's id.
+func (f *ListBlocks) RequestID() uint64 { return f.ID }
+
+func (f *ListBlocks) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"blocks"`...)
+	dst = appendInt(append(dst, `,"id":`...), f.ID)
+	return append(dst, '}')
+}
+
+func (f *ListBlocks) decode(r reader) *Error {
+	f.ID = r.positive("id")
+	return r.err
+}
+
+// Blocks is the response to `blocks`.
+type Blocks struct {
+	Re uint64
+	// Sorted by username. A client must not alert its user to events from these users or their bots.
+	Users []string
+	// Users may be missing because a part of the region is unavailable.
+	Incomplete bool
+}
+
+// Type returns "blocks".
+func (*Blocks) Type() string { return TypeBlocks }
+
+// Answers returns the frame's re.
+func (f *Blocks) Answers() uint64 { return f.Re }
+
+func (f *Blocks) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"blocks"`...)
+	dst = appendInt(append(dst, `,"re":`...), f.Re)
+	dst = appendItems(append(dst, `,"users":`...), f.Users, appendString)
+	if f.Incomplete {
+		dst = appendBool(append(dst, `,"incomplete":`...), f.Incomplete)
+	}
+	return append(dst, '}')
+}
+
+func (f *Blocks) decode(r reader) *Error {
+	f.Re = r.positive("re")
+	f.Users = r.strings("users")
+	f.Incomplete = r.boolean("incomplete")
 	return r.err
 }
 

@@ -81,6 +81,7 @@ func clientFrames() []ClientFrame {
 		&ListBans{ID: 10, Conv: convB, After: "bob", Limit: 50},
 		&ListRooms{ID: 10, Query: "tea", After: "dGVh", Limit: 50},
 		&ListActivity{ID: 10, Kind: ActivityMention, Unread: true, After: "dGVh", Limit: 50},
+		&ListBlocks{ID: 10},
 		&JoinRoom{ID: 10, Conv: convB},
 		&Pin{ID: 10, Conv: convB, Ref: event.ID{Origin: "us-east.k1", Seq: 17}},
 		&Unpin{ID: 10, Conv: convB, Ref: event.ID{Origin: "us-east.k1", Seq: 17}},
@@ -219,6 +220,7 @@ func serverFrames() []ServerFrame {
 		invitation,
 		&Found{Re: 24, Results: []FoundMessage{{Event: sampleEvent(), Spans: []Span{{0, 5}, {11, 14}}}, {Event: sampleEvent()}}, After: "c2l4", More: true},
 		&Found{Re: 24, Incomplete: true},
+		&Blocks{Re: 24, Users: []string{"bob", "dan"}, Incomplete: true},
 		&Activity{Re: 24, Next: "c2l4", Incomplete: true, Items: []ActivityItem{
 			{Kind: ActivityReply, TS: 1797707138269, Event: sampleEvent(), Parent: sampleEvent(), Unread: 2},
 			{Kind: ActivityMention, TS: 1797707138269, Event: sampleEvent()},

@@ -17,7 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// Directory has the profiles of users, and finds their contacts.
+// Directory has the profiles of users, and finds their contacts and blocks.
 type Directory struct{ shards shard.Set }
 
 // SetProfile replaces a user's name and picture in all regions. One with only the user erases all fields.

@@ -159,6 +159,7 @@ type AskRequest struct {
 	//	*AskRequest_Roamers
 	//	*AskRequest_Revocation
 	//	*AskRequest_Contacts
+	//	*AskRequest_Blocks
 	//	*AskRequest_Failovers
 	//	*AskRequest_Bots
 	//	*AskRequest_Account
@@ -464,6 +465,15 @@ func (x *AskRequest) GetContacts() *ContactsQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Contacts); ok {
 			return x.Contacts
+		}
+	}
+	return nil
+}
+
+func (x *AskRequest) GetBlocks() *BlocksQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Blocks); ok {
+			return x.Blocks
 		}
 	}
 	return nil
@@ -818,6 +828,10 @@ type AskRequest_Contacts struct {
 	Contacts *ContactsQuery `protobuf:"bytes,270,opt,name=contacts,proto3,oneof"`
 }
 
+type AskRequest_Blocks struct {
+	Blocks *BlocksQuery `protobuf:"bytes,3900,opt,name=blocks,proto3,oneof"`
+}
+
 type AskRequest_Failovers struct {
 	Failovers bool `protobuf:"varint,280,opt,name=failovers,proto3,oneof"`
 }
@@ -973,6 +987,8 @@ func (*AskRequest_Roamers) isAskRequest_Of() {}
 func (*AskRequest_Revocation) isAskRequest_Of() {}
 
 func (*AskRequest_Contacts) isAskRequest_Of() {}
+
+func (*AskRequest_Blocks) isAskRequest_Of() {}
 
 func (*AskRequest_Failovers) isAskRequest_Of() {}
 
@@ -1854,6 +1870,112 @@ func (x *ContactsQuery) GetOthers() []string {
 	return nil
 }
 
+// BlocksQuery reads all blocks by a user, or asks which of some blocks are in force.
+type BlocksQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	By            string                 `protobuf:"bytes,1,opt,name=by,proto3" json:"by,omitempty"`
+	Among         []*Block               `protobuf:"bytes,2,rep,name=among,proto3" json:"among,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BlocksQuery) Reset() {
+	*x = BlocksQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BlocksQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BlocksQuery) ProtoMessage() {}
+
+func (x *BlocksQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BlocksQuery.ProtoReflect.Descriptor instead.
+func (*BlocksQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *BlocksQuery) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *BlocksQuery) GetAmong() []*Block {
+	if x != nil {
+		return x.Among
+	}
+	return nil
+}
+
+// Block is as in package state.
+type Block struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	By            string                 `protobuf:"bytes,1,opt,name=by,proto3" json:"by,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Block) Reset() {
+	*x = Block{}
+	mi := &file_region_querypb_query_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Block) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Block) ProtoMessage() {}
+
+func (x *Block) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Block.ProtoReflect.Descriptor instead.
+func (*Block) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *Block) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *Block) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
 // JoinedConversationsQuery reads the conversations that a user is or was in.
 type JoinedConversationsQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1866,7 +1988,7 @@ type JoinedConversationsQuery struct {
 
 func (x *JoinedConversationsQuery) Reset() {
 	*x = JoinedConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1878,7 +2000,7 @@ func (x *JoinedConversationsQuery) String() string {
 func (*JoinedConversationsQuery) ProtoMessage() {}
 
 func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1891,7 +2013,7 @@ func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinedConversationsQuery.ProtoReflect.Descriptor instead.
 func (*JoinedConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *JoinedConversationsQuery) GetUser() string {
@@ -1926,7 +2048,7 @@ type UnfinishedMovesQuery struct {
 
 func (x *UnfinishedMovesQuery) Reset() {
 	*x = UnfinishedMovesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1938,7 +2060,7 @@ func (x *UnfinishedMovesQuery) String() string {
 func (*UnfinishedMovesQuery) ProtoMessage() {}
 
 func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1951,7 +2073,7 @@ func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnfinishedMovesQuery.ProtoReflect.Descriptor instead.
 func (*UnfinishedMovesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *UnfinishedMovesQuery) GetBefore() int64 {
@@ -1978,7 +2100,7 @@ type UserHomesQuery struct {
 
 func (x *UserHomesQuery) Reset() {
 	*x = UserHomesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1990,7 +2112,7 @@ func (x *UserHomesQuery) String() string {
 func (*UserHomesQuery) ProtoMessage() {}
 
 func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2003,7 +2125,7 @@ func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHomesQuery.ProtoReflect.Descriptor instead.
 func (*UserHomesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *UserHomesQuery) GetAfter() string {
@@ -2030,7 +2152,7 @@ type ReadMarkQuery struct {
 
 func (x *ReadMarkQuery) Reset() {
 	*x = ReadMarkQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2042,7 +2164,7 @@ func (x *ReadMarkQuery) String() string {
 func (*ReadMarkQuery) ProtoMessage() {}
 
 func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2055,7 +2177,7 @@ func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadMarkQuery.ProtoReflect.Descriptor instead.
 func (*ReadMarkQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ReadMarkQuery) GetConv() []byte {
@@ -2082,7 +2204,7 @@ type ReconcileQuery struct {
 
 func (x *ReconcileQuery) Reset() {
 	*x = ReconcileQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2094,7 +2216,7 @@ func (x *ReconcileQuery) String() string {
 func (*ReconcileQuery) ProtoMessage() {}
 
 func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2107,7 +2229,7 @@ func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileQuery.ProtoReflect.Descriptor instead.
 func (*ReconcileQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReconcileQuery) GetRegion() string {
@@ -2135,7 +2257,7 @@ type MessagesQuery struct {
 
 func (x *MessagesQuery) Reset() {
 	*x = MessagesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2147,7 +2269,7 @@ func (x *MessagesQuery) String() string {
 func (*MessagesQuery) ProtoMessage() {}
 
 func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2160,7 +2282,7 @@ func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagesQuery.ProtoReflect.Descriptor instead.
 func (*MessagesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *MessagesQuery) GetConv() []byte {
@@ -2188,7 +2310,7 @@ type EventQuery struct {
 
 func (x *EventQuery) Reset() {
 	*x = EventQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2200,7 +2322,7 @@ func (x *EventQuery) String() string {
 func (*EventQuery) ProtoMessage() {}
 
 func (x *EventQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2213,7 +2335,7 @@ func (x *EventQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventQuery.ProtoReflect.Descriptor instead.
 func (*EventQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *EventQuery) GetConv() []byte {
@@ -2248,7 +2370,7 @@ type ConversationsQuery struct {
 
 func (x *ConversationsQuery) Reset() {
 	*x = ConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2260,7 +2382,7 @@ func (x *ConversationsQuery) String() string {
 func (*ConversationsQuery) ProtoMessage() {}
 
 func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2273,7 +2395,7 @@ func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsQuery.ProtoReflect.Descriptor instead.
 func (*ConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ConversationsQuery) GetUser() string {
@@ -2308,7 +2430,7 @@ type MembersQuery struct {
 
 func (x *MembersQuery) Reset() {
 	*x = MembersQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2320,7 +2442,7 @@ func (x *MembersQuery) String() string {
 func (*MembersQuery) ProtoMessage() {}
 
 func (x *MembersQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2333,7 +2455,7 @@ func (x *MembersQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersQuery.ProtoReflect.Descriptor instead.
 func (*MembersQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *MembersQuery) GetConv() []byte {
@@ -2378,7 +2500,7 @@ type PageQuery struct {
 
 func (x *PageQuery) Reset() {
 	*x = PageQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2390,7 +2512,7 @@ func (x *PageQuery) String() string {
 func (*PageQuery) ProtoMessage() {}
 
 func (x *PageQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2403,7 +2525,7 @@ func (x *PageQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageQuery.ProtoReflect.Descriptor instead.
 func (*PageQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PageQuery) GetConv() []byte {
@@ -2527,6 +2649,7 @@ type AskReply struct {
 	RecordSets           *logpb.RecordSets             `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3" json:"record_sets,omitempty"`
 	Retention            *logpb.RetentionReply         `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
+	Blocks               []*Block                      `protobuf:"bytes,3900,rep,name=blocks,proto3" json:"blocks,omitempty"`
 	Bots                 []*logpb.Bot                  `protobuf:"bytes,330,rep,name=bots,proto3" json:"bots,omitempty"`
 	Account              *logpb.Account                `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
 	FileUses             []*logpb.FileUse              `protobuf:"bytes,370,rep,name=file_uses,json=fileUses,proto3" json:"file_uses,omitempty"`
@@ -2555,7 +2678,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2567,7 +2690,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2580,7 +2703,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AskReply) GetFailovers() []*logpb.Failover {
@@ -2779,6 +2902,13 @@ func (x *AskReply) GetContacts() []*Contact {
 	return nil
 }
 
+func (x *AskReply) GetBlocks() []*Block {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
+}
+
 func (x *AskReply) GetBots() []*logpb.Bot {
 	if x != nil {
 		return x.Bots
@@ -2949,7 +3079,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2961,7 +3091,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2974,7 +3104,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Found) GetMessages() []*FoundMessage {
@@ -3037,7 +3167,7 @@ type EarlierMessages struct {
 
 func (x *EarlierMessages) Reset() {
 	*x = EarlierMessages{}
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3049,7 +3179,7 @@ func (x *EarlierMessages) String() string {
 func (*EarlierMessages) ProtoMessage() {}
 
 func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3062,7 +3192,7 @@ func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierMessages.ProtoReflect.Descriptor instead.
 func (*EarlierMessages) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *EarlierMessages) GetRegion() string {
@@ -3090,7 +3220,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3102,7 +3232,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3115,7 +3245,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *FoundMessage) GetMessage() *logpb.Event {
@@ -3152,7 +3282,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3164,7 +3294,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3177,7 +3307,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Contact) GetUser() string {
@@ -3244,7 +3374,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3256,7 +3386,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3269,7 +3399,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *View) GetId() []byte {
@@ -3482,7 +3612,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3494,7 +3624,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3507,7 +3637,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Unread) GetMessages() uint32 {
@@ -3549,7 +3679,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x87\x15\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc0\x15\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3583,7 +3713,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"revocation\x18Z \x01(\v2\x19.parley.log.v1.RevocationH\x00R\n" +
 	"revocation\x12=\n" +
-	"\bcontacts\x18\x8e\x02 \x01(\v2\x1e.parley.query.v1.ContactsQueryH\x00R\bcontacts\x12\x1f\n" +
+	"\bcontacts\x18\x8e\x02 \x01(\v2\x1e.parley.query.v1.ContactsQueryH\x00R\bcontacts\x127\n" +
+	"\x06blocks\x18\xbc\x1e \x01(\v2\x1c.parley.query.v1.BlocksQueryH\x00R\x06blocks\x12\x1f\n" +
 	"\tfailovers\x18\x98\x02 \x01(\bH\x00R\tfailovers\x12\x15\n" +
 	"\x04bots\x18\xca\x02 \x01(\tH\x00R\x04bots\x12\x1b\n" +
 	"\aaccount\x18\xb4\x06 \x01(\tH\x00R\aaccount\x124\n" +
@@ -3688,7 +3819,13 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\";\n" +
 	"\rContactsQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
-	"\x06others\x18\x02 \x03(\tR\x06others\"Z\n" +
+	"\x06others\x18\x02 \x03(\tR\x06others\"K\n" +
+	"\vBlocksQuery\x12\x0e\n" +
+	"\x02by\x18\x01 \x01(\tR\x02by\x12,\n" +
+	"\x05among\x18\x02 \x03(\v2\x16.parley.query.v1.BlockR\x05among\"+\n" +
+	"\x05Block\x12\x0e\n" +
+	"\x02by\x18\x01 \x01(\tR\x02by\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\"Z\n" +
 	"\x18JoinedConversationsQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\fR\x05after\x12\x14\n" +
@@ -3737,7 +3874,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xe8\x12\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x99\x13\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3773,7 +3910,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.RecordSetsR\n" +
 	"recordSets\x12<\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionReplyR\tretention\x125\n" +
-	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12'\n" +
+	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12/\n" +
+	"\x06blocks\x18\xbc\x1e \x03(\v2\x16.parley.query.v1.BlockR\x06blocks\x12'\n" +
 	"\x04bots\x18\xca\x02 \x03(\v2\x12.parley.log.v1.BotR\x04bots\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x124\n" +
 	"\tfile_uses\x18\xf2\x02 \x03(\v2\x16.parley.log.v1.FileUseR\bfileUses\x123\n" +
@@ -3875,7 +4013,7 @@ func file_region_querypb_query_proto_rawDescGZIP() []byte {
 }
 
 var file_region_querypb_query_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_region_querypb_query_proto_goTypes = []any{
 	(InventoryQuery_Part)(0),           // 0: parley.query.v1.InventoryQuery.Part
 	(RemovalRequest_Step)(0),           // 1: parley.query.v1.RemovalRequest.Step
@@ -3892,163 +4030,168 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*NotificationsQuery)(nil),         // 12: parley.query.v1.NotificationsQuery
 	(*ProfilesQuery)(nil),              // 13: parley.query.v1.ProfilesQuery
 	(*ContactsQuery)(nil),              // 14: parley.query.v1.ContactsQuery
-	(*JoinedConversationsQuery)(nil),   // 15: parley.query.v1.JoinedConversationsQuery
-	(*UnfinishedMovesQuery)(nil),       // 16: parley.query.v1.UnfinishedMovesQuery
-	(*UserHomesQuery)(nil),             // 17: parley.query.v1.UserHomesQuery
-	(*ReadMarkQuery)(nil),              // 18: parley.query.v1.ReadMarkQuery
-	(*ReconcileQuery)(nil),             // 19: parley.query.v1.ReconcileQuery
-	(*MessagesQuery)(nil),              // 20: parley.query.v1.MessagesQuery
-	(*EventQuery)(nil),                 // 21: parley.query.v1.EventQuery
-	(*ConversationsQuery)(nil),         // 22: parley.query.v1.ConversationsQuery
-	(*MembersQuery)(nil),               // 23: parley.query.v1.MembersQuery
-	(*PageQuery)(nil),                  // 24: parley.query.v1.PageQuery
-	(*AskReply)(nil),                   // 25: parley.query.v1.AskReply
-	(*Found)(nil),                      // 26: parley.query.v1.Found
-	(*EarlierMessages)(nil),            // 27: parley.query.v1.EarlierMessages
-	(*FoundMessage)(nil),               // 28: parley.query.v1.FoundMessage
-	(*Contact)(nil),                    // 29: parley.query.v1.Contact
-	(*View)(nil),                       // 30: parley.query.v1.View
-	(*Unread)(nil),                     // 31: parley.query.v1.Unread
-	(*logpb.ListQuery)(nil),            // 32: parley.log.v1.ListQuery
-	(*logpb.RoamersQuery)(nil),         // 33: parley.log.v1.RoamersQuery
-	(*logpb.Revocation)(nil),           // 34: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 35: parley.log.v1.BindingsQuery
-	(*logpb.LoginsQuery)(nil),          // 36: parley.log.v1.LoginsQuery
-	(*logpb.ActivityQuery)(nil),        // 37: parley.log.v1.ActivityQuery
-	(*logpb.RoomsQuery)(nil),           // 38: parley.log.v1.RoomsQuery
-	(*logpb.ThreadsQuery)(nil),         // 39: parley.log.v1.ThreadsQuery
-	(*logpb.Report)(nil),               // 40: parley.log.v1.Report
-	(*logpb.RecordSets)(nil),           // 41: parley.log.v1.RecordSets
-	(*logpb.RetentionQuery)(nil),       // 42: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 43: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 44: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 45: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 46: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 47: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 48: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 49: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 50: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 51: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 52: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 53: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 54: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 55: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 56: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 57: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 58: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 59: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 60: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 61: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 62: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 63: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 64: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 65: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 66: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 67: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 68: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 69: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 70: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 71: parley.log.v1.KeysInUse
-	(*logpb.RoomSettings)(nil),         // 72: parley.log.v1.RoomSettings
+	(*BlocksQuery)(nil),                // 15: parley.query.v1.BlocksQuery
+	(*Block)(nil),                      // 16: parley.query.v1.Block
+	(*JoinedConversationsQuery)(nil),   // 17: parley.query.v1.JoinedConversationsQuery
+	(*UnfinishedMovesQuery)(nil),       // 18: parley.query.v1.UnfinishedMovesQuery
+	(*UserHomesQuery)(nil),             // 19: parley.query.v1.UserHomesQuery
+	(*ReadMarkQuery)(nil),              // 20: parley.query.v1.ReadMarkQuery
+	(*ReconcileQuery)(nil),             // 21: parley.query.v1.ReconcileQuery
+	(*MessagesQuery)(nil),              // 22: parley.query.v1.MessagesQuery
+	(*EventQuery)(nil),                 // 23: parley.query.v1.EventQuery
+	(*ConversationsQuery)(nil),         // 24: parley.query.v1.ConversationsQuery
+	(*MembersQuery)(nil),               // 25: parley.query.v1.MembersQuery
+	(*PageQuery)(nil),                  // 26: parley.query.v1.PageQuery
+	(*AskReply)(nil),                   // 27: parley.query.v1.AskReply
+	(*Found)(nil),                      // 28: parley.query.v1.Found
+	(*EarlierMessages)(nil),            // 29: parley.query.v1.EarlierMessages
+	(*FoundMessage)(nil),               // 30: parley.query.v1.FoundMessage
+	(*Contact)(nil),                    // 31: parley.query.v1.Contact
+	(*View)(nil),                       // 32: parley.query.v1.View
+	(*Unread)(nil),                     // 33: parley.query.v1.Unread
+	(*logpb.ListQuery)(nil),            // 34: parley.log.v1.ListQuery
+	(*logpb.RoamersQuery)(nil),         // 35: parley.log.v1.RoamersQuery
+	(*logpb.Revocation)(nil),           // 36: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 37: parley.log.v1.BindingsQuery
+	(*logpb.LoginsQuery)(nil),          // 38: parley.log.v1.LoginsQuery
+	(*logpb.ActivityQuery)(nil),        // 39: parley.log.v1.ActivityQuery
+	(*logpb.RoomsQuery)(nil),           // 40: parley.log.v1.RoomsQuery
+	(*logpb.ThreadsQuery)(nil),         // 41: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 42: parley.log.v1.Report
+	(*logpb.RecordSets)(nil),           // 43: parley.log.v1.RecordSets
+	(*logpb.RetentionQuery)(nil),       // 44: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 45: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 46: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 47: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 48: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 49: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 50: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 51: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 52: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 53: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 54: parley.log.v1.Member
+	(*logpb.ConversationSnapshot)(nil), // 55: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 56: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 57: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 58: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 59: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 60: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 61: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 62: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 63: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 64: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 65: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 66: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 67: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 68: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 69: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 70: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 71: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 72: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 73: parley.log.v1.KeysInUse
+	(*logpb.RoomSettings)(nil),         // 74: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
-	21, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
-	22, // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
-	23, // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
-	24, // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
-	19, // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
-	18, // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
-	17, // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
-	15, // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
+	23, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
+	24, // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
+	25, // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
+	26, // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
+	21, // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
+	20, // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
+	19, // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
+	17, // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
 	4,  // 8: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
-	32, // 9: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
-	16, // 10: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	33, // 11: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
-	34, // 12: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	34, // 9: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
+	18, // 10: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
+	35, // 11: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
+	36, // 12: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
 	14, // 13: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
-	11, // 14: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
-	13, // 15: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	35, // 16: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	36, // 17: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
-	12, // 18: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	3,  // 19: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	37, // 20: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
-	38, // 21: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
-	20, // 22: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	39, // 23: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
-	20, // 24: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	40, // 25: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	41, // 26: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.RecordSets
-	10, // 27: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	42, // 28: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,  // 29: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	30, // 30: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 31: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	43, // 32: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	44, // 33: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 34: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	45, // 35: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 36: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 37: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 38: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	46, // 39: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	46, // 40: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	46, // 41: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	47, // 42: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	48, // 43: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	49, // 44: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	46, // 45: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	50, // 46: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	30, // 47: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	51, // 48: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	52, // 49: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	53, // 50: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	54, // 51: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	46, // 52: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	44, // 53: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	34, // 54: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	55, // 55: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,  // 56: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	56, // 57: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	41, // 58: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
-	57, // 59: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	29, // 60: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	58, // 61: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	59, // 62: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	60, // 63: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	61, // 64: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	62, // 65: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	63, // 66: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	43, // 67: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	64, // 68: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	65, // 69: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	66, // 70: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	26, // 71: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	67, // 72: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	68, // 73: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	69, // 74: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	46, // 75: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	45, // 76: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	70, // 77: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	71, // 78: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	28, // 79: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	27, // 80: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	50, // 81: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	50, // 82: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	52, // 83: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	46, // 84: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	46, // 85: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	50, // 86: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	50, // 87: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	46, // 88: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	31, // 89: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	72, // 90: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	45, // 91: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	92, // [92:92] is the sub-list for method output_type
-	92, // [92:92] is the sub-list for method input_type
-	92, // [92:92] is the sub-list for extension type_name
-	92, // [92:92] is the sub-list for extension extendee
-	0,  // [0:92] is the sub-list for field type_name
+	15, // 14: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
+	11, // 15: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
+	13, // 16: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
+	37, // 17: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	38, // 18: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	12, // 19: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	3,  // 20: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	39, // 21: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
+	40, // 22: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	22, // 23: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	41, // 24: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	22, // 25: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
+	42, // 26: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	43, // 27: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.RecordSets
+	10, // 28: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	44, // 29: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,  // 30: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	32, // 31: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,  // 32: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	45, // 33: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	46, // 34: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,  // 35: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	47, // 36: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,  // 37: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,  // 38: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,  // 39: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	16, // 40: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
+	48, // 41: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	48, // 42: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	48, // 43: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	49, // 44: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	50, // 45: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	51, // 46: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	48, // 47: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	52, // 48: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	32, // 49: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	53, // 50: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	54, // 51: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	55, // 52: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	56, // 53: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	48, // 54: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	46, // 55: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	36, // 56: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	57, // 57: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	5,  // 58: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	58, // 59: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	43, // 60: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
+	59, // 61: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	31, // 62: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	16, // 63: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	60, // 64: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	61, // 65: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	62, // 66: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	63, // 67: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	64, // 68: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	65, // 69: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	45, // 70: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	66, // 71: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	67, // 72: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	68, // 73: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	28, // 74: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	69, // 75: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	70, // 76: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	71, // 77: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	48, // 78: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	47, // 79: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	72, // 80: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	73, // 81: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	30, // 82: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	29, // 83: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	52, // 84: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	52, // 85: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	54, // 86: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	48, // 87: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	48, // 88: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	52, // 89: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	52, // 90: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	48, // 91: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	33, // 92: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	74, // 93: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	47, // 94: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	95, // [95:95] is the sub-list for method output_type
+	95, // [95:95] is the sub-list for method input_type
+	95, // [95:95] is the sub-list for extension type_name
+	95, // [95:95] is the sub-list for extension extendee
+	0,  // [0:95] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4083,6 +4226,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Roamers)(nil),
 		(*AskRequest_Revocation)(nil),
 		(*AskRequest_Contacts)(nil),
+		(*AskRequest_Blocks)(nil),
 		(*AskRequest_Failovers)(nil),
 		(*AskRequest_Bots)(nil),
 		(*AskRequest_Account)(nil),
@@ -4116,7 +4260,7 @@ func file_region_querypb_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_querypb_query_proto_rawDesc), len(file_region_querypb_query_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   30,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -60,6 +60,8 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Profiles, &querypb.ProfilesQuery{Users: []string{"ann"}, Pictures: true}),
 		call(shard.Shard.Profiles, &querypb.ProfilesQuery{Words: []string{"sm"}, Limit: 5}),
 		call(shard.Shard.Contacts, "ben", []string{"ann"}),
+		call(shard.Shard.BlocksBy, "ann"),
+		call(shard.Shard.BlocksAmong, []state.Block{{By: "ann", User: "ben"}, {By: "ben", User: "ann"}}),
 		call(shard.Shard.Notifications, []string{"ann"}),
 		call(shard.Shard.NoticesOf, "ben"),
 

@@ -31,6 +31,7 @@ func newFixture(t *testing.T) *fixture {
 	f.addRooms()
 	f.addMessages()
 	f.addReplica()
+	f.addBlock()
 	f.execute(&logpb.Command{ExportPosition: &logpb.ExportPosition{Target: "kafka", Row: 2}})
 	f.execute(&logpb.Command{TrimContent: &logpb.TrimContent{Upto: 1, Before: 1}})
 	f.execute(&logpb.Command{SetKeysInUse: &logpb.KeysInUse{Revision: 1, Primary: 7, Previous: []uint32{0}}})
@@ -94,6 +95,14 @@ func (f *fixture) addRooms() {
 	} {
 		f.execute(cmd)
 	}
+}
+
+func (f *fixture) addBlock() {
+	conv := event.Direct("ann", "ben")
+	members := []*logpb.Member{{User: "ann", Home: "aa"}, {User: "ben", Home: "aa"}}
+	create := &logpb.ConversationChange{Conv: conv[:], By: "ann", Kind: event.ConvDM, Members: members}
+	f.execute(&logpb.Command{CreateConversation: create})
+	f.execute(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: conv[:], By: "ann", Kind: state.BlockUser}})
 }
 
 func (f *fixture) addMessages() {

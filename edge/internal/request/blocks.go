@@ -3,6 +3,7 @@ package request
 import (
 	"context"
 
+	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -11,6 +12,7 @@ import (
 var blockRecords = []declaration{
 	declare(block, serial, changePolicy).route("PUT /v1/conversations/{conv}/block"),
 	declare(unblock, serial, changePolicy).route("DELETE /v1/conversations/{conv}/block"),
+	declare(listBlocks, parallel, readPolicy.For(policy.UnlimitedBots).Costing(ListCost)).route("GET /v1/blocks"),
 }
 
 // block blocks the other user of a direct conversation. All sessions of both users learn of it from the commit log, and
@@ -24,4 +26,13 @@ func block(ctx context.Context, s *Session, f *wire.Block) (wire.ServerFrame, er
 
 func unblock(ctx context.Context, s *Session, f *wire.Unblock) (wire.ServerFrame, error) {
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: state.UnblockUser})
+}
+
+// listBlocks returns whom the user blocks, including those whose direct conversation is hidden.
+func listBlocks(ctx context.Context, s *Session, f *wire.ListBlocks) (wire.ServerFrame, error) {
+	users, isComplete, err := s.Region.Directory.BlockedBy(ctx, s.User)
+	if err != nil {
+		return nil, err
+	}
+	return &wire.Blocks{Re: f.ID, Users: users, Incomplete: !isComplete}, nil
 }

@@ -34,8 +34,8 @@ server:
         required: true
         description: >-
           The latest first. A late event sorts by its `ts`, so it can appear on any page. Deleted and expired content is
-          left out, as are conversations that the user has left or blocked. `@room` counts from when the user joined,
-          and not in replies that stay in their thread.
+          left out, as are conversations that the user has left, and events from blocked users and their bots. `@room`
+          counts from when the user joined, and not in replies that stay in their thread.
       - name: next
         number: 3
         type: string

@@ -89,6 +89,7 @@ type FromClient struct {
 	//	*FromClient_AddRecords
 	//	*FromClient_Records
 	//	*FromClient_RenewBot
+	//	*FromClient_Blocks
 	Frame         isFromClient_Frame `protobuf_oneof:"frame"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -635,6 +636,15 @@ func (x *FromClient) GetRenewBot() *RenewBot {
 	return nil
 }
 
+func (x *FromClient) GetBlocks() *ListBlocks {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Blocks); ok {
+			return x.Blocks
+		}
+	}
+	return nil
+}
+
 type isFromClient_Frame interface {
 	isFromClient_Frame()
 }
@@ -863,6 +873,10 @@ type FromClient_RenewBot struct {
 	RenewBot *RenewBot `protobuf:"bytes,2530,opt,name=renew_bot,json=renewBot,proto3,oneof"`
 }
 
+type FromClient_Blocks struct {
+	Blocks *ListBlocks `protobuf:"bytes,3900,opt,name=blocks,proto3,oneof"`
+}
+
 func (*FromClient_Hello) isFromClient_Frame() {}
 
 func (*FromClient_Send) isFromClient_Frame() {}
@@ -975,6 +989,8 @@ func (*FromClient_Records) isFromClient_Frame() {}
 
 func (*FromClient_RenewBot) isFromClient_Frame() {}
 
+func (*FromClient_Blocks) isFromClient_Frame() {}
+
 type FromServer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Frame:
@@ -1014,6 +1030,7 @@ type FromServer struct {
 	//	*FromServer_Records
 	//	*FromServer_RecordsChanged
 	//	*FromServer_Progress
+	//	*FromServer_Blocks
 	Frame         isFromServer_Frame `protobuf_oneof:"frame"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1371,6 +1388,15 @@ func (x *FromServer) GetProgress() *Progress {
 	return nil
 }
 
+func (x *FromServer) GetBlocks() *Blocks {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Blocks); ok {
+			return x.Blocks
+		}
+	}
+	return nil
+}
+
 type isFromServer_Frame interface {
 	isFromServer_Frame()
 }
@@ -1515,6 +1541,10 @@ type FromServer_Progress struct {
 	Progress *Progress `protobuf:"bytes,2600,opt,name=progress,proto3,oneof"`
 }
 
+type FromServer_Blocks struct {
+	Blocks *Blocks `protobuf:"bytes,3900,opt,name=blocks,proto3,oneof"`
+}
+
 func (*FromServer_Welcome) isFromServer_Frame() {}
 
 func (*FromServer_Conversations) isFromServer_Frame() {}
@@ -1584,6 +1614,8 @@ func (*FromServer_Records) isFromServer_Frame() {}
 func (*FromServer_RecordsChanged) isFromServer_Frame() {}
 
 func (*FromServer_Progress) isFromServer_Frame() {}
+
+func (*FromServer_Blocks) isFromServer_Frame() {}
 
 // Lists mentions, thread replies and reactions.
 type ListActivity struct {
@@ -1717,6 +1749,51 @@ func (x *Info) GetConv() string {
 	return ""
 }
 
+// Lists the users whom this user has blocked.
+type ListBlocks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListBlocks) Reset() {
+	*x = ListBlocks{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListBlocks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListBlocks) ProtoMessage() {}
+
+func (x *ListBlocks) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListBlocks.ProtoReflect.Descriptor instead.
+func (*ListBlocks) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *ListBlocks) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
 // Creates a bot.
 type AddBot struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1735,7 +1812,7 @@ type AddBot struct {
 
 func (x *AddBot) Reset() {
 	*x = AddBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[4]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1747,7 +1824,7 @@ func (x *AddBot) String() string {
 func (*AddBot) ProtoMessage() {}
 
 func (x *AddBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[4]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1760,7 +1837,7 @@ func (x *AddBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBot.ProtoReflect.Descriptor instead.
 func (*AddBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{4}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *AddBot) GetId() uint64 {
@@ -1808,7 +1885,7 @@ type ListBots struct {
 
 func (x *ListBots) Reset() {
 	*x = ListBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[5]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1820,7 +1897,7 @@ func (x *ListBots) String() string {
 func (*ListBots) ProtoMessage() {}
 
 func (x *ListBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[5]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1833,7 +1910,7 @@ func (x *ListBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListBots.ProtoReflect.Descriptor instead.
 func (*ListBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{5}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ListBots) GetId() uint64 {
@@ -1854,7 +1931,7 @@ type RemoveBot struct {
 
 func (x *RemoveBot) Reset() {
 	*x = RemoveBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[6]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1866,7 +1943,7 @@ func (x *RemoveBot) String() string {
 func (*RemoveBot) ProtoMessage() {}
 
 func (x *RemoveBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[6]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1879,7 +1956,7 @@ func (x *RemoveBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveBot.ProtoReflect.Descriptor instead.
 func (*RemoveBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{6}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RemoveBot) GetId() uint64 {
@@ -1907,7 +1984,7 @@ type RenewBot struct {
 
 func (x *RenewBot) Reset() {
 	*x = RenewBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[7]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1919,7 +1996,7 @@ func (x *RenewBot) String() string {
 func (*RenewBot) ProtoMessage() {}
 
 func (x *RenewBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[7]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1932,7 +2009,7 @@ func (x *RenewBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewBot.ProtoReflect.Descriptor instead.
 func (*RenewBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{7}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RenewBot) GetId() uint64 {
@@ -1965,7 +2042,7 @@ type Signal struct {
 
 func (x *Signal) Reset() {
 	*x = Signal{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[8]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1977,7 +2054,7 @@ func (x *Signal) String() string {
 func (*Signal) ProtoMessage() {}
 
 func (x *Signal) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[8]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1990,7 +2067,7 @@ func (x *Signal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signal.ProtoReflect.Descriptor instead.
 func (*Signal) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{8}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Signal) GetId() uint64 {
@@ -2042,7 +2119,7 @@ type ReportCall struct {
 
 func (x *ReportCall) Reset() {
 	*x = ReportCall{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[9]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2054,7 +2131,7 @@ func (x *ReportCall) String() string {
 func (*ReportCall) ProtoMessage() {}
 
 func (x *ReportCall) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[9]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2067,7 +2144,7 @@ func (x *ReportCall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportCall.ProtoReflect.Descriptor instead.
 func (*ReportCall) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{9}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReportCall) GetId() uint64 {
@@ -2129,7 +2206,7 @@ type GetICE struct {
 
 func (x *GetICE) Reset() {
 	*x = GetICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[10]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2141,7 +2218,7 @@ func (x *GetICE) String() string {
 func (*GetICE) ProtoMessage() {}
 
 func (x *GetICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[10]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2154,7 +2231,7 @@ func (x *GetICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetICE.ProtoReflect.Descriptor instead.
 func (*GetICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{10}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *GetICE) GetId() uint64 {
@@ -2193,7 +2270,7 @@ type Create struct {
 
 func (x *Create) Reset() {
 	*x = Create{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[11]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2205,7 +2282,7 @@ func (x *Create) String() string {
 func (*Create) ProtoMessage() {}
 
 func (x *Create) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[11]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2218,7 +2295,7 @@ func (x *Create) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Create.ProtoReflect.Descriptor instead.
 func (*Create) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{11}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Create) GetId() uint64 {
@@ -2308,7 +2385,7 @@ type List struct {
 
 func (x *List) Reset() {
 	*x = List{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[12]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2320,7 +2397,7 @@ func (x *List) String() string {
 func (*List) ProtoMessage() {}
 
 func (x *List) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[12]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2333,7 +2410,7 @@ func (x *List) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use List.ProtoReflect.Descriptor instead.
 func (*List) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{12}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *List) GetId() uint64 {
@@ -2380,7 +2457,7 @@ type AddRecords struct {
 
 func (x *AddRecords) Reset() {
 	*x = AddRecords{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2392,7 +2469,7 @@ func (x *AddRecords) String() string {
 func (*AddRecords) ProtoMessage() {}
 
 func (x *AddRecords) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[13]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2405,7 +2482,7 @@ func (x *AddRecords) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddRecords.ProtoReflect.Descriptor instead.
 func (*AddRecords) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{13}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AddRecords) GetId() uint64 {
@@ -2449,7 +2526,7 @@ type GetRecords struct {
 
 func (x *GetRecords) Reset() {
 	*x = GetRecords{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2461,7 +2538,7 @@ func (x *GetRecords) String() string {
 func (*GetRecords) ProtoMessage() {}
 
 func (x *GetRecords) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[14]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2474,7 +2551,7 @@ func (x *GetRecords) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRecords.ProtoReflect.Descriptor instead.
 func (*GetRecords) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{14}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GetRecords) GetId() uint64 {
@@ -2510,7 +2587,7 @@ type OpenFile struct {
 
 func (x *OpenFile) Reset() {
 	*x = OpenFile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2522,7 +2599,7 @@ func (x *OpenFile) String() string {
 func (*OpenFile) ProtoMessage() {}
 
 func (x *OpenFile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[15]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2535,7 +2612,7 @@ func (x *OpenFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenFile.ProtoReflect.Descriptor instead.
 func (*OpenFile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{15}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *OpenFile) GetId() uint64 {
@@ -2579,7 +2656,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2591,7 +2668,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[16]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2604,7 +2681,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{16}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *History) GetId() uint64 {
@@ -2671,7 +2748,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2683,7 +2760,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[17]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2696,7 +2773,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{17}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Invite) GetId() uint64 {
@@ -2739,7 +2816,7 @@ type Uninvite struct {
 
 func (x *Uninvite) Reset() {
 	*x = Uninvite{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2751,7 +2828,7 @@ func (x *Uninvite) String() string {
 func (*Uninvite) ProtoMessage() {}
 
 func (x *Uninvite) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[18]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2764,7 +2841,7 @@ func (x *Uninvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uninvite.ProtoReflect.Descriptor instead.
 func (*Uninvite) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{18}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Uninvite) GetId() uint64 {
@@ -2801,7 +2878,7 @@ type Join struct {
 
 func (x *Join) Reset() {
 	*x = Join{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2813,7 +2890,7 @@ func (x *Join) String() string {
 func (*Join) ProtoMessage() {}
 
 func (x *Join) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[19]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2826,7 +2903,7 @@ func (x *Join) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Join.ProtoReflect.Descriptor instead.
 func (*Join) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{19}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Join) GetId() uint64 {
@@ -2868,7 +2945,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2880,7 +2957,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[20]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2893,7 +2970,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{20}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Send) GetId() uint64 {
@@ -2995,7 +3072,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3007,7 +3084,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[21]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3020,7 +3097,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{21}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Report) GetId() uint64 {
@@ -3069,7 +3146,7 @@ type Ban struct {
 
 func (x *Ban) Reset() {
 	*x = Ban{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3081,7 +3158,7 @@ func (x *Ban) String() string {
 func (*Ban) ProtoMessage() {}
 
 func (x *Ban) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[22]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3094,7 +3171,7 @@ func (x *Ban) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ban.ProtoReflect.Descriptor instead.
 func (*Ban) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{22}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Ban) GetId() uint64 {
@@ -3130,7 +3207,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3142,7 +3219,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[23]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3155,7 +3232,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{23}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *MembersRequest) GetId() uint64 {
@@ -3211,7 +3288,7 @@ type Notify struct {
 
 func (x *Notify) Reset() {
 	*x = Notify{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3223,7 +3300,7 @@ func (x *Notify) String() string {
 func (*Notify) ProtoMessage() {}
 
 func (x *Notify) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[24]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3236,7 +3313,7 @@ func (x *Notify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notify.ProtoReflect.Descriptor instead.
 func (*Notify) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{24}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Notify) GetId() uint64 {
@@ -3320,7 +3397,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3332,7 +3409,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[25]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3345,7 +3422,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{25}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Pin) GetId() uint64 {
@@ -3384,7 +3461,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3396,7 +3473,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[26]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3409,7 +3486,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{26}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Pins) GetId() uint64 {
@@ -3450,7 +3527,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3462,7 +3539,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[27]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3475,7 +3552,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{27}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Watch) GetId() uint64 {
@@ -3502,7 +3579,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3514,7 +3591,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[28]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3527,7 +3604,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{28}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Typing) GetConv() string {
@@ -3560,7 +3637,7 @@ type SetProfile struct {
 
 func (x *SetProfile) Reset() {
 	*x = SetProfile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3572,7 +3649,7 @@ func (x *SetProfile) String() string {
 func (*SetProfile) ProtoMessage() {}
 
 func (x *SetProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[29]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3585,7 +3662,7 @@ func (x *SetProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetProfile.ProtoReflect.Descriptor instead.
 func (*SetProfile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{29}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *SetProfile) GetId() uint64 {
@@ -3652,7 +3729,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3664,7 +3741,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[30]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3677,7 +3754,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{30}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Find) GetId() uint64 {
@@ -3715,7 +3792,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3727,7 +3804,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[31]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3740,7 +3817,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{31}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Push) GetId() uint64 {
@@ -3775,7 +3852,7 @@ type Unpush struct {
 
 func (x *Unpush) Reset() {
 	*x = Unpush{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3787,7 +3864,7 @@ func (x *Unpush) String() string {
 func (*Unpush) ProtoMessage() {}
 
 func (x *Unpush) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[32]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3800,7 +3877,7 @@ func (x *Unpush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpush.ProtoReflect.Descriptor instead.
 func (*Unpush) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{32}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Unpush) GetId() uint64 {
@@ -3831,7 +3908,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3843,7 +3920,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[33]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3856,7 +3933,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{33}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Mark) GetConv() string {
@@ -3893,7 +3970,7 @@ type RoomBots struct {
 
 func (x *RoomBots) Reset() {
 	*x = RoomBots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3905,7 +3982,7 @@ func (x *RoomBots) String() string {
 func (*RoomBots) ProtoMessage() {}
 
 func (x *RoomBots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[34]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3918,7 +3995,7 @@ func (x *RoomBots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomBots.ProtoReflect.Descriptor instead.
 func (*RoomBots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{34}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RoomBots) GetId() uint64 {
@@ -3955,7 +4032,7 @@ type RevokeBot struct {
 
 func (x *RevokeBot) Reset() {
 	*x = RevokeBot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3967,7 +4044,7 @@ func (x *RevokeBot) String() string {
 func (*RevokeBot) ProtoMessage() {}
 
 func (x *RevokeBot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[35]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3980,7 +4057,7 @@ func (x *RevokeBot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeBot.ProtoReflect.Descriptor instead.
 func (*RevokeBot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{35}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RevokeBot) GetId() uint64 {
@@ -4019,7 +4096,7 @@ type ListRooms struct {
 
 func (x *ListRooms) Reset() {
 	*x = ListRooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4031,7 +4108,7 @@ func (x *ListRooms) String() string {
 func (*ListRooms) ProtoMessage() {}
 
 func (x *ListRooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[36]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4044,7 +4121,7 @@ func (x *ListRooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRooms.ProtoReflect.Descriptor instead.
 func (*ListRooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{36}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListRooms) GetId() uint64 {
@@ -4092,7 +4169,7 @@ type Configure struct {
 
 func (x *Configure) Reset() {
 	*x = Configure{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4104,7 +4181,7 @@ func (x *Configure) String() string {
 func (*Configure) ProtoMessage() {}
 
 func (x *Configure) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[37]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4117,7 +4194,7 @@ func (x *Configure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Configure.ProtoReflect.Descriptor instead.
 func (*Configure) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{37}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Configure) GetId() uint64 {
@@ -4168,7 +4245,7 @@ type Add struct {
 
 func (x *Add) Reset() {
 	*x = Add{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4180,7 +4257,7 @@ func (x *Add) String() string {
 func (*Add) ProtoMessage() {}
 
 func (x *Add) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[38]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4193,7 +4270,7 @@ func (x *Add) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Add.ProtoReflect.Descriptor instead.
 func (*Add) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{38}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Add) GetId() uint64 {
@@ -4236,7 +4313,7 @@ type Users struct {
 
 func (x *Users) Reset() {
 	*x = Users{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4248,7 +4325,7 @@ func (x *Users) String() string {
 func (*Users) ProtoMessage() {}
 
 func (x *Users) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[39]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4261,7 +4338,7 @@ func (x *Users) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Users.ProtoReflect.Descriptor instead.
 func (*Users) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{39}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Users) GetId() uint64 {
@@ -4298,7 +4375,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4310,7 +4387,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[40]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4323,7 +4400,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{40}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Role) GetId() uint64 {
@@ -4367,7 +4444,7 @@ type Rename struct {
 
 func (x *Rename) Reset() {
 	*x = Rename{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4379,7 +4456,7 @@ func (x *Rename) String() string {
 func (*Rename) ProtoMessage() {}
 
 func (x *Rename) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[41]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4392,7 +4469,7 @@ func (x *Rename) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rename.ProtoReflect.Descriptor instead.
 func (*Rename) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{41}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Rename) GetId() uint64 {
@@ -4429,7 +4506,7 @@ type Topic struct {
 
 func (x *Topic) Reset() {
 	*x = Topic{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4441,7 +4518,7 @@ func (x *Topic) String() string {
 func (*Topic) ProtoMessage() {}
 
 func (x *Topic) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[42]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4454,7 +4531,7 @@ func (x *Topic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Topic.ProtoReflect.Descriptor instead.
 func (*Topic) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{42}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Topic) GetId() uint64 {
@@ -4503,7 +4580,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4515,7 +4592,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[43]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4528,7 +4605,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{43}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Search) GetId() uint64 {
@@ -4611,7 +4688,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4623,7 +4700,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[44]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4636,7 +4713,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{44}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Hello) GetId() uint64 {
@@ -4725,7 +4802,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4737,7 +4814,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[45]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4750,7 +4827,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{45}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Ping) GetId() uint64 {
@@ -4800,7 +4877,7 @@ type UpdateThread struct {
 
 func (x *UpdateThread) Reset() {
 	*x = UpdateThread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4812,7 +4889,7 @@ func (x *UpdateThread) String() string {
 func (*UpdateThread) ProtoMessage() {}
 
 func (x *UpdateThread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[46]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4825,7 +4902,7 @@ func (x *UpdateThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateThread.ProtoReflect.Descriptor instead.
 func (*UpdateThread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{46}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *UpdateThread) GetId() uint64 {
@@ -4879,7 +4956,7 @@ type ListThreads struct {
 
 func (x *ListThreads) Reset() {
 	*x = ListThreads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4891,7 +4968,7 @@ func (x *ListThreads) String() string {
 func (*ListThreads) ProtoMessage() {}
 
 func (x *ListThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4904,7 +4981,7 @@ func (x *ListThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreads.ProtoReflect.Descriptor instead.
 func (*ListThreads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ListThreads) GetId() uint64 {
@@ -4940,8 +5017,8 @@ type Activity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Re    uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
 	// The latest first. A late event sorts by its `ts`, so it can appear on any page. Deleted and expired content is
-	// left out, as are conversations that the user has left or blocked. `@room` counts from when the user joined, and
-	// not in replies that stay in their thread.
+	// left out, as are conversations that the user has left, and events from blocked users and their bots. `@room`
+	// counts from when the user joined, and not in replies that stay in their thread.
 	Items []*ActivityItem `protobuf:"bytes,2,rep,name=items,proto3" json:"items,omitempty"`
 	// Pass this value as `after` to get the next page. Any page can be short or empty.
 	Next *string `protobuf:"bytes,3,opt,name=next,proto3,oneof" json:"next,omitempty"`
@@ -4954,7 +5031,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4966,7 +5043,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4979,7 +5056,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Activity) GetRe() uint64 {
@@ -5004,6 +5081,69 @@ func (x *Activity) GetNext() string {
 }
 
 func (x *Activity) GetIncomplete() bool {
+	if x != nil && x.Incomplete != nil {
+		return *x.Incomplete
+	}
+	return false
+}
+
+// The response to `blocks`.
+type Blocks struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Re    uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	// Sorted by username. A client must not alert its user to events from these users or their bots.
+	Users []string `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
+	// Users may be missing because a part of the region is unavailable.
+	Incomplete    *bool `protobuf:"varint,3,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Blocks) Reset() {
+	*x = Blocks{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Blocks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Blocks) ProtoMessage() {}
+
+func (x *Blocks) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Blocks.ProtoReflect.Descriptor instead.
+func (*Blocks) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *Blocks) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Blocks) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Blocks) GetIncomplete() bool {
 	if x != nil && x.Incomplete != nil {
 		return *x.Incomplete
 	}
@@ -5036,7 +5176,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5048,7 +5188,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5061,7 +5201,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -5140,7 +5280,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5152,7 +5292,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5165,7 +5305,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -5205,7 +5345,7 @@ type SignalNotice struct {
 
 func (x *SignalNotice) Reset() {
 	*x = SignalNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5217,7 +5357,7 @@ func (x *SignalNotice) String() string {
 func (*SignalNotice) ProtoMessage() {}
 
 func (x *SignalNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5230,7 +5370,7 @@ func (x *SignalNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignalNotice.ProtoReflect.Descriptor instead.
 func (*SignalNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *SignalNotice) GetConv() string {
@@ -5284,7 +5424,7 @@ type ICE struct {
 
 func (x *ICE) Reset() {
 	*x = ICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5296,7 +5436,7 @@ func (x *ICE) String() string {
 func (*ICE) ProtoMessage() {}
 
 func (x *ICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5309,7 +5449,7 @@ func (x *ICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICE.ProtoReflect.Descriptor instead.
 func (*ICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ICE) GetRe() uint64 {
@@ -5394,7 +5534,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5406,7 +5546,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5419,7 +5559,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -5597,7 +5737,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5609,7 +5749,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5622,7 +5762,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -5665,7 +5805,7 @@ type Records struct {
 
 func (x *Records) Reset() {
 	*x = Records{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5677,7 +5817,7 @@ func (x *Records) String() string {
 func (*Records) ProtoMessage() {}
 
 func (x *Records) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5690,7 +5830,7 @@ func (x *Records) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Records.ProtoReflect.Descriptor instead.
 func (*Records) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Records) GetRe() uint64 {
@@ -5718,7 +5858,7 @@ type RecordsChanged struct {
 
 func (x *RecordsChanged) Reset() {
 	*x = RecordsChanged{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5730,7 +5870,7 @@ func (x *RecordsChanged) String() string {
 func (*RecordsChanged) ProtoMessage() {}
 
 func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5743,7 +5883,7 @@ func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordsChanged.ProtoReflect.Descriptor instead.
 func (*RecordsChanged) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *RecordsChanged) GetUser() string {
@@ -5777,7 +5917,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5789,7 +5929,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5802,7 +5942,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -5857,7 +5997,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5869,7 +6009,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5882,7 +6022,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -5932,7 +6072,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5944,7 +6084,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5957,7 +6097,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Gap) GetConv() string {
@@ -5997,7 +6137,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6009,7 +6149,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6022,7 +6162,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -6094,7 +6234,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6106,7 +6246,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6119,7 +6259,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -6162,7 +6302,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6174,7 +6314,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6187,7 +6327,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -6284,7 +6424,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6296,7 +6436,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6309,7 +6449,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Event) GetConv() string {
@@ -6458,7 +6598,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6470,7 +6610,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6483,7 +6623,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -6542,7 +6682,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6554,7 +6694,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6567,7 +6707,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -6665,7 +6805,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6677,7 +6817,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6690,7 +6830,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Presence) GetUser() string {
@@ -6732,7 +6872,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6744,7 +6884,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6757,7 +6897,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -6800,7 +6940,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6812,7 +6952,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6825,7 +6965,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Profile) GetUser() string {
@@ -6908,7 +7048,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6920,7 +7060,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6933,7 +7073,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -6980,7 +7120,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6992,7 +7132,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7005,7 +7145,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -7061,7 +7201,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7073,7 +7213,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7086,7 +7226,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -7137,7 +7277,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7149,7 +7289,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7162,7 +7302,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -7210,7 +7350,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7222,7 +7362,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7235,7 +7375,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -7310,7 +7450,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7322,7 +7462,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7335,7 +7475,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -7467,7 +7607,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7479,7 +7619,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7492,7 +7632,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -7523,7 +7663,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7535,7 +7675,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7548,7 +7688,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Goaway) GetReason() string {
@@ -7583,7 +7723,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7595,7 +7735,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7608,7 +7748,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -7628,7 +7768,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7640,7 +7780,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7653,7 +7793,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 // The response to `thread`.
@@ -7685,7 +7825,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7697,7 +7837,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7710,7 +7850,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -7812,7 +7952,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7824,7 +7964,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7837,7 +7977,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -7881,7 +8021,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7893,7 +8033,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7906,7 +8046,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -7956,7 +8096,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7968,7 +8108,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7981,7 +8121,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -8033,7 +8173,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8045,7 +8185,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8058,7 +8198,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -8086,7 +8226,7 @@ type ICEServer struct {
 
 func (x *ICEServer) Reset() {
 	*x = ICEServer{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8098,7 +8238,7 @@ func (x *ICEServer) String() string {
 func (*ICEServer) ProtoMessage() {}
 
 func (x *ICEServer) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8111,7 +8251,7 @@ func (x *ICEServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
 func (*ICEServer) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ICEServer) GetUsername() string {
@@ -8156,7 +8296,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8168,7 +8308,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8181,7 +8321,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -8241,7 +8381,7 @@ type RecordQuery struct {
 
 func (x *RecordQuery) Reset() {
 	*x = RecordQuery{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8253,7 +8393,7 @@ func (x *RecordQuery) String() string {
 func (*RecordQuery) ProtoMessage() {}
 
 func (x *RecordQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8266,7 +8406,7 @@ func (x *RecordQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordQuery.ProtoReflect.Descriptor instead.
 func (*RecordQuery) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *RecordQuery) GetUser() string {
@@ -8317,7 +8457,7 @@ type RecordSet struct {
 
 func (x *RecordSet) Reset() {
 	*x = RecordSet{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8329,7 +8469,7 @@ func (x *RecordSet) String() string {
 func (*RecordSet) ProtoMessage() {}
 
 func (x *RecordSet) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8342,7 +8482,7 @@ func (x *RecordSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
 func (*RecordSet) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RecordSet) GetUser() string {
@@ -8414,7 +8554,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8426,7 +8566,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8439,7 +8579,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *File) GetId() string {
@@ -8500,7 +8640,7 @@ type FileID struct {
 
 func (x *FileID) Reset() {
 	*x = FileID{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8512,7 +8652,7 @@ func (x *FileID) String() string {
 func (*FileID) ProtoMessage() {}
 
 func (x *FileID) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8525,7 +8665,7 @@ func (x *FileID) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileID.ProtoReflect.Descriptor instead.
 func (*FileID) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *FileID) GetId() string {
@@ -8546,7 +8686,7 @@ type Original struct {
 
 func (x *Original) Reset() {
 	*x = Original{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8558,7 +8698,7 @@ func (x *Original) String() string {
 func (*Original) ProtoMessage() {}
 
 func (x *Original) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8571,7 +8711,7 @@ func (x *Original) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Original.ProtoReflect.Descriptor instead.
 func (*Original) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Original) GetConv() string {
@@ -8601,7 +8741,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8613,7 +8753,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8626,7 +8766,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -8660,7 +8800,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8672,7 +8812,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8685,7 +8825,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Bookmark) GetConv() string {
@@ -8716,7 +8856,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8728,7 +8868,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8741,7 +8881,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -8776,7 +8916,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8788,7 +8928,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8801,7 +8941,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -8830,7 +8970,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8842,7 +8982,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8855,7 +8995,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -8882,7 +9022,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8894,7 +9034,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8907,7 +9047,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -8944,7 +9084,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8956,7 +9096,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8969,7 +9109,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Room) GetId() string {
@@ -9040,7 +9180,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9052,7 +9192,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9065,7 +9205,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Member) GetUser() string {
@@ -9101,7 +9241,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9113,7 +9253,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9126,7 +9266,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -9156,7 +9296,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9168,7 +9308,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9181,7 +9321,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -9213,7 +9353,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9225,7 +9365,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9238,7 +9378,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -9294,7 +9434,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9306,7 +9446,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9319,7 +9459,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Place) GetName() string {
@@ -9351,7 +9491,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9363,7 +9503,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9376,7 +9516,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Preview) GetId() string {
@@ -9418,7 +9558,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9430,7 +9570,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9443,7 +9583,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -9471,7 +9611,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9483,7 +9623,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9496,7 +9636,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -9524,7 +9664,7 @@ type ConvCursor struct {
 
 func (x *ConvCursor) Reset() {
 	*x = ConvCursor{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9536,7 +9676,7 @@ func (x *ConvCursor) String() string {
 func (*ConvCursor) ProtoMessage() {}
 
 func (x *ConvCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9549,7 +9689,7 @@ func (x *ConvCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConvCursor.ProtoReflect.Descriptor instead.
 func (*ConvCursor) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ConvCursor) GetConv() string {
@@ -9577,7 +9717,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9589,7 +9729,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9602,7 +9742,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -9623,7 +9763,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xaf\x17\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xe8\x17\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -9690,8 +9830,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\vadd_records\x18\xd0\x0f \x01(\v2\x1c.parley.client.v1.AddRecordsH\x00R\n" +
 	"addRecords\x129\n" +
 	"\arecords\x18\xd1\x0f \x01(\v2\x1c.parley.client.v1.GetRecordsH\x00R\arecords\x12:\n" +
-	"\trenew_bot\x18\xe2\x13 \x01(\v2\x1a.parley.client.v1.RenewBotH\x00R\brenewBotB\a\n" +
-	"\x05frame\"\x94\x0f\n" +
+	"\trenew_bot\x18\xe2\x13 \x01(\v2\x1a.parley.client.v1.RenewBotH\x00R\brenewBot\x127\n" +
+	"\x06blocks\x18\xbc\x1e \x01(\v2\x1c.parley.client.v1.ListBlocksH\x00R\x06blocksB\a\n" +
+	"\x05frame\"\xc9\x0f\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -9733,7 +9874,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03ice\x18\x8c\x0f \x01(\v2\x15.parley.client.v1.ICEH\x00R\x03ice\x126\n" +
 	"\arecords\x18\xd0\x0f \x01(\v2\x19.parley.client.v1.RecordsH\x00R\arecords\x12L\n" +
 	"\x0frecords_changed\x18\xd1\x0f \x01(\v2 .parley.client.v1.RecordsChangedH\x00R\x0erecordsChanged\x129\n" +
-	"\bprogress\x18\xa8\x14 \x01(\v2\x1a.parley.client.v1.ProgressH\x00R\bprogressB\a\n" +
+	"\bprogress\x18\xa8\x14 \x01(\v2\x1a.parley.client.v1.ProgressH\x00R\bprogress\x123\n" +
+	"\x06blocks\x18\xbc\x1e \x01(\v2\x18.parley.client.v1.BlocksH\x00R\x06blocksB\a\n" +
 	"\x05frame\"\xb2\x01\n" +
 	"\fListActivity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
@@ -9747,7 +9889,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_limit\"*\n" +
 	"\x04Info\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\tR\x04conv\"\x90\x01\n" +
+	"\x04conv\x18\x02 \x01(\tR\x04conv\"\x1c\n" +
+	"\n" +
+	"ListBlocks\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\"\x90\x01\n" +
 	"\x06AddBot\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -10093,6 +10238,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"incomplete\x18\x04 \x01(\bH\x01R\n" +
 	"incomplete\x88\x01\x01B\a\n" +
 	"\x05_nextB\r\n" +
+	"\v_incomplete\"b\n" +
+	"\x06Blocks\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x14\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\x12#\n" +
+	"\n" +
+	"incomplete\x18\x03 \x01(\bH\x00R\n" +
+	"incomplete\x88\x01\x01B\r\n" +
 	"\v_incomplete\"\xa1\x02\n" +
 	"\x03Bot\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
@@ -10626,258 +10778,262 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 108)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 110)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
 	(*ListActivity)(nil),     // 2: parley.client.v1.ListActivity
 	(*Info)(nil),             // 3: parley.client.v1.Info
-	(*AddBot)(nil),           // 4: parley.client.v1.AddBot
-	(*ListBots)(nil),         // 5: parley.client.v1.ListBots
-	(*RemoveBot)(nil),        // 6: parley.client.v1.RemoveBot
-	(*RenewBot)(nil),         // 7: parley.client.v1.RenewBot
-	(*Signal)(nil),           // 8: parley.client.v1.Signal
-	(*ReportCall)(nil),       // 9: parley.client.v1.ReportCall
-	(*GetICE)(nil),           // 10: parley.client.v1.GetICE
-	(*Create)(nil),           // 11: parley.client.v1.Create
-	(*List)(nil),             // 12: parley.client.v1.List
-	(*AddRecords)(nil),       // 13: parley.client.v1.AddRecords
-	(*GetRecords)(nil),       // 14: parley.client.v1.GetRecords
-	(*OpenFile)(nil),         // 15: parley.client.v1.OpenFile
-	(*History)(nil),          // 16: parley.client.v1.History
-	(*Invite)(nil),           // 17: parley.client.v1.Invite
-	(*Uninvite)(nil),         // 18: parley.client.v1.Uninvite
-	(*Join)(nil),             // 19: parley.client.v1.Join
-	(*Send)(nil),             // 20: parley.client.v1.Send
-	(*Report)(nil),           // 21: parley.client.v1.Report
-	(*Ban)(nil),              // 22: parley.client.v1.Ban
-	(*MembersRequest)(nil),   // 23: parley.client.v1.MembersRequest
-	(*Notify)(nil),           // 24: parley.client.v1.Notify
-	(*Pin)(nil),              // 25: parley.client.v1.Pin
-	(*Pins)(nil),             // 26: parley.client.v1.Pins
-	(*Watch)(nil),            // 27: parley.client.v1.Watch
-	(*Typing)(nil),           // 28: parley.client.v1.Typing
-	(*SetProfile)(nil),       // 29: parley.client.v1.SetProfile
-	(*Find)(nil),             // 30: parley.client.v1.Find
-	(*Push)(nil),             // 31: parley.client.v1.Push
-	(*Unpush)(nil),           // 32: parley.client.v1.Unpush
-	(*Mark)(nil),             // 33: parley.client.v1.Mark
-	(*RoomBots)(nil),         // 34: parley.client.v1.RoomBots
-	(*RevokeBot)(nil),        // 35: parley.client.v1.RevokeBot
-	(*ListRooms)(nil),        // 36: parley.client.v1.ListRooms
-	(*Configure)(nil),        // 37: parley.client.v1.Configure
-	(*Add)(nil),              // 38: parley.client.v1.Add
-	(*Users)(nil),            // 39: parley.client.v1.Users
-	(*Role)(nil),             // 40: parley.client.v1.Role
-	(*Rename)(nil),           // 41: parley.client.v1.Rename
-	(*Topic)(nil),            // 42: parley.client.v1.Topic
-	(*Search)(nil),           // 43: parley.client.v1.Search
-	(*Hello)(nil),            // 44: parley.client.v1.Hello
-	(*Ping)(nil),             // 45: parley.client.v1.Ping
-	(*UpdateThread)(nil),     // 46: parley.client.v1.UpdateThread
-	(*ListThreads)(nil),      // 47: parley.client.v1.ListThreads
-	(*Activity)(nil),         // 48: parley.client.v1.Activity
-	(*Bot)(nil),              // 49: parley.client.v1.Bot
-	(*Bots)(nil),             // 50: parley.client.v1.Bots
-	(*SignalNotice)(nil),     // 51: parley.client.v1.SignalNotice
-	(*ICE)(nil),              // 52: parley.client.v1.ICE
-	(*Conversation)(nil),     // 53: parley.client.v1.Conversation
-	(*Conversations)(nil),    // 54: parley.client.v1.Conversations
-	(*Records)(nil),          // 55: parley.client.v1.Records
-	(*RecordsChanged)(nil),   // 56: parley.client.v1.RecordsChanged
-	(*Error)(nil),            // 57: parley.client.v1.Error
-	(*Page)(nil),             // 58: parley.client.v1.Page
-	(*Gap)(nil),              // 59: parley.client.v1.Gap
-	(*Invitation)(nil),       // 60: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 61: parley.client.v1.Invitations
-	(*Sent)(nil),             // 62: parley.client.v1.Sent
-	(*Event)(nil),            // 63: parley.client.v1.Event
-	(*Bans)(nil),             // 64: parley.client.v1.Bans
-	(*Notifications)(nil),    // 65: parley.client.v1.Notifications
-	(*Presence)(nil),         // 66: parley.client.v1.Presence
-	(*TypingNotice)(nil),     // 67: parley.client.v1.TypingNotice
-	(*Profile)(nil),          // 68: parley.client.v1.Profile
-	(*Profiles)(nil),         // 69: parley.client.v1.Profiles
-	(*MarkNotice)(nil),       // 70: parley.client.v1.MarkNotice
-	(*Rooms)(nil),            // 71: parley.client.v1.Rooms
-	(*Members)(nil),          // 72: parley.client.v1.Members
-	(*Found)(nil),            // 73: parley.client.v1.Found
-	(*Welcome)(nil),          // 74: parley.client.v1.Welcome
-	(*OK)(nil),               // 75: parley.client.v1.OK
-	(*Goaway)(nil),           // 76: parley.client.v1.Goaway
-	(*Outage)(nil),           // 77: parley.client.v1.Outage
-	(*Progress)(nil),         // 78: parley.client.v1.Progress
-	(*Thread)(nil),           // 79: parley.client.v1.Thread
-	(*Threads)(nil),          // 80: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 81: parley.client.v1.ThreadMark
-	(*ActivityItem)(nil),     // 82: parley.client.v1.ActivityItem
-	(*DmSettings)(nil),       // 83: parley.client.v1.DmSettings
-	(*ICEServer)(nil),        // 84: parley.client.v1.ICEServer
-	(*Unread)(nil),           // 85: parley.client.v1.Unread
-	(*RecordQuery)(nil),      // 86: parley.client.v1.RecordQuery
-	(*RecordSet)(nil),        // 87: parley.client.v1.RecordSet
-	(*File)(nil),             // 88: parley.client.v1.File
-	(*FileID)(nil),           // 89: parley.client.v1.FileID
-	(*Original)(nil),         // 90: parley.client.v1.Original
-	(*BannedUser)(nil),       // 91: parley.client.v1.BannedUser
-	(*Bookmark)(nil),         // 92: parley.client.v1.Bookmark
-	(*QuietHours)(nil),       // 93: parley.client.v1.QuietHours
-	(*PushSubscription)(nil), // 94: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 95: parley.client.v1.PushKeys
-	(*MemberMark)(nil),       // 96: parley.client.v1.MemberMark
-	(*Room)(nil),             // 97: parley.client.v1.Room
-	(*Member)(nil),           // 98: parley.client.v1.Member
-	(*FoundMessage)(nil),     // 99: parley.client.v1.FoundMessage
-	(*Wait)(nil),             // 100: parley.client.v1.Wait
-	(*Limits)(nil),           // 101: parley.client.v1.Limits
-	(*Place)(nil),            // 102: parley.client.v1.Place
-	(*Preview)(nil),          // 103: parley.client.v1.Preview
-	(*LevelOfConv)(nil),      // 104: parley.client.v1.LevelOfConv
-	(*Span)(nil),             // 105: parley.client.v1.Span
-	(*ConvCursor)(nil),       // 106: parley.client.v1.ConvCursor
-	(*RegionRTT)(nil),        // 107: parley.client.v1.RegionRTT
+	(*ListBlocks)(nil),       // 4: parley.client.v1.ListBlocks
+	(*AddBot)(nil),           // 5: parley.client.v1.AddBot
+	(*ListBots)(nil),         // 6: parley.client.v1.ListBots
+	(*RemoveBot)(nil),        // 7: parley.client.v1.RemoveBot
+	(*RenewBot)(nil),         // 8: parley.client.v1.RenewBot
+	(*Signal)(nil),           // 9: parley.client.v1.Signal
+	(*ReportCall)(nil),       // 10: parley.client.v1.ReportCall
+	(*GetICE)(nil),           // 11: parley.client.v1.GetICE
+	(*Create)(nil),           // 12: parley.client.v1.Create
+	(*List)(nil),             // 13: parley.client.v1.List
+	(*AddRecords)(nil),       // 14: parley.client.v1.AddRecords
+	(*GetRecords)(nil),       // 15: parley.client.v1.GetRecords
+	(*OpenFile)(nil),         // 16: parley.client.v1.OpenFile
+	(*History)(nil),          // 17: parley.client.v1.History
+	(*Invite)(nil),           // 18: parley.client.v1.Invite
+	(*Uninvite)(nil),         // 19: parley.client.v1.Uninvite
+	(*Join)(nil),             // 20: parley.client.v1.Join
+	(*Send)(nil),             // 21: parley.client.v1.Send
+	(*Report)(nil),           // 22: parley.client.v1.Report
+	(*Ban)(nil),              // 23: parley.client.v1.Ban
+	(*MembersRequest)(nil),   // 24: parley.client.v1.MembersRequest
+	(*Notify)(nil),           // 25: parley.client.v1.Notify
+	(*Pin)(nil),              // 26: parley.client.v1.Pin
+	(*Pins)(nil),             // 27: parley.client.v1.Pins
+	(*Watch)(nil),            // 28: parley.client.v1.Watch
+	(*Typing)(nil),           // 29: parley.client.v1.Typing
+	(*SetProfile)(nil),       // 30: parley.client.v1.SetProfile
+	(*Find)(nil),             // 31: parley.client.v1.Find
+	(*Push)(nil),             // 32: parley.client.v1.Push
+	(*Unpush)(nil),           // 33: parley.client.v1.Unpush
+	(*Mark)(nil),             // 34: parley.client.v1.Mark
+	(*RoomBots)(nil),         // 35: parley.client.v1.RoomBots
+	(*RevokeBot)(nil),        // 36: parley.client.v1.RevokeBot
+	(*ListRooms)(nil),        // 37: parley.client.v1.ListRooms
+	(*Configure)(nil),        // 38: parley.client.v1.Configure
+	(*Add)(nil),              // 39: parley.client.v1.Add
+	(*Users)(nil),            // 40: parley.client.v1.Users
+	(*Role)(nil),             // 41: parley.client.v1.Role
+	(*Rename)(nil),           // 42: parley.client.v1.Rename
+	(*Topic)(nil),            // 43: parley.client.v1.Topic
+	(*Search)(nil),           // 44: parley.client.v1.Search
+	(*Hello)(nil),            // 45: parley.client.v1.Hello
+	(*Ping)(nil),             // 46: parley.client.v1.Ping
+	(*UpdateThread)(nil),     // 47: parley.client.v1.UpdateThread
+	(*ListThreads)(nil),      // 48: parley.client.v1.ListThreads
+	(*Activity)(nil),         // 49: parley.client.v1.Activity
+	(*Blocks)(nil),           // 50: parley.client.v1.Blocks
+	(*Bot)(nil),              // 51: parley.client.v1.Bot
+	(*Bots)(nil),             // 52: parley.client.v1.Bots
+	(*SignalNotice)(nil),     // 53: parley.client.v1.SignalNotice
+	(*ICE)(nil),              // 54: parley.client.v1.ICE
+	(*Conversation)(nil),     // 55: parley.client.v1.Conversation
+	(*Conversations)(nil),    // 56: parley.client.v1.Conversations
+	(*Records)(nil),          // 57: parley.client.v1.Records
+	(*RecordsChanged)(nil),   // 58: parley.client.v1.RecordsChanged
+	(*Error)(nil),            // 59: parley.client.v1.Error
+	(*Page)(nil),             // 60: parley.client.v1.Page
+	(*Gap)(nil),              // 61: parley.client.v1.Gap
+	(*Invitation)(nil),       // 62: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 63: parley.client.v1.Invitations
+	(*Sent)(nil),             // 64: parley.client.v1.Sent
+	(*Event)(nil),            // 65: parley.client.v1.Event
+	(*Bans)(nil),             // 66: parley.client.v1.Bans
+	(*Notifications)(nil),    // 67: parley.client.v1.Notifications
+	(*Presence)(nil),         // 68: parley.client.v1.Presence
+	(*TypingNotice)(nil),     // 69: parley.client.v1.TypingNotice
+	(*Profile)(nil),          // 70: parley.client.v1.Profile
+	(*Profiles)(nil),         // 71: parley.client.v1.Profiles
+	(*MarkNotice)(nil),       // 72: parley.client.v1.MarkNotice
+	(*Rooms)(nil),            // 73: parley.client.v1.Rooms
+	(*Members)(nil),          // 74: parley.client.v1.Members
+	(*Found)(nil),            // 75: parley.client.v1.Found
+	(*Welcome)(nil),          // 76: parley.client.v1.Welcome
+	(*OK)(nil),               // 77: parley.client.v1.OK
+	(*Goaway)(nil),           // 78: parley.client.v1.Goaway
+	(*Outage)(nil),           // 79: parley.client.v1.Outage
+	(*Progress)(nil),         // 80: parley.client.v1.Progress
+	(*Thread)(nil),           // 81: parley.client.v1.Thread
+	(*Threads)(nil),          // 82: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 83: parley.client.v1.ThreadMark
+	(*ActivityItem)(nil),     // 84: parley.client.v1.ActivityItem
+	(*DmSettings)(nil),       // 85: parley.client.v1.DmSettings
+	(*ICEServer)(nil),        // 86: parley.client.v1.ICEServer
+	(*Unread)(nil),           // 87: parley.client.v1.Unread
+	(*RecordQuery)(nil),      // 88: parley.client.v1.RecordQuery
+	(*RecordSet)(nil),        // 89: parley.client.v1.RecordSet
+	(*File)(nil),             // 90: parley.client.v1.File
+	(*FileID)(nil),           // 91: parley.client.v1.FileID
+	(*Original)(nil),         // 92: parley.client.v1.Original
+	(*BannedUser)(nil),       // 93: parley.client.v1.BannedUser
+	(*Bookmark)(nil),         // 94: parley.client.v1.Bookmark
+	(*QuietHours)(nil),       // 95: parley.client.v1.QuietHours
+	(*PushSubscription)(nil), // 96: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 97: parley.client.v1.PushKeys
+	(*MemberMark)(nil),       // 98: parley.client.v1.MemberMark
+	(*Room)(nil),             // 99: parley.client.v1.Room
+	(*Member)(nil),           // 100: parley.client.v1.Member
+	(*FoundMessage)(nil),     // 101: parley.client.v1.FoundMessage
+	(*Wait)(nil),             // 102: parley.client.v1.Wait
+	(*Limits)(nil),           // 103: parley.client.v1.Limits
+	(*Place)(nil),            // 104: parley.client.v1.Place
+	(*Preview)(nil),          // 105: parley.client.v1.Preview
+	(*LevelOfConv)(nil),      // 106: parley.client.v1.LevelOfConv
+	(*Span)(nil),             // 107: parley.client.v1.Span
+	(*ConvCursor)(nil),       // 108: parley.client.v1.ConvCursor
+	(*RegionRTT)(nil),        // 109: parley.client.v1.RegionRTT
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
-	44,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
-	20,  // 1: parley.client.v1.FromClient.send:type_name -> parley.client.v1.Send
-	16,  // 2: parley.client.v1.FromClient.history:type_name -> parley.client.v1.History
-	12,  // 3: parley.client.v1.FromClient.list:type_name -> parley.client.v1.List
+	45,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
+	21,  // 1: parley.client.v1.FromClient.send:type_name -> parley.client.v1.Send
+	17,  // 2: parley.client.v1.FromClient.history:type_name -> parley.client.v1.History
+	13,  // 3: parley.client.v1.FromClient.list:type_name -> parley.client.v1.List
 	3,   // 4: parley.client.v1.FromClient.info:type_name -> parley.client.v1.Info
-	11,  // 5: parley.client.v1.FromClient.create:type_name -> parley.client.v1.Create
-	23,  // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
-	38,  // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
-	39,  // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
-	33,  // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
-	28,  // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
-	27,  // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
-	27,  // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
-	45,  // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
-	41,  // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
-	40,  // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
+	12,  // 5: parley.client.v1.FromClient.create:type_name -> parley.client.v1.Create
+	24,  // 6: parley.client.v1.FromClient.members:type_name -> parley.client.v1.MembersRequest
+	39,  // 7: parley.client.v1.FromClient.add:type_name -> parley.client.v1.Add
+	40,  // 8: parley.client.v1.FromClient.remove:type_name -> parley.client.v1.Users
+	34,  // 9: parley.client.v1.FromClient.mark:type_name -> parley.client.v1.Mark
+	29,  // 10: parley.client.v1.FromClient.typing:type_name -> parley.client.v1.Typing
+	28,  // 11: parley.client.v1.FromClient.watch:type_name -> parley.client.v1.Watch
+	28,  // 12: parley.client.v1.FromClient.unwatch:type_name -> parley.client.v1.Watch
+	46,  // 13: parley.client.v1.FromClient.ping:type_name -> parley.client.v1.Ping
+	42,  // 14: parley.client.v1.FromClient.rename:type_name -> parley.client.v1.Rename
+	41,  // 15: parley.client.v1.FromClient.role:type_name -> parley.client.v1.Role
 	3,   // 16: parley.client.v1.FromClient.block:type_name -> parley.client.v1.Info
 	3,   // 17: parley.client.v1.FromClient.unblock:type_name -> parley.client.v1.Info
-	4,   // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
-	5,   // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
-	6,   // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
-	15,  // 21: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
-	29,  // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
-	27,  // 23: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
-	30,  // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
-	17,  // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
+	5,   // 18: parley.client.v1.FromClient.add_bot:type_name -> parley.client.v1.AddBot
+	6,   // 19: parley.client.v1.FromClient.list_bots:type_name -> parley.client.v1.ListBots
+	7,   // 20: parley.client.v1.FromClient.remove_bot:type_name -> parley.client.v1.RemoveBot
+	16,  // 21: parley.client.v1.FromClient.file:type_name -> parley.client.v1.OpenFile
+	30,  // 22: parley.client.v1.FromClient.profile:type_name -> parley.client.v1.SetProfile
+	28,  // 23: parley.client.v1.FromClient.users:type_name -> parley.client.v1.Watch
+	31,  // 24: parley.client.v1.FromClient.find:type_name -> parley.client.v1.Find
+	18,  // 25: parley.client.v1.FromClient.invite:type_name -> parley.client.v1.Invite
 	3,   // 26: parley.client.v1.FromClient.invitations:type_name -> parley.client.v1.Info
-	18,  // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
-	19,  // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
-	43,  // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
-	31,  // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
-	32,  // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
-	24,  // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
-	42,  // 33: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
-	25,  // 34: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
-	25,  // 35: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
-	26,  // 36: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
-	36,  // 37: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
+	19,  // 27: parley.client.v1.FromClient.uninvite:type_name -> parley.client.v1.Uninvite
+	20,  // 28: parley.client.v1.FromClient.join:type_name -> parley.client.v1.Join
+	44,  // 29: parley.client.v1.FromClient.search:type_name -> parley.client.v1.Search
+	32,  // 30: parley.client.v1.FromClient.push:type_name -> parley.client.v1.Push
+	33,  // 31: parley.client.v1.FromClient.unpush:type_name -> parley.client.v1.Unpush
+	25,  // 32: parley.client.v1.FromClient.notify:type_name -> parley.client.v1.Notify
+	43,  // 33: parley.client.v1.FromClient.topic:type_name -> parley.client.v1.Topic
+	26,  // 34: parley.client.v1.FromClient.pin:type_name -> parley.client.v1.Pin
+	26,  // 35: parley.client.v1.FromClient.unpin:type_name -> parley.client.v1.Pin
+	27,  // 36: parley.client.v1.FromClient.pins:type_name -> parley.client.v1.Pins
+	37,  // 37: parley.client.v1.FromClient.rooms:type_name -> parley.client.v1.ListRooms
 	3,   // 38: parley.client.v1.FromClient.join_room:type_name -> parley.client.v1.Info
-	37,  // 39: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
+	38,  // 39: parley.client.v1.FromClient.configure:type_name -> parley.client.v1.Configure
 	3,   // 40: parley.client.v1.FromClient.delete_room:type_name -> parley.client.v1.Info
-	21,  // 41: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
-	22,  // 42: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
-	22,  // 43: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
-	23,  // 44: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
-	46,  // 45: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
-	47,  // 46: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
+	22,  // 41: parley.client.v1.FromClient.report:type_name -> parley.client.v1.Report
+	23,  // 42: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
+	23,  // 43: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
+	24,  // 44: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
+	47,  // 45: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
+	48,  // 46: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
 	2,   // 47: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
-	34,  // 48: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
-	35,  // 49: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
-	8,   // 50: parley.client.v1.FromClient.signal:type_name -> parley.client.v1.Signal
-	9,   // 51: parley.client.v1.FromClient.call:type_name -> parley.client.v1.ReportCall
-	10,  // 52: parley.client.v1.FromClient.ice:type_name -> parley.client.v1.GetICE
-	13,  // 53: parley.client.v1.FromClient.add_records:type_name -> parley.client.v1.AddRecords
-	14,  // 54: parley.client.v1.FromClient.records:type_name -> parley.client.v1.GetRecords
-	7,   // 55: parley.client.v1.FromClient.renew_bot:type_name -> parley.client.v1.RenewBot
-	74,  // 56: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	54,  // 57: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	53,  // 58: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	72,  // 59: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	63,  // 60: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	62,  // 61: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	58,  // 62: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	59,  // 63: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	70,  // 64: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	67,  // 65: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	66,  // 66: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	75,  // 67: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	75,  // 68: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	57,  // 69: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	76,  // 70: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	49,  // 71: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	50,  // 72: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	68,  // 73: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	69,  // 74: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	60,  // 75: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	61,  // 76: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	73,  // 77: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	65,  // 78: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	77,  // 79: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	71,  // 80: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	64,  // 81: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	79,  // 82: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	80,  // 83: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	81,  // 84: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	48,  // 85: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
-	51,  // 86: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
-	52,  // 87: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
-	55,  // 88: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
-	56,  // 89: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
-	78,  // 90: parley.client.v1.FromServer.progress:type_name -> parley.client.v1.Progress
-	86,  // 91: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
-	89,  // 92: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	90,  // 93: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	93,  // 94: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	94,  // 95: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	106, // 96: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	107, // 97: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	100, // 98: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	82,  // 99: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	49,  // 100: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	84,  // 101: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	98,  // 102: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	63,  // 103: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	63,  // 104: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	85,  // 105: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	53,  // 106: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	87,  // 107: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	63,  // 108: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	79,  // 109: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	60,  // 110: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	88,  // 111: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	91,  // 112: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	104, // 113: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	93,  // 114: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	92,  // 115: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	92,  // 116: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	68,  // 117: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	96,  // 118: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	83,  // 119: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	97,  // 120: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	98,  // 121: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	99,  // 122: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	53,  // 123: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	101, // 124: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	102, // 125: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	102, // 126: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	103, // 127: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	103, // 128: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	79,  // 129: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	63,  // 130: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	63,  // 131: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	95,  // 132: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	63,  // 133: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	105, // 134: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	135, // [135:135] is the sub-list for method output_type
-	135, // [135:135] is the sub-list for method input_type
-	135, // [135:135] is the sub-list for extension type_name
-	135, // [135:135] is the sub-list for extension extendee
-	0,   // [0:135] is the sub-list for field type_name
+	35,  // 48: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
+	36,  // 49: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
+	9,   // 50: parley.client.v1.FromClient.signal:type_name -> parley.client.v1.Signal
+	10,  // 51: parley.client.v1.FromClient.call:type_name -> parley.client.v1.ReportCall
+	11,  // 52: parley.client.v1.FromClient.ice:type_name -> parley.client.v1.GetICE
+	14,  // 53: parley.client.v1.FromClient.add_records:type_name -> parley.client.v1.AddRecords
+	15,  // 54: parley.client.v1.FromClient.records:type_name -> parley.client.v1.GetRecords
+	8,   // 55: parley.client.v1.FromClient.renew_bot:type_name -> parley.client.v1.RenewBot
+	4,   // 56: parley.client.v1.FromClient.blocks:type_name -> parley.client.v1.ListBlocks
+	76,  // 57: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	56,  // 58: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	55,  // 59: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	74,  // 60: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	65,  // 61: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	64,  // 62: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	60,  // 63: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	61,  // 64: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	72,  // 65: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	69,  // 66: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	68,  // 67: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	77,  // 68: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	77,  // 69: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	59,  // 70: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	78,  // 71: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	51,  // 72: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	52,  // 73: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	70,  // 74: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	71,  // 75: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	62,  // 76: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	63,  // 77: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	75,  // 78: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	67,  // 79: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	79,  // 80: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	73,  // 81: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	66,  // 82: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	81,  // 83: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	82,  // 84: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	83,  // 85: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	49,  // 86: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	53,  // 87: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
+	54,  // 88: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
+	57,  // 89: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
+	58,  // 90: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
+	80,  // 91: parley.client.v1.FromServer.progress:type_name -> parley.client.v1.Progress
+	50,  // 92: parley.client.v1.FromServer.blocks:type_name -> parley.client.v1.Blocks
+	88,  // 93: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
+	91,  // 94: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	92,  // 95: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	95,  // 96: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	96,  // 97: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	108, // 98: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	109, // 99: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	102, // 100: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	84,  // 101: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	51,  // 102: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	86,  // 103: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	100, // 104: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	65,  // 105: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	65,  // 106: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	87,  // 107: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	55,  // 108: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	89,  // 109: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	65,  // 110: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	81,  // 111: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	62,  // 112: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	90,  // 113: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	93,  // 114: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	106, // 115: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	95,  // 116: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	94,  // 117: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	94,  // 118: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	70,  // 119: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	98,  // 120: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	85,  // 121: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	99,  // 122: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	100, // 123: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	101, // 124: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	55,  // 125: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	103, // 126: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	104, // 127: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	104, // 128: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	105, // 129: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	105, // 130: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	81,  // 131: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	65,  // 132: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	65,  // 133: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	97,  // 134: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	65,  // 135: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	107, // 136: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	137, // [137:137] is the sub-list for method output_type
+	137, // [137:137] is the sub-list for method input_type
+	137, // [137:137] is the sub-list for extension type_name
+	137, // [137:137] is the sub-list for extension extendee
+	0,   // [0:137] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -10942,6 +11098,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_AddRecords)(nil),
 		(*FromClient_Records)(nil),
 		(*FromClient_RenewBot)(nil),
+		(*FromClient_Blocks)(nil),
 	}
 	file_edge_wire_wirepb_wire_proto_msgTypes[1].OneofWrappers = []any{
 		(*FromServer_Welcome)(nil),
@@ -10979,31 +11136,31 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_Records)(nil),
 		(*FromServer_RecordsChanged)(nil),
 		(*FromServer_Progress)(nil),
+		(*FromServer_Blocks)(nil),
 	}
 	file_edge_wire_wirepb_wire_proto_msgTypes[2].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[4].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[8].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[5].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[9].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[11].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[10].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[12].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[13].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[14].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[16].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[15].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[17].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[20].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[18].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[21].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[23].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[26].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[29].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[27].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[30].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[31].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[33].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[32].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[34].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[36].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[35].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[43].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}
@@ -11015,41 +11172,43 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[52].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[53].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[79].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[80].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[97].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[98].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[95].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[99].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[103].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[105].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   108,
+			NumMessages:   110,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
