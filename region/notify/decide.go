@@ -104,6 +104,42 @@ func (w *worker) decide(ctx context.Context, questions []*question) error {
 	if err != nil {
 		return err
 	}
+	if err := w.removeUnwanted(ctx, questions); err != nil {
+		return err
+	}
+	for _, q := range questions {
+		for _, n := range q.found {
+			n.isHeld = w.mustHold(q, n)
+		}
+	}
+	return nil
+}
+
+// isAnsweredBy reports whether a notification has anything to tell its user.
+func (q *question) isAnsweredBy(n *notification) bool {
+	return len(n.unread) > 0 && (q.dueNotice != nil || n.isNew())
+}
+
+// mustHold reports whether another region may have sent a notification.
+func (w *worker) mustHold(q *question, n *notification) bool {
+	home, isRetry := q.unsure[n.settings.GetUser()], len(q.dueNotice.GetDevices()) > 0
+	return home != "" && !slices.ContainsFunc(n.unread, func(e *event.Event) bool {
+		return (isRetry || !n.wasNotifiedOf(e)) && w.region.Failovers.IsOnlyHere(e, home)
+	})
+}
+
+// removeUnwanted removes from the answers what blocked users have sent, and then the users who have an active client.
+func (w *worker) removeUnwanted(ctx context.Context, questions []*question) error {
+	var all []*notification
+	for _, q := range questions {
+		all = append(all, q.found...)
+	}
+	if err := w.removeBlocked(ctx, all...); err != nil {
+		return err
+	}
+	for _, q := range questions {
+		q.found = slices.DeleteFunc(q.found, func(n *notification) bool { return !q.isAnsweredBy(n) })
+	}
 	return w.removeActive(ctx, questions)
 }
 
@@ -180,16 +216,9 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 		if _, isSending := w.inProgress[readKey{user, q.conv}]; isSending && q.dueNotice == nil && isDelayed(notice) {
 			q.askLater = true // what is being sent lacks the latest messages
 		}
-		if len(x.unread) == 0 || q.dueNotice == nil && !x.isNew() {
-			continue
+		if q.isAnsweredBy(x) {
+			found = append(found, x)
 		}
-		if home := q.unsure[user]; home != "" {
-			isRetry := len(q.dueNotice.GetDevices()) > 0
-			x.isHeld = !slices.ContainsFunc(x.unread, func(e *event.Event) bool {
-				return (isRetry || !x.wasNotifiedOf(e)) && w.region.Failovers.IsOnlyHere(e, home)
-			})
-		}
-		found = append(found, x)
 	}
 	return found, nil
 }

@@ -210,7 +210,11 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 			if err != nil {
 				return nil, err
 			}
-			unread := unreadBy(x, chat, messages, chat.Read, threads)
+			wanted := &notification{settings: x, unread: unreadBy(x, chat, messages, chat.Read, threads)}
+			if err := w.removeBlocked(ctx, wanted); err != nil {
+				return nil, err
+			}
+			unread := wanted.unread
 			if len(unread) == 0 {
 				continue
 			}

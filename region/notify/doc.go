@@ -13,6 +13,8 @@
 //   - Every push shows a notification. Only the webhook is told when one was read.
 //   - Notifications of a pinned room have no text, and no names of the room, senders or files.
 //   - Messages of one conversation within Delay make one notification.
+//   - Nothing from a user whom the recipient blocks, or from that user's bots, notifies or appears in a digest. While
+//     the shard that would store such a block is unavailable, notifications wait: see blocks.go.
 //   - A call rings at once, and a missed call notifies like a message: see ring.go.
 //   - Sending a message never waits for a notification. A room of any size costs one entry of the log at a time.
 //   - A user has only a share of the requests of a shard, so their push services don't hold up other users: see shares.go.

@@ -171,11 +171,11 @@ func (w *worker) findCallees(ctx context.Context, starts []*event.Event) ([]*que
 			x := settings[user]
 			isMuted := x == nil || state.NotificationLevel(x, q.conv, chats[i].Kind) == state.NotifyNone
 			if !isMuted && quietUntil(x.GetQuiet(), w.cfg.Now()).IsZero() {
-				q.found = append(q.found, &notification{settings: x, chat: chats[i], unread: starts[i : i+1]})
+				q.found = append(q.found, &notification{settings: x, chat: chats[i], unread: []*event.Event{starts[i]}})
 			}
 		}
 	}
-	return questions, w.removeActive(ctx, questions)
+	return questions, w.removeUnwanted(ctx, questions)
 }
 
 // calleesOf returns the callee of a call if this region notifies them, and the call still rings.

@@ -90,7 +90,8 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 	if len(notices) == 0 {
 		return nil, nil
 	}
-	return read, w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
+	var shown []*notification
+	err = w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
 		for _, n := range notices {
 			conv := event.Conv(n.GetConv())
 			chat, err := l.Conversation(conv)
@@ -120,15 +121,23 @@ func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, set
 				return err
 			}
 			unread := unreadBy(settings[n.GetUser()], chat, messages, upto, threads)
-			notified := logpb.ToCursor(n.GetNotified())
-			if !slices.ContainsFunc(unread, func(e *event.Event) bool {
-				return len(notified) == 0 || isDelayed(n) || notified.Get(e.Origin) >= e.Seq
-			}) {
-				read = append(read, n)
-			}
+			shown = append(shown, &notification{settings: settings[n.GetUser()], unread: unread, notice: n})
 		}
 		return nil
 	})
+	if err == nil {
+		err = w.removeBlocked(ctx, shown...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range shown {
+		isPlanned := len(n.notice.GetNotified()) == 0 || isDelayed(n.notice)
+		if !slices.ContainsFunc(n.unread, func(e *event.Event) bool { return isPlanned || n.wasNotifiedOf(e) }) {
+			read = append(read, n.notice)
+		}
+	}
+	return read, nil
 }
 
 // takeBack tells the webhook that a notification was read, and removes its notice. Browsers find that out themselves.

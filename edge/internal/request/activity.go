@@ -19,8 +19,18 @@ func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.S
 	if err != nil || len(after) > 0 && !state.IsActivityPosition(after) {
 		return nil, refusal(state.BadRequest, "after: want the value of next in the previous response")
 	}
-	limit := uint32(f.Limit)
-	q := &logpb.ActivityQuery{User: s.User, Kind: f.Kind, Unread: f.Unread, After: after, Limit: limit}
+	blocked, _, err := s.Region.Directory.BlockedBy(ctx, s.User) // a lost shard also makes the page incomplete
+	if err != nil {
+		return nil, err
+	}
+	q := &logpb.ActivityQuery{
+		User:    s.User,
+		Kind:    f.Kind,
+		Unread:  f.Unread,
+		After:   after,
+		Limit:   uint32(f.Limit),
+		Blocked: blocked,
+	}
 	if s.Scope != nil {
 		for _, conv := range s.Scope.Convs {
 			q.Convs = append(q.Convs, conv[:])

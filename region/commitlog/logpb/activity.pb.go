@@ -32,6 +32,7 @@ type ActivityQuery struct {
 	Unread        bool                   `protobuf:"varint,4,opt,name=unread,proto3" json:"unread,omitempty"`
 	After         []byte                 `protobuf:"bytes,5,opt,name=after,proto3" json:"after,omitempty"` // a position; empty for the first page
 	Limit         uint32                 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
+	Blocked       []string               `protobuf:"bytes,3900,rep,name=blocked,proto3" json:"blocked,omitempty"` // leave out the events of these users and their bots
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -106,6 +107,13 @@ func (x *ActivityQuery) GetLimit() uint32 {
 		return x.Limit
 	}
 	return 0
+}
+
+func (x *ActivityQuery) GetBlocked() []string {
+	if x != nil {
+		return x.Blocked
+	}
+	return nil
 }
 
 type ActivityPage struct {
@@ -272,14 +280,15 @@ var File_region_commitlog_logpb_activity_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_activity_proto_rawDesc = "" +
 	"\n" +
-	"%region/commitlog/logpb/activity.proto\x12\rparley.log.v1\x1a region/commitlog/logpb/log.proto\"\x91\x01\n" +
+	"%region/commitlog/logpb/activity.proto\x12\rparley.log.v1\x1a region/commitlog/logpb/log.proto\"\xac\x01\n" +
 	"\rActivityQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05convs\x18\x02 \x03(\fR\x05convs\x12\x12\n" +
 	"\x04kind\x18\x03 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06unread\x18\x04 \x01(\bR\x06unread\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\fR\x05after\x12\x14\n" +
-	"\x05limit\x18\x06 \x01(\rR\x05limit\"u\n" +
+	"\x05limit\x18\x06 \x01(\rR\x05limit\x12\x19\n" +
+	"\ablocked\x18\xbc\x1e \x03(\tR\ablocked\"u\n" +
 	"\fActivityPage\x121\n" +
 	"\x05items\x18\x01 \x03(\v2\x1b.parley.log.v1.ActivityItemR\x05items\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\fR\x04next\x12\x1e\n" +

@@ -14,6 +14,7 @@ type activityConversation struct {
 
 	c             *conversation
 	user          string
+	blocked       []string // whom the user blocks
 	isUnreadOnly  bool
 	read          event.Cursor
 	joined        []byte // the position at which the user joined
@@ -44,6 +45,7 @@ func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*
 		Reader:        r,
 		c:             c,
 		user:          q.GetUser(),
+		blocked:       q.GetBlocked(),
 		isUnreadOnly:  q.GetUnread(),
 		read:          logpb.ToCursor(mark.GetUpto()),
 		joined:        positionOf(conv, placeOr(membership.GetSince(), membershipPlace(membership)).Stamp, event.ID{}),
@@ -56,14 +58,20 @@ func (in *activityConversation) isShown(e *event.Event) bool {
 	return e != nil && !e.IsDeleted() && e.Stamp.TS >= in.expiredBefore
 }
 
-// latestReply returns the latest reply of another user in a thread, or nil.
+// ignores reports whether the events of a sender are no activity: the user's own, and those that a block silences.
+func (in *activityConversation) ignores(sender string) bool {
+	isBlocked := func(user string) bool { return slices.Contains(in.blocked, user) }
+	return sender == in.user || slices.ContainsFunc(AnswerableFor(sender), isBlocked)
+}
+
+// latestReply returns the latest reply in a thread whose sender isn't ignored, or nil.
 func (in *activityConversation) latestReply(root event.ID) (latest *event.Event, err error) {
 	th, err := in.findThread(in.c.id, root)
 	if err != nil {
 		return nil, err
 	}
 	err = in.eachReply(in.c, th, nil, func(e *event.Event) bool {
-		if e.From != in.user {
+		if !in.ignores(e.From) {
 			latest = e
 		}
 		return latest == nil
@@ -82,7 +90,7 @@ func (in *activityConversation) item(kind string, position []byte) (item *logpb.
 	if cause != nil && cause.Kind == event.KindEdit {
 		e, err = in.originalOf(in.c.id, cause.Ref)
 	}
-	if err != nil || !in.isShown(cause) || !in.isShown(e) || e.From == in.user {
+	if err != nil || !in.isShown(cause) || !in.isShown(e) || in.ignores(e.From) {
 		return nil, err
 	}
 	unread, err := in.unreadOf(kind, e)
