@@ -141,6 +141,15 @@ func (f *fake) recordNames(names []string) error {
 func (f *fake) Block(_ context.Context, conv event.Conv) error   { return f.block(conv, true) }
 func (f *fake) Unblock(_ context.Context, conv event.Conv) error { return f.block(conv, false) }
 
+func (f *fake) Blocks(context.Context) (*wire.Blocks, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.blocked[event.Direct("alice", "bob")] {
+		return &wire.Blocks{Users: []string{"bob"}}, nil
+	}
+	return &wire.Blocks{}, nil
+}
+
 func (f *fake) block(conv event.Conv, blocks bool) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -3,6 +3,8 @@ package screen
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -17,6 +19,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 	if t == nil {
 		return nil, errNoConversation
 	}
+	before := t.delivered
 	return m.request(func(ctx context.Context) answerMsg {
 		err := m.signed("leave", m.client.Remove)(ctx, t.conv, m.user)
 		return func(m *model) tea.Cmd {
@@ -25,12 +28,39 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 			case err != nil:
 				m.showError(err)
 			case t.isDirect():
-				t.hasLeft = true
+				// An event that has arrived meanwhile may be later. The server's mark says whether it is.
+				t.hasLeft = t.hasLeft || before.Covers(t.delivered)
 				m.showNote("You left this conversation. A new message will reopen it.")
 			}
 			return nil
 		}
 	}), nil
+}
+
+// announceAddition says who has added this user to a room, unless a block silences them. If the server can't tell, it
+// says nothing: the room is listed anyway.
+func (m *model) announceAddition(join *event.Event) tea.Cmd {
+	return m.request(func(ctx context.Context) answerMsg {
+		blocks, err := m.client.Blocks(ctx)
+		isWanted := lacksBlockList(err)
+		if err == nil && !blocks.Incomplete {
+			isWanted = !slices.ContainsFunc(blocks.Users, func(user string) bool {
+				return join.From == user || strings.HasPrefix(join.From, user+":")
+			})
+		}
+		return func(m *model) tea.Cmd {
+			if t := m.threads[join.Conv]; isWanted && t != nil && !t.hasLeft {
+				m.showNote("%s added you to %s.", m.name(join.From), m.title(join.Conv))
+			}
+			return nil
+		}
+	})
+}
+
+// lacksBlockList reports whether an error comes from a server that predates the list of blocks.
+func lacksBlockList(err error) bool {
+	refusal, ok := errors.AsType[*wire.Error](err)
+	return ok && refusal.Code == wire.CodeUnsupported
 }
 
 // applyDMSettings applies this user's settings of a direct conversation, which another device may have changed. Nil changes

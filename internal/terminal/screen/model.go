@@ -42,6 +42,7 @@ type clientAPI interface {
 	Remove(context.Context, event.Conv, ...string) error
 	Block(context.Context, event.Conv) error
 	Unblock(context.Context, event.Conv) error
+	Blocks(context.Context) (*wire.Blocks, error)
 	Rename(ctx context.Context, conv event.Conv, name string) error
 	SetTopic(ctx context.Context, conv event.Conv, topic string) error
 	Role(ctx context.Context, conv event.Conv, role string, users ...string) error
@@ -228,7 +229,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 			return nil
 		}
 		m.people.want(namedIn(msg)...)
-		m.handleEvent(msg)
+		return m.handleEvent(msg)
 	case answerMsg: // of a transfer
 		return msg(m)
 	case *wire.Profile:
@@ -274,7 +275,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	return nil
 }
 
-func (m *model) handleEvent(e *event.Event) {
+func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 	t := m.threadOf(e.Conv)
 	t.addDelivered(e, m.user)
 	t.noteDeletion(e)
@@ -290,7 +291,7 @@ func (m *model) handleEvent(e *event.Event) {
 		case string(e.Data) == event.Undo:
 			m.showNote("You were added back to %s.", m.title(t.conv))
 		case e.From != m.user:
-			m.showNote("%s added you to %s.", m.name(e.From), m.title(t.conv))
+			cmd = m.announceAddition(e)
 		}
 	}
 	if e.ChangesRoom() {
@@ -307,6 +308,7 @@ func (m *model) handleEvent(e *event.Event) {
 		}
 	}
 	m.trim(t)
+	return cmd
 }
 
 // trim removes events if a thread holds too many.

@@ -1,0 +1,40 @@
+package screen
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestBlockedUserAddsTheUserToARoomSilently(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.blocked[event.Direct("alice", "bob")] = true
+		p.join(room)
+		for i, from := range []string{"bob", "bob:bot", "carol"} {
+			other := *room
+			other.ID, other.Name = event.Conv{0xbb, byte(i)}, "cellar"
+			p.in.put(&other)
+			p.deliver(by(bob(other.ID, 1, "alice"), from, event.KindJoin, event.ID{}))
+			if from != "carol" {
+				require.NotContains(t, p.screen(), "added you", from)
+			}
+		}
+		require.Contains(t, p.screen(), "carol added you to #cellar")
+	})
+}
+
+func TestMessageThatOvertakesTheResponseToLeaveReopensTheConversation(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.join(trio)
+		p.look(func(m *model) {
+			leave, err := m.leave(nil)
+			require.NoError(t, err)
+			response := leave().(answerMsg)
+			m.handleEvent(bob(trio.ID, 1, "wait"))
+			response(m)
+			require.False(t, m.thread().hasLeft)
+		})
+	})
+}
