@@ -121,7 +121,7 @@ function personParts(client, c, on) {
     Boolean(other) && {
       ...(c.blocked
         ? action('Unblock', `You blocked ${name}.`, block)
-        : action('Block', `Stop direct messages from ${name}.`, block, 'destructive')),
+        : action('Block', `Stop direct messages and notifications from ${name}.`, block, 'destructive')),
       key: 'block',
     },
   ];

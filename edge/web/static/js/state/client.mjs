@@ -5,6 +5,7 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { fitCursors } from '../../../../client/js/resume.mjs';
 import { retryFailedLoads } from '../shared/retry.mjs';
 import { Activity } from './activity.mjs';
+import { Blocks } from './blocks.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
 import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
@@ -83,6 +84,7 @@ export class Client {
     this.files = new Files(this, env);
     this.search = new Search(this);
     this.activity = new Activity(this, env.random);
+    this.blocks = new Blocks(this);
     this.hails = new Hails(this);
     this.notify = new Notify(this);
     this.pins = new Pins(this);
@@ -335,9 +337,11 @@ export class Client {
   }
 
   async remove(conv, users) {
+    const before = new Map(this.get(conv)?.log.cursor);
     await this.#changeMembers({ t: 'remove', conv, users });
     const c = this.get(conv);
-    if (c && users.includes(this.me)) c.member = false;
+    const mayBeBack = c?.direct && !Cursor.covers(before, c.log.cursor); // the server's mark says whether it is
+    if (c && users.includes(this.me) && !mayBeBack) c.member = false;
     this.on.changed();
   }
 
@@ -478,7 +482,8 @@ export class Client {
   /** Reports whether a message reaches the user by @here alone: it has arrived live, while they are active. */
   #hails(event) {
     return event.kind === 'message' && event.mentions?.includes(ACTIVE) && event.from !== this.me && !event.imported
-      && this.#took(event) !== undefined && !calls(event, this.me) && this.isActive();
+      && this.#took(event) !== undefined && !calls(event, this.me) && this.isActive()
+      && !this.blocks.silences(event.from);
   }
 
   // onEvent updates c after a new event, which the server has sent or accepted.

@@ -44,11 +44,12 @@ export class Alerts {
       return;
     }
     this.latest.set(c, [event]);
-    setTimeout(() => {
-      const { me } = this.client;
+    setTimeout(async () => {
+      const { me, blocks } = this.client;
+      await blocks.loading;
       // In the conversation in view, only a message above the screen would go unnoticed.
       const missed = this.looking(c.id) ? new Set(c.reading.missed.map(idOf)) : null;
-      const due = this.latest.get(c).filter((e) => (
+      const due = this.latest.get(c).filter((e) => !blocks.silences(e.from) && (
         (this.#isDue(c, e) && (!missed || missed.has(idOf(e)))) || this.#isDueInThread(c, e)));
       this.latest.delete(c);
       const shown = due.findLast((e) => calls(e, me) || e.isHailed) ?? due.at(-1);
@@ -58,8 +59,9 @@ export class Alerts {
 
   #isDue(c, event) {
     const level = this.client.notify.level(c, settings.get('alerts'));
+    const isAddressed = calls(event, this.client.me) || event.isHailed;
     return c.member && !event.in_thread && !c.reading.has(event) && !this.client.notify.isQuiet(new Date())
-      && (level === 'all' || (level === 'mentions' && c.isCalled));
+      && (level === 'all' || (level === 'mentions' && isAddressed));
   }
 
   /** Reports whether a reply is unseen, and mentions the user by name or is in a thread that they follow. */
