@@ -24,13 +24,19 @@ func (c copyCheck) isRequired() bool { return slices.Contains(c.room.GetOtherReg
 // isContradictedBy reports whether an answer shows that the keeper has missed something. An earlier release reports
 // only its members.
 func (c copyCheck) isContradictedBy(answer *logpb.ListedRooms) bool {
-	isLive := func(room *logpb.ListedRoom) bool { return currencyOf(room) == liveCopy }
 	hasLaterEvents := !logpb.ToCursor(c.room.GetHeads()).Covers(logpb.ToCursor(answer.GetHeads()))
 	return hasLaterEvents || slices.ContainsFunc(answer.GetRooms(), isLive)
 }
 
+func isLive(room *logpb.ListedRoom) bool { return currencyOf(room) == liveCopy }
+
+func isLiveAndPrivate(room *logpb.ListedRoom) bool {
+	return isLive(room) && !room.GetSettings().IsPublic()
+}
+
 // checkKeepers turns the kept rooms that can't be confirmed into former copies, which only the scope ALL includes. It
-// returns the remaining rooms, and adds the regions whose answer is missing to those that were already unreachable.
+// returns the remaining rooms, and adds to unreachable the regions that have left a room in doubt. Callers then try
+// again: a contradicted keeper is about to catch up, or someone has just joined the room.
 func (r *Rooms) checkKeepers(
 	ctx context.Context, scope logpb.RoomsQuery_Scope, rooms []*logpb.ListedRoom, unreachable []string,
 ) ([]*logpb.ListedRoom, []string) {
@@ -45,14 +51,21 @@ func (r *Rooms) checkKeepers(
 		return r.cfg.Remote.ListRooms(ctx, c.region, q)
 	}
 	checks := r.checksFor(rooms)
-	for i, answer := range pagesOf(fanout.Each(ctx, regionTimeout, checks, ask)) {
-		c := checks[i]
-		isMissing := answer.GetIncomplete() && c.isRequired()
-		if isMissing {
-			unreachable = append(unreachable, c.region)
+	answers := pagesOf(fanout.Each(ctx, regionTimeout, checks, ask))
+	isClosed := make(map[*logpb.ListedRoom]bool) // asking again won't help
+	for i, c := range checks {
+		if scope != logpb.RoomsQuery_ALL && slices.ContainsFunc(answers[i].GetRooms(), isLiveAndPrivate) {
+			isClosed[c.room] = true
 		}
-		if isMissing || c.isContradictedBy(answer) {
-			c.room.IsKept = false
+	}
+	for i, c := range checks {
+		isMissing := answers[i].GetIncomplete() && c.isRequired()
+		if !isMissing && !c.isContradictedBy(answers[i]) {
+			continue
+		}
+		c.room.IsKept = false
+		if !isClosed[c.room] {
+			unreachable = append(unreachable, c.region)
 		}
 	}
 	if scope != logpb.RoomsQuery_ALL {
