@@ -61,7 +61,10 @@ func (t *txn) repairCopies(c *conversation, e *event.Event, source eventSource, 
 
 // sendHeadsToKeeper does nothing unless c is an empty room.
 func (t *txn) sendHeadsToKeeper(c *conversation) error {
-	if t.version < versionKeepers {
+	// A region that has withheld events from the keeper also has one of the keeper's. Any other needn't send its heads,
+	// which an export would take for an event of a dropped replica.
+	hasOnlyOwnEvents := len(c.heads) == 1 && event.RegionOf(c.heads[0].Origin) == t.s.region
+	if t.version < versionKeepers || hasOnlyOwnEvents {
 		return nil
 	}
 	keeper, err := t.keeperOf(c)

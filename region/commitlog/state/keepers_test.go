@@ -92,3 +92,14 @@ func TestKeeperGetsTheEventsOfAllCopies(t *testing.T) {
 		})
 	}
 }
+
+func TestRegionThatHasWithheldNothingSendsTheKeeperNoHeads(t *testing.T) {
+	aa, bb, _ := newRoomRegions(t)
+	room := aa.publicRoom("tea", "a0", "b0")
+	aa.remove(room, "a0", "a0")
+	aa.w.replicateAll(true)
+	bb.remove(room, "b0", "b0")
+	rows := len(aa.live)
+	aa.w.replicateAll(true)
+	require.Len(t, aa.live, rows)
+}
