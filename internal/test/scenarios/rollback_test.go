@@ -211,7 +211,8 @@ func TestOtherRegionsTreatARolledBackRegionAsDown(t *testing.T) {
 		_, err = linkpb.NewRegionClient(conn).Page(ctx, &linkpb.PageRequest{Conv: room[:], Limit: 1, Region: "bb"})
 		require.ErrorContains(t, err, "rolled back")
 		for _, method := range []string{"/parley.files.v1.Files/Locate", "/parley.admin.v1.Admin/Call"} {
-			require.ErrorContains(t, conn.Invoke(ctx, method, &linkpb.GreetRequest{}, &linkpb.GreetReply{}), "rolled back")
+			err := conn.Invoke(ctx, method, &linkpb.GreetRequest{}, &linkpb.GreetReply{})
+			require.ErrorContains(t, err, "rolled back")
 		}
 
 		aa.Stop()
