@@ -217,8 +217,10 @@ type Seen struct {
 	Forget bool                   `protobuf:"varint,2,opt,name=forget,proto3" json:"forget,omitempty"` // removes the time instead
 	// From version 6 on, the command also records visits: see Roaming. via has the region through which each of the
 	// first users is connected. The others are connected to this one.
-	Via           []string `protobuf:"bytes,3400,rep,name=via,proto3" json:"via,omitempty"`
-	DayLength     int64    `protobuf:"varint,3401,opt,name=day_length,json=dayLength,proto3" json:"day_length,omitempty"` // in milliseconds; 0 records no visits
+	Via       []string `protobuf:"bytes,3400,rep,name=via,proto3" json:"via,omitempty"`
+	DayLength int64    `protobuf:"varint,3401,opt,name=day_length,json=dayLength,proto3" json:"day_length,omitempty"` // in milliseconds; 0 records no visits
+	// From version 7 on: all regions are healthy, so a diverted visit counts if it continues one that did.
+	IsCalm        bool `protobuf:"varint,3800,opt,name=is_calm,json=isCalm,proto3" json:"is_calm,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -279,6 +281,13 @@ func (x *Seen) GetDayLength() int64 {
 		return x.DayLength
 	}
 	return 0
+}
+
+func (x *Seen) GetIsCalm() bool {
+	if x != nil {
+		return x.IsCalm
+	}
+	return false
 }
 
 // ListQuery reads a page of a shard's users, bots, audit entries, reports or bans.
@@ -632,13 +641,14 @@ const file_region_commitlog_logpb_administration_proto_rawDesc = "" +
 	"\vis_finished\x18\n" +
 	" \x01(\bR\n" +
 	"isFinished\x12\x14\n" +
-	"\x05error\x18\v \x01(\tR\x05error\"g\n" +
+	"\x05error\x18\v \x01(\tR\x05error\"\x81\x01\n" +
 	"\x04Seen\x12\x14\n" +
 	"\x05users\x18\x01 \x03(\tR\x05users\x12\x16\n" +
 	"\x06forget\x18\x02 \x01(\bR\x06forget\x12\x11\n" +
 	"\x03via\x18\xc8\x1a \x03(\tR\x03via\x12\x1e\n" +
 	"\n" +
-	"day_length\x18\xc9\x1a \x01(\x03R\tdayLength\"\x91\x02\n" +
+	"day_length\x18\xc9\x1a \x01(\x03R\tdayLength\x12\x18\n" +
+	"\ais_calm\x18\xd8\x1d \x01(\bR\x06isCalm\"\x91\x02\n" +
 	"\tListQuery\x121\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1d.parley.log.v1.ListQuery.KindR\x04kind\x12\x14\n" +
 	"\x05words\x18\x02 \x03(\tR\x05words\x12\x14\n" +

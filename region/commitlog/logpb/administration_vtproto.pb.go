@@ -162,6 +162,20 @@ func (m *Seen) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsCalm {
+		i--
+		if m.IsCalm {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xed
+		i--
+		dAtA[i] = 0xc0
+	}
 	if m.DayLength != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.DayLength))
 		i--
@@ -589,6 +603,9 @@ func (m *Seen) SizeVT() (n int) {
 	}
 	if m.DayLength != 0 {
 		n += 3 + protohelpers.SizeOfVarint(uint64(m.DayLength))
+	}
+	if m.IsCalm {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -1221,6 +1238,26 @@ func (m *Seen) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 3800:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsCalm", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsCalm = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -4299,6 +4299,7 @@ type UserHome struct {
 	NextHome string                 `protobuf:"bytes,3,opt,name=next_home,json=nextHome,proto3" json:"next_home,omitempty"` // the region to which the user is moving; it has replicas of their conversations
 	Moves    uint32                 `protobuf:"varint,4,opt,name=moves,proto3" json:"moves,omitempty"`                      // rises with each change: the latest counts
 	Existing bool                   `protobuf:"varint,1400,opt,name=existing,proto3" json:"existing,omitempty"`             // with register_user: the user is not new, and joins no default rooms
+	Trail    *Trail                 `protobuf:"bytes,3800,opt,name=trail,proto3" json:"trail,omitempty"`                    // with the switch of an automatic move: for the new home's Roaming, and not stored with the rest
 	// With a revocation, user is a reserved name. Programs without revocations treat such a row as that of a user who never signs in, and
 	// forward it unchanged.
 	Revocation    *Revocation           `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
@@ -4381,6 +4382,13 @@ func (x *UserHome) GetExisting() bool {
 		return x.Existing
 	}
 	return false
+}
+
+func (x *UserHome) GetTrail() *Trail {
+	if x != nil {
+		return x.Trail
+	}
+	return nil
 }
 
 func (x *UserHome) GetRevocation() *Revocation {
@@ -7954,14 +7962,15 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tImportEnd\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +
-	"\adefault\x18\x03 \x01(\bR\adefault\"\xbb\x06\n" +
+	"\adefault\x18\x03 \x01(\bR\adefault\"\xe8\x06\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
 	"\tnext_home\x18\x03 \x01(\tR\bnextHome\x12\x14\n" +
 	"\x05moves\x18\x04 \x01(\rR\x05moves\x12\x1b\n" +
 	"\bexisting\x18\xf8\n" +
-	" \x01(\bR\bexisting\x129\n" +
+	" \x01(\bR\bexisting\x12+\n" +
+	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trail\x129\n" +
 	"\n" +
 	"revocation\x18Z \x01(\v2\x19.parley.log.v1.RevocationR\n" +
 	"revocation\x121\n" +
@@ -8418,8 +8427,9 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*KeysInUse)(nil),            // 101: parley.log.v1.KeysInUse
 	(*Placement)(nil),            // 102: parley.log.v1.Placement
 	(*Warrant)(nil),              // 103: parley.log.v1.Warrant
-	(*AccessEpoch)(nil),          // 104: parley.log.v1.AccessEpoch
-	(*DeliveryTrace)(nil),        // 105: parley.log.v1.DeliveryTrace
+	(*Trail)(nil),                // 104: parley.log.v1.Trail
+	(*AccessEpoch)(nil),          // 105: parley.log.v1.AccessEpoch
+	(*DeliveryTrace)(nil),        // 106: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -8544,99 +8554,100 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	41,  // 119: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
 	2,   // 120: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
 	2,   // 121: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	22,  // 122: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	43,  // 123: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	94,  // 124: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	97,  // 125: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	46,  // 126: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	24,  // 127: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	90,  // 128: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	88,  // 129: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	85,  // 130: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	87,  // 131: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	100, // 132: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	55,  // 133: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	93,  // 134: parley.log.v1.UserHome.exemption:type_name -> parley.log.v1.HomeExemption
-	81,  // 135: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 136: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	43,  // 137: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	44,  // 138: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	51,  // 139: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	52,  // 140: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	49,  // 141: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	81,  // 142: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	104, // 143: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
-	47,  // 144: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	48,  // 145: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	48,  // 146: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	81,  // 147: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	73,  // 148: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	51,  // 149: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	52,  // 150: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	49,  // 151: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	73,  // 152: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	73,  // 153: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	73,  // 154: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	73,  // 155: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	54,  // 156: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	54,  // 157: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	54,  // 158: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	54,  // 159: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	103, // 160: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	56,  // 161: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 162: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	56,  // 163: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 164: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 165: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	62,  // 166: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	61,  // 167: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 168: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	73,  // 169: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 170: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 171: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	63,  // 172: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 173: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	105, // 174: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 175: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	73,  // 176: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	73,  // 177: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	73,  // 178: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	67,  // 179: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	66,  // 180: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 181: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	73,  // 182: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	73,  // 183: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 184: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	78,  // 185: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 186: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	80,  // 187: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	77,  // 188: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	73,  // 189: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 190: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 191: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	73,  // 192: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	73,  // 193: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	31,  // 194: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	82,  // 195: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	83,  // 196: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	70,  // 197: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	84,  // 198: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	72,  // 199: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 200: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 201: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	105, // 202: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 203: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
-	12,  // 204: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	73,  // 205: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 206: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 207: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	78,  // 208: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 209: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	210, // [210:210] is the sub-list for method output_type
-	210, // [210:210] is the sub-list for method input_type
-	210, // [210:210] is the sub-list for extension type_name
-	210, // [210:210] is the sub-list for extension extendee
-	0,   // [0:210] is the sub-list for field type_name
+	104, // 122: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	22,  // 123: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
+	43,  // 124: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
+	94,  // 125: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
+	97,  // 126: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
+	46,  // 127: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
+	24,  // 128: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
+	90,  // 129: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
+	88,  // 130: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
+	85,  // 131: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
+	87,  // 132: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
+	100, // 133: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
+	55,  // 134: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
+	93,  // 135: parley.log.v1.UserHome.exemption:type_name -> parley.log.v1.HomeExemption
+	81,  // 136: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	44,  // 137: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	43,  // 138: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	44,  // 139: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	51,  // 140: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	52,  // 141: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	49,  // 142: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	81,  // 143: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	105, // 144: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
+	47,  // 145: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	48,  // 146: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	48,  // 147: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	81,  // 148: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	73,  // 149: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	51,  // 150: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	52,  // 151: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	49,  // 152: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	73,  // 153: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	73,  // 154: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	73,  // 155: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	73,  // 156: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	54,  // 157: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	54,  // 158: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	54,  // 159: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	54,  // 160: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	103, // 161: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	56,  // 162: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 163: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	56,  // 164: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 165: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 166: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	62,  // 167: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	61,  // 168: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 169: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	73,  // 170: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 171: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 172: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	63,  // 173: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 174: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	106, // 175: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 176: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
+	73,  // 177: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	73,  // 178: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	73,  // 179: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	67,  // 180: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	66,  // 181: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 182: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	73,  // 183: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	73,  // 184: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 185: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	78,  // 186: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	79,  // 187: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	80,  // 188: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	77,  // 189: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	73,  // 190: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 191: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 192: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	73,  // 193: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	73,  // 194: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	31,  // 195: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	82,  // 196: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	83,  // 197: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	70,  // 198: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	84,  // 199: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	72,  // 200: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 201: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 202: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	106, // 203: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	42,  // 204: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	12,  // 205: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	73,  // 206: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 207: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 208: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	78,  // 209: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	79,  // 210: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	211, // [211:211] is the sub-list for method output_type
+	211, // [211:211] is the sub-list for method input_type
+	211, // [211:211] is the sub-list for extension type_name
+	211, // [211:211] is the sub-list for extension extendee
+	0,   // [0:211] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -29,6 +29,7 @@ type Roaming struct {
 	Visits        []*Visit               `protobuf:"bytes,1,rep,name=visits,proto3" json:"visits,omitempty"`    // the oldest first
 	Since         int64                  `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`     // the day from which visits to the home are recorded too; 0 without visits
 	Arrived       int64                  `protobuf:"varint,3,opt,name=arrived,proto3" json:"arrived,omitempty"` // when the user moved here, if that was recently
+	Trail         *Trail                 `protobuf:"bytes,3800,opt,name=trail,proto3" json:"trail,omitempty"`   // from version 7 on, if that move was automatic
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -84,6 +85,66 @@ func (x *Roaming) GetArrived() int64 {
 	return 0
 }
 
+func (x *Roaming) GetTrail() *Trail {
+	if x != nil {
+		return x.Trail
+	}
+	return nil
+}
+
+// Trail has the automatic moves that have led a user to their home. Any other move ends it.
+type Trail struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	FormerHomes   []string               `protobuf:"bytes,1,rep,name=former_homes,json=formerHomes,proto3" json:"former_homes,omitempty"`          // each once, the previous one last
+	IsEarlyReturn bool                   `protobuf:"varint,2,opt,name=is_early_return,json=isEarlyReturn,proto3" json:"is_early_return,omitempty"` // the latest move didn't wait for the rest after the one before
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Trail) Reset() {
+	*x = Trail{}
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Trail) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Trail) ProtoMessage() {}
+
+func (x *Trail) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Trail.ProtoReflect.Descriptor instead.
+func (*Trail) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Trail) GetFormerHomes() []string {
+	if x != nil {
+		return x.FormerHomes
+	}
+	return nil
+}
+
+func (x *Trail) GetIsEarlyReturn() bool {
+	if x != nil {
+		return x.IsEarlyReturn
+	}
+	return false
+}
+
 // Visit says that a user was connected through a region on a day.
 type Visit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -96,7 +157,7 @@ type Visit struct {
 
 func (x *Visit) Reset() {
 	*x = Visit{}
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[1]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -108,7 +169,7 @@ func (x *Visit) String() string {
 func (*Visit) ProtoMessage() {}
 
 func (x *Visit) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[1]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -121,7 +182,7 @@ func (x *Visit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Visit.ProtoReflect.Descriptor instead.
 func (*Visit) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{1}
+	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Visit) GetRegion() string {
@@ -156,7 +217,7 @@ type ExpireRoaming struct {
 
 func (x *ExpireRoaming) Reset() {
 	*x = ExpireRoaming{}
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -168,7 +229,7 @@ func (x *ExpireRoaming) String() string {
 func (*ExpireRoaming) ProtoMessage() {}
 
 func (x *ExpireRoaming) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -181,7 +242,7 @@ func (x *ExpireRoaming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExpireRoaming.ProtoReflect.Descriptor instead.
 func (*ExpireRoaming) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{2}
+	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ExpireRoaming) GetUsers() []string {
@@ -210,7 +271,7 @@ type HomeExemption struct {
 
 func (x *HomeExemption) Reset() {
 	*x = HomeExemption{}
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -222,7 +283,7 @@ func (x *HomeExemption) String() string {
 func (*HomeExemption) ProtoMessage() {}
 
 func (x *HomeExemption) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -235,7 +296,7 @@ func (x *HomeExemption) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeExemption.ProtoReflect.Descriptor instead.
 func (*HomeExemption) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{3}
+	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *HomeExemption) GetUser() string {
@@ -271,7 +332,7 @@ type RoamersQuery struct {
 
 func (x *RoamersQuery) Reset() {
 	*x = RoamersQuery{}
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -283,7 +344,7 @@ func (x *RoamersQuery) String() string {
 func (*RoamersQuery) ProtoMessage() {}
 
 func (x *RoamersQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -296,7 +357,7 @@ func (x *RoamersQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoamersQuery.ProtoReflect.Descriptor instead.
 func (*RoamersQuery) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{4}
+	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RoamersQuery) GetUser() string {
@@ -335,7 +396,7 @@ type Roamer struct {
 
 func (x *Roamer) Reset() {
 	*x = Roamer{}
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -347,7 +408,7 @@ func (x *Roamer) String() string {
 func (*Roamer) ProtoMessage() {}
 
 func (x *Roamer) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_roaming_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -360,7 +421,7 @@ func (x *Roamer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Roamer.ProtoReflect.Descriptor instead.
 func (*Roamer) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{5}
+	return file_region_commitlog_logpb_roaming_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Roamer) GetUser() string {
@@ -409,11 +470,15 @@ var File_region_commitlog_logpb_roaming_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_roaming_proto_rawDesc = "" +
 	"\n" +
-	"$region/commitlog/logpb/roaming.proto\x12\rparley.log.v1\"g\n" +
+	"$region/commitlog/logpb/roaming.proto\x12\rparley.log.v1\"\x94\x01\n" +
 	"\aRoaming\x12,\n" +
 	"\x06visits\x18\x01 \x03(\v2\x14.parley.log.v1.VisitR\x06visits\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x03R\x05since\x12\x18\n" +
-	"\aarrived\x18\x03 \x01(\x03R\aarrived\"R\n" +
+	"\aarrived\x18\x03 \x01(\x03R\aarrived\x12+\n" +
+	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trail\"R\n" +
+	"\x05Trail\x12!\n" +
+	"\fformer_homes\x18\x01 \x03(\tR\vformerHomes\x12&\n" +
+	"\x0fis_early_return\x18\x02 \x01(\bR\risEarlyReturn\"R\n" +
 	"\x05Visit\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\x03R\x03day\x12\x1f\n" +
@@ -451,23 +516,25 @@ func file_region_commitlog_logpb_roaming_proto_rawDescGZIP() []byte {
 	return file_region_commitlog_logpb_roaming_proto_rawDescData
 }
 
-var file_region_commitlog_logpb_roaming_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_region_commitlog_logpb_roaming_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_region_commitlog_logpb_roaming_proto_goTypes = []any{
 	(*Roaming)(nil),       // 0: parley.log.v1.Roaming
-	(*Visit)(nil),         // 1: parley.log.v1.Visit
-	(*ExpireRoaming)(nil), // 2: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil), // 3: parley.log.v1.HomeExemption
-	(*RoamersQuery)(nil),  // 4: parley.log.v1.RoamersQuery
-	(*Roamer)(nil),        // 5: parley.log.v1.Roamer
+	(*Trail)(nil),         // 1: parley.log.v1.Trail
+	(*Visit)(nil),         // 2: parley.log.v1.Visit
+	(*ExpireRoaming)(nil), // 3: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil), // 4: parley.log.v1.HomeExemption
+	(*RoamersQuery)(nil),  // 5: parley.log.v1.RoamersQuery
+	(*Roamer)(nil),        // 6: parley.log.v1.Roamer
 }
 var file_region_commitlog_logpb_roaming_proto_depIdxs = []int32{
-	1, // 0: parley.log.v1.Roaming.visits:type_name -> parley.log.v1.Visit
-	0, // 1: parley.log.v1.Roamer.roaming:type_name -> parley.log.v1.Roaming
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	2, // 0: parley.log.v1.Roaming.visits:type_name -> parley.log.v1.Visit
+	1, // 1: parley.log.v1.Roaming.trail:type_name -> parley.log.v1.Trail
+	0, // 2: parley.log.v1.Roamer.roaming:type_name -> parley.log.v1.Roaming
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_roaming_proto_init() }
@@ -481,7 +548,7 @@ func file_region_commitlog_logpb_roaming_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_roaming_proto_rawDesc), len(file_region_commitlog_logpb_roaming_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

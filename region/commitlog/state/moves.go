@@ -200,7 +200,7 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(t.put(userHomeKey(u.GetUser()), u), t.restartRoaming(old, u)); err != nil {
+	if err := cmp.Or(t.put(userHomeKey(u.GetUser()), t.withoutTrail(u)), t.restartRoaming(old, u)); err != nil {
 		return err
 	}
 	if t.version >= versionStandby {

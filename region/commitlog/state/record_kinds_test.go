@@ -208,7 +208,7 @@ func TestEveryCarriedFieldHasAKindAndAnExample(t *testing.T) {
 	fields, kinds := (&logpb.UserHome{}).ProtoReflect().Descriptor().Fields(), 1 // with homes
 	for i := range fields.Len() {
 		f, u := fields.Get(i), &logpb.UserHome{}
-		if f.Message() == nil {
+		if f.Message() == nil || f.Name() == "trail" { // a part of a home
 			continue
 		}
 		kinds++

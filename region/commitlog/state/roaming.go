@@ -5,13 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // Once a user roams, their shard in their home region records on which days they were connected through which region.
 // Visits arrive with the Seen commands that nodes write anyway. Like those, they have no rows and stay in the region: a
-// standby records nothing, and a new home starts again.
+// standby records nothing, and a new home starts again. It gets only the trail of an automatic move, which it keeps
+// until the next move, so that the user can return.
 
 const (
 	// DaysPerPeriod divides the period over which homes follow users. A day is 24 hours if the period is a week.
@@ -24,6 +27,11 @@ const (
 	maxVisits = 64
 	// Diverted precedes a region in Seen.via if the connection doesn't show that the user lives there.
 	Diverted = "?"
+	// NoVisit replaces the region in Seen.via if the connection says nothing about where the user lives. All versions
+	// skip it, because no region has such a name.
+	NoVisit = "-"
+	// maxFormerHomes bounds a trail.
+	maxFormerHomes = 32
 )
 
 func roamingKey(user string) []byte { return append([]byte{tableRoaming}, user...) }
@@ -46,6 +54,9 @@ func (t *txn) addVisits(x *logpb.Seen, isDeactivated map[string]bool) error {
 		}
 		if via == t.s.region && len(known[user].GetVisits()) == 0 {
 			continue
+		}
+		if isDiverted && x.GetIsCalm() && t.version >= versionResumedVisits {
+			isDiverted = !wasLastThrough(known[user], via)
 		}
 		isSame := func(v *logpb.Visit) bool { return v.GetRegion() == via && v.GetDay() == today }
 		isRepeated := func(v *logpb.Visit) bool { return isSame(v) && (isDiverted || !v.GetIsDiverted()) }
@@ -72,10 +83,26 @@ func (t *txn) addVisits(x *logpb.Seen, isDeactivated map[string]bool) error {
 	return nil
 }
 
+// wasLastThrough reports whether a region is the only one through which a user was connected on the latest day that
+// counts. If so, it wasn't an outage that sent them there.
+func wasLastThrough(r *logpb.Roaming, region string) bool {
+	var here, elsewhere int64 // the latest days
+	for _, v := range r.GetVisits() {
+		switch {
+		case v.GetIsDiverted():
+		case v.GetRegion() == region:
+			here = max(here, v.GetDay())
+		default:
+			elsewhere = max(elsewhere, v.GetDay())
+		}
+	}
+	return here > elsewhere
+}
+
 // unexpired returns what is still needed of r. The visits end with the last one to another region than home, and also
 // if some are in the future: a clock was wrong, so none of them can be trusted.
 func unexpired(r *logpb.Roaming, home string, now, dayLength int64) *logpb.Roaming {
-	kept, today := &logpb.Roaming{}, now-now%dayLength
+	kept, today := &logpb.Roaming{Trail: r.GetTrail()}, now-now%dayLength
 	if now-r.GetArrived() < RestDays*dayLength {
 		kept.Arrived = min(r.GetArrived(), now)
 	}
@@ -89,11 +116,12 @@ func unexpired(r *logpb.Roaming, home string, now, dayLength int64) *logpb.Roami
 	return kept
 }
 
-// HasExpired reports whether ExpireRoaming would remove all of a user's visits, or their whole record. Single visits
-// are removed when the next one is added.
+// HasExpired reports whether ExpireRoaming would remove all of a user's visits, or the time of their arrival. Single
+// visits are removed when the next one is added.
 func HasExpired(x *logpb.Roamer, now, dayLength int64) bool {
-	kept := unexpired(x.GetRoaming(), x.GetHome(), now, dayLength)
-	return len(kept.GetVisits()) == 0 && (len(x.GetRoaming().GetVisits()) > 0 || kept.GetArrived() == 0)
+	r, kept := x.GetRoaming(), unexpired(x.GetRoaming(), x.GetHome(), now, dayLength)
+	hasRested := r.GetArrived() != 0 && kept.GetArrived() == 0
+	return len(kept.GetVisits()) == 0 && (len(r.GetVisits()) > 0 || hasRested)
 }
 
 // expireRoaming removes what is too old from the records of some users.
@@ -119,7 +147,8 @@ func (t *txn) eraseRoaming(user string) error {
 	return t.delete(roamingKey(user))
 }
 
-// restartRoaming drops the visits of a user whose home changes from old to u. Their new home records the time.
+// restartRoaming drops the visits of a user whose home changes from old to u. Their new home records the time, and
+// the trail of an automatic move.
 func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
 	if t.version < VersionRoaming || old.GetHome() == "" || old.GetHome() == u.GetHome() || !t.isShardOf(u.GetUser()) {
 		return nil
@@ -127,7 +156,24 @@ func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
 	if u.GetHome() != t.s.region {
 		return t.delete(roamingKey(u.GetUser()))
 	}
-	return t.putRoaming(u.GetUser(), &logpb.Roaming{Arrived: t.now})
+	r := &logpb.Roaming{Arrived: t.now}
+	if former := u.GetTrail().GetFormerHomes(); len(former) > 0 && t.version >= VersionTrails {
+		r.Trail = &logpb.Trail{
+			FormerHomes:   former[max(0, len(former)-maxFormerHomes):],
+			IsEarlyReturn: u.GetTrail().GetIsEarlyReturn(),
+		}
+	}
+	return t.putRoaming(u.GetUser(), r)
+}
+
+// withoutTrail returns a user's home as all regions store it. Only their Roaming has the trail, so an erasure finds it.
+func (t *txn) withoutTrail(u *logpb.UserHome) *logpb.UserHome {
+	if u.GetTrail() == nil || t.version < VersionTrails {
+		return u
+	}
+	stored := proto.CloneOf(u)
+	stored.Trail = nil
+	return stored
 }
 
 // putRoaming stores a record, or removes it if it is empty.

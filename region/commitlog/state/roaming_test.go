@@ -110,3 +110,79 @@ func TestEarlierEntriesRecordNoVisits(t *testing.T) {
 	s.see(100, "ann", "bb")
 	require.Empty(t, s.visits())
 }
+
+func TestDivertedConnectionCountsAgainOnlyWhereItsUserWasBefore(t *testing.T) {
+	for name, c := range map[string]struct {
+		before  []string // the regions of the day before
+		isCalm  bool
+		version uint32
+		counts  bool
+	}{
+		"there before":       {[]string{"bb", Diverted + "cc"}, true, versionResumedVisits, true},
+		"during the outage":  {[]string{"bb"}, false, versionResumedVisits, false},
+		"at home before":     {[]string{"aa"}, true, versionResumedVisits, false},
+		"in both before":     {[]string{"bb", "aa"}, true, versionResumedVisits, false},
+		"diverted before":    {[]string{Diverted + "bb"}, true, versionResumedVisits, false},
+		"an earlier version": {[]string{"bb"}, true, versionResumedVisits - 1, false},
+	} {
+		s := newRoamingRegion(t)
+		s.version = c.version
+		for _, via := range c.before {
+			s.see(100, "ann", via)
+		}
+		s.clock += testDay
+		x := &logpb.Seen{Users: []string{"ann"}, Via: []string{Diverted + "bb"}, DayLength: testDay, IsCalm: c.isCalm}
+		s.do(&logpb.Command{Seen: x})
+		ann, err := s.roamer("ann")
+		require.NoError(t, err)
+		visits := ann.GetRoaming().GetVisits()
+		require.Equal(t, c.counts, !visits[len(visits)-1].GetIsDiverted(), name)
+	}
+}
+
+func TestNoVersionRecordsAConnectionThatIsNoVisit(t *testing.T) {
+	s := newRoamingRegion(t)
+	s.version = VersionRoaming
+	s.see(100, "ann", "bb")
+	s.see(100, "ann", NoVisit)
+	require.Equal(t, map[string]string{"ann": "bb100 "}, s.visits())
+}
+
+// followToBB moves ann as an automatic move does, and returns her new home, which writes entries of a version.
+func followToBB(t *testing.T, version uint32) *testRegion {
+	t.Helper()
+	aa := newRoamingRegion(t)
+	bb := aa.w.at("bb")
+	bb.version = version
+	trail := &logpb.Trail{FormerHomes: []string{"aa"}}
+	aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "aa", NextHome: "bb", Moves: 1}})
+	aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "bb", Moves: 2, Trail: trail}})
+	aa.w.replicateAll(true)
+	return bb
+}
+
+func TestTrailOutlastsTheRestButNotAnErasure(t *testing.T) {
+	bb := followToBB(t, VersionTrails)
+	bb.clock += 2 * RestDays * testDay
+	bb.do(&logpb.Command{ExpireRoaming: &logpb.ExpireRoaming{Users: []string{"ann"}, DayLength: testDay}})
+	x, err := bb.roamer("ann")
+	require.NoError(t, err)
+	require.Zero(t, x.GetRoaming().GetArrived())
+	require.Equal(t, []string{"aa"}, x.GetRoaming().GetTrail().GetFormerHomes())
+	require.False(t, HasExpired(x, bb.clock, testDay), "nothing is left to expire")
+
+	bb.do(&logpb.Command{Seen: &logpb.Seen{Users: []string{"ann"}, Forget: true}})
+	for _, s := range []*testRegion{bb, bb.w.at("aa")} {
+		u, err := s.UserHome("ann")
+		require.NoError(t, err)
+		require.Nil(t, u.GetTrail())
+		require.Empty(t, s.visits())
+	}
+}
+
+func TestEarlierEntriesRecordNoTrail(t *testing.T) {
+	x, err := followToBB(t, VersionTrails-1).roamer("ann")
+	require.NoError(t, err)
+	require.Positive(t, x.GetRoaming().GetArrived())
+	require.Nil(t, x.GetRoaming().GetTrail())
+}

@@ -191,4 +191,8 @@ const (
 	versionInheritedPositions = 7
 	// versionSecondCopies is the first version that tells a second copy of its disks from a rollback: see rollback.go.
 	versionSecondCopies = 7
+	// VersionTrails is the first version in which a home knows where automatic moves have taken a user from.
+	VersionTrails = 7
+	// versionResumedVisits is the first version in which a connection counts again after an outage.
+	versionResumedVisits = 7
 )
