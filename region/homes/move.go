@@ -69,6 +69,11 @@ type Moves struct {
 // cancels the move. If the user's home region was removed, this region first becomes their home. EndInterrupted ends
 // interrupted moves that are not continued.
 func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(Stage)) error {
+	return m.move(ctx, user, newHome, nil, report)
+}
+
+// move is MoveUser. The new home gets the trail, which is nil unless the move is automatic.
+func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Trail, report func(Stage)) error {
 	if m.remote == nil || newHome != m.name && !slices.Contains(m.peers.Names(), newHome) {
 		return fmt.Errorf("to: no link from %s to region %q", m.name, newHome)
 	}
@@ -82,7 +87,7 @@ func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(
 			return err
 		}
 	}
-	err = m.moveFrom(ctx, user, u, newHome, report)
+	err = m.moveFrom(ctx, user, u, newHome, trail, report)
 	if refusal := (*state.Refusal)(nil); !errors.As(err, &refusal) || refusal.Code != state.Conflict {
 		return err
 	}
@@ -90,7 +95,7 @@ func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(
 	if readErr != nil || !mayMoveAfter(u, latest, newHome) {
 		return errors.Join(err, readErr)
 	}
-	return m.moveFrom(ctx, user, latest, newHome, report)
+	return m.moveFrom(ctx, user, latest, newHome, trail, report)
 }
 
 // mayMoveAfter reports whether MoveUser should try again after a conflict. A conflict means that someone else changed
@@ -113,9 +118,9 @@ func mayMoveAfter(read, latest *logpb.UserHome, newHome string) bool {
 	return !wasAnnounced && latest.GetHome() == read.GetHome() && latest.GetMoves() == read.GetMoves()+1
 }
 
-// moveFrom is MoveUser for a user whose record is u. It fails with a conflict if the record changes meanwhile.
+// moveFrom is move for a user whose record is u. It fails with a conflict if the record changes meanwhile.
 func (m *Moves) moveFrom(
-	ctx context.Context, user string, u *logpb.UserHome, newHome string, report func(Stage),
+	ctx context.Context, user string, u *logpb.UserHome, newHome string, trail *logpb.Trail, report func(Stage),
 ) error {
 	if u.GetHome() != m.name && u.GetHome() != newHome {
 		return notAtHomeError(u, user)
@@ -152,7 +157,7 @@ func (m *Moves) moveFrom(
 		if err := m.checkMoveAgain(ctx, u); err != nil {
 			return err
 		}
-		u = &logpb.UserHome{User: user, Home: newHome, Moves: u.GetMoves() + 1}
+		u = &logpb.UserHome{User: user, Home: newHome, Moves: u.GetMoves() + 1, Trail: trail}
 		report(Moving)
 	}
 	return m.finishMove(ctx, u, report)

@@ -23,7 +23,7 @@ func (m *Moves) Roamer(ctx context.Context, user string) (*logpb.Roamer, error) 
 	return found[0], err
 }
 
-// Roamers returns a page of a shard's users who have recently roamed or moved here, sorted by name. next is the value
+// Roamers returns a page of a shard's users who have roamed or moved here, sorted by name. next is the value
 // of after for the next page, or "" at the end.
 func (m *Moves) Roamers(ctx context.Context, number int, after string) (page []*logpb.Roamer, next string, err error) {
 	page, err = m.shards[number].Roamers(ctx, &logpb.RoamersQuery{After: after, Limit: state.MaxSeen})
@@ -46,6 +46,20 @@ func (m *Moves) ExpireVisits(ctx context.Context, page []*logpb.Roamer, period t
 	}
 	_, err := m.shards.OfUser(expire.GetUsers()[0]).Execute(ctx, &logpb.Command{ExpireRoaming: expire})
 	return err
+}
+
+// Follow is MoveUser for a verdict of FollowPolicy on a result of Roamer. The new home learns where the user has come
+// from, once all regions support that.
+func (m *Moves) Follow(ctx context.Context, x *logpb.Roamer, v Verdict) error {
+	bootstrap, err := m.shards.OfUser(x.GetUser()).Bootstrap(ctx)
+	if err != nil {
+		return err
+	}
+	var trail *logpb.Trail
+	if bootstrap.GetInUse() >= state.VersionTrails && m.peers.CheckVersions(state.VersionTrails) == nil {
+		trail = trailAfter(x, v)
+	}
+	return m.move(ctx, x.GetUser(), v.To, trail, func(Stage) {})
 }
 
 // Exempt sets whether a user's home stays where it is instead of following them. Any region can do that.

@@ -199,6 +199,8 @@ type Account struct {
 	Visits     []Visit   `json:"visits,omitempty"`
 	HomeSince  time.Time `json:"home_since,omitzero"`   // of a recent move
 	HomeExempt bool      `json:"home_exempt,omitempty"` // the home doesn't follow the user
+	// FormerHomes are the regions that automatic moves have taken the user from.
+	FormerHomes []string `json:"former_homes,omitempty"`
 
 	// SignedRecords are the user's devices and wrapped keys for end-to-end encryption.
 	SignedRecords []string `json:"signed_records,omitempty"`

@@ -145,7 +145,7 @@ func addLogin(a *archive.Account, l *accounts.Login) {
 }
 
 func addRoaming(a *archive.Account, x *logpb.Roamer) {
-	a.HomeExempt = x.GetIsExempt()
+	a.HomeExempt, a.FormerHomes = x.GetIsExempt(), x.GetRoaming().GetTrail().GetFormerHomes()
 	if arrived := x.GetRoaming().GetArrived(); arrived != 0 {
 		a.HomeSince = time.UnixMilli(arrived).UTC()
 	}
