@@ -53,9 +53,10 @@ func (r *reader) check(c *Config) {
 	r.checkVoters(c)
 	r.checkPlacement(c)
 	r.checkLinks(c)
-	r.checkDetours(c)
+	r.checkRegions(c, "detours.via", c.Detours.Via)
 	r.checkStandby(c)
 	checkRange(r, "homes.period", c.Homes.Period, MinHomesPeriod, MaxHomesPeriod)
+	r.checkRegions(c, "homes.closed_regions", c.Homes.ClosedRegions)
 	r.checkZones(c)
 	r.checkKeys(c.Auth.Keys)
 	r.checkSignIn(c.Auth.SignInURL)
@@ -345,4 +346,16 @@ func reachableAddress(listen string) string {
 		return ""
 	}
 	return listen
+}
+
+// checkRegions checks a setting that lists regions of the service.
+func (r *reader) checkRegions(c *Config, setting string, regions []string) {
+	for i, region := range regions {
+		key := fmt.Sprintf("%s[%d]", setting, i)
+		if _, isLinked := c.Links[region]; !isLinked && region != c.Region {
+			r.fail(key, "%q: want this node's region or one of the regions in links", region)
+		} else if slices.Index(regions, region) < i {
+			r.fail(key, "%q: duplicate region", region)
+		}
+	}
 }

@@ -54,6 +54,8 @@ type Homes struct {
 	FollowUsers bool `yaml:"follow_users"` // whether the region moves them by itself
 	// Period is how long a user must have connected through no other region. A seventh of it counts as a day.
 	Period time.Duration `yaml:"period"`
+	// ClosedRegions get no users by automatic moves. The list may include this region.
+	ClosedRegions []string `yaml:"closed_regions"`
 }
 
 // The range of Homes.Period.

@@ -65,6 +65,7 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"detours: { via: [eu-west] }\n":                                                                 `5: detours.via[0]: "eu-west": want this node's region or one of the regions in links`,
 		"detours: { via: [us-east, us-east] }\n":                                                        `5: detours.via[1]: "us-east": duplicate region`,
 		"probes: { every: 5m }\n":                                                                       "5: probes.every: 5m0s: want 1s to 1m, or 0s",
+		"homes: { closed_regions: [eu-west] }\n":                                                        `5: homes.closed_regions[0]: "eu-west": want this node's region`,
 		"homes: { period: 0s }\n":                                                                       "5: homes.period: 0s: want 14s to 2184h",
 		"standby_after: 1s\n":                                                                           "5: standby_after: 1s: want 2s to 24h",
 		"links: [a]\n":                                                                                  "5: links: want a map of regions to addresses",

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"sync/atomic"
+	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
@@ -23,9 +24,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 	moving := slices.DeleteFunc(slices.Clone(all.Users), func(r admin.Roamer) bool { return r.Stays != "" })
 	switch {
 	case isDry:
-		if all.Paused != "" {
-			notef(cmd, "moves are paused, and new activity doesn't count: %s", all.Paused)
-		}
+		notePaused(cmd, all.Paused)
 		return cmp.Or(printRoamers(cmd, all.Users), printf(cmd, "users who would move: %d\n", len(moving)))
 	case all.Paused != "":
 		return errors.New("moves are paused: " + all.Paused)
@@ -57,6 +56,34 @@ func printRoamers(cmd *cobra.Command, all []admin.Roamer) error {
 		rows = append(rows, []string{r.User, r.To, strconv.Itoa(r.Days), r.Stays})
 	}
 	return printTable(cmd.OutOrStdout(), "USER\tCONNECTS THROUGH\tDAYS\tSTAYS BECAUSE", rows)
+}
+
+// explainFollow runs parley admin rehome --follow --dry-run --user: it says why a user would move or stay.
+func explainFollow(cmd *cobra.Command, api *admin.Client, user string) error {
+	v, err := api.Visits(cmd.Context(), user)
+	if err != nil {
+		return err
+	}
+	notePaused(cmd, v.Paused)
+	verdict := fmt.Sprintf("%s would move from %s to %s", v.User, v.Home, v.To)
+	if v.Stays != "" {
+		verdict = fmt.Sprintf("%s stays in %s: %s", v.User, v.Home, v.Stays)
+	}
+	if err := printf(cmd, "%s\n", verdict); err != nil || len(v.Visits) == 0 {
+		return err
+	}
+	var rows [][]string
+	for _, visit := range v.Visits {
+		note := labels("home diverted", visit.Region == v.Home, visit.IsDiverted)
+		rows = append(rows, []string{visit.Day.Format(time.RFC3339), visit.Region, note})
+	}
+	return printTable(cmd.OutOrStdout(), "DAY\tCONNECTED THROUGH\tNOTE", rows)
+}
+
+func notePaused(cmd *cobra.Command, reason string) {
+	if reason != "" {
+		notef(cmd, "moves are paused, and new activity doesn't count: %s", reason)
+	}
 }
 
 // exemptUser runs parley admin rehome --exempt.

@@ -18,7 +18,7 @@ func newRehome(api *admin.Client) *cobra.Command {
 		isFollowing, isExempt bool
 	)
 	c := &cobra.Command{
-		Use:   "rehome ((--user USER | --from REGION) --to REGION | --follow | --user USER --exempt)",
+		Use:   "rehome ((--user USER | --from REGION) --to REGION | --follow [--user USER] | --user USER --exempt)",
 		Short: "Move users and their conversations to another home region",
 		Long: `Move users, with their conversations and bots, to another home region while they keep chatting. Run
 this against a node in their current home region. If that region was removed, use a node in the new
@@ -31,8 +31,9 @@ With --from, new users are assigned to the new home too, so that the region can 
 that, name the region in both --from and --to.
 
 With --follow, the users of the node's region who have connected through only one other region for
-homes.period move there, as they do by themselves with homes.follow_users. --exempt keeps a user out
-of both, and --exempt=false ends that.
+homes.period move there, as they do by themselves with homes.follow_users. Add --dry-run and --user to
+see why one user would move or stay, with their visits. --exempt keeps a user out of these moves, and
+--exempt=false ends that.
 
 Members of a room that is pinned to a zone can move only to that room's regions.
 
@@ -41,10 +42,16 @@ or completed if the home has already changed.`,
 		Example: `  parley admin rehome --user bob --to eu-west
   parley admin rehome --from us-east --to eu-west --dry-run
   parley admin rehome --follow --dry-run
+  parley admin rehome --follow --dry-run --user bob
   parley admin rehome --user bob --exempt`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
+			case isFollowing && cmd.Flags().Changed("user"):
+				if !req.Dry {
+					return usagef("--follow with --user needs --dry-run: to move one user, use --to instead")
+				}
+				return explainFollow(cmd, api, req.User)
 			case isFollowing:
 				return followUsers(cmd, api, req.Dry)
 			case cmd.Flags().Changed("exempt"):
@@ -75,7 +82,8 @@ or completed if the home has already changed.`,
 	c.Flags().BoolVar(&req.Dry, "dry-run", false, "show who would move, without moving them")
 	c.Flags().BoolVar(&isFollowing, "follow", false, "move users to the region through which they connect")
 	c.Flags().BoolVar(&isExempt, "exempt", false, "with --user: keep their home from following them")
-	c.MarkFlagsMutuallyExclusive("user", "from", "follow")
+	c.MarkFlagsMutuallyExclusive("user", "from")
+	c.MarkFlagsMutuallyExclusive("follow", "from")
 	c.MarkFlagsOneRequired("user", "from", "follow")
 	c.MarkFlagsMutuallyExclusive("to", "follow", "exempt")
 	c.MarkFlagsMutuallyExclusive("exempt", "from")

@@ -32,6 +32,10 @@ type FollowSettings struct {
 	IsOn   bool // the region moves users by itself
 	Period time.Duration
 	Zones  map[string][]string
+	// ClosedRegions get no users by automatic moves.
+	ClosedRegions []string
+	// Services are what this region gives its users. They move only to a region that has all of these too.
+	Services []string
 }
 
 // SetFollowSettings changes the settings. It must be called before the node serves, and Period can't change later.
@@ -44,8 +48,9 @@ type Roamer struct {
 	Days  int    `json:"days"`            // of the seven in the period
 	Stays string `json:"stays,omitempty"` // why the user doesn't move there
 
-	isOverdue bool     // see homes.Verdict
-	movers    []string // the user's bots, and then the user
+	record  *logpb.Roamer
+	verdict homes.Verdict // of the policy alone
+	bots    []string      // that move with the user
 }
 
 // Roamers are some of a region's users, sorted by name.
@@ -104,7 +109,32 @@ func (b *Backend) roamers(ctx context.Context, req roamersRequest) (page roamers
 
 // judgeAll returns the users who have connected through only one other region.
 func (b *Backend) judgeAll(ctx context.Context, records []*logpb.Roamer) ([]Roamer, error) {
-	settings, roamers := b.followSettings.Load(), []Roamer{}
+	j, roamers := b.newJudge(), []Roamer{}
+	for _, x := range records {
+		if probe.IsUser(x.GetUser()) {
+			continue
+		}
+		r, err := j.judge(ctx, x)
+		if err != nil {
+			return nil, fmt.Errorf("user %s: %w", r.User, err)
+		}
+		if r.To != "" {
+			roamers = append(roamers, r)
+		}
+	}
+	return roamers, nil
+}
+
+// judge decides whether users move. It asks each other region at most once, so it serves only one request.
+type judge struct {
+	*Backend
+
+	policy   homes.FollowPolicy
+	refusals map[string]string // results of whyNotTo
+}
+
+func (b *Backend) newJudge() *judge {
+	settings := b.followSettings.Load()
 	policy := homes.FollowPolicy{
 		Home:       b.RegionName,
 		Period:     settings.Period,
@@ -114,25 +144,29 @@ func (b *Backend) judgeAll(ctx context.Context, records []*logpb.Roamer) ([]Roam
 	for _, name := range b.Region.Peers.Names() {
 		policy.RoundTrips[name] = b.Region.Peers.Info(name).RoundTrip
 	}
-	for _, x := range records {
-		v := policy.Decide(x, b.Now())
-		if v.To == "" || probe.IsUser(x.GetUser()) {
-			continue
-		}
-		r := Roamer{User: x.GetUser(), To: v.To, Days: v.Days, Stays: v.Stays, isOverdue: v.IsOverdue}
-		if v.Moves() {
-			if err := b.addMovers(ctx, &r); err != nil {
-				return nil, fmt.Errorf("user %s: %w", r.User, err)
-			}
-		}
-		roamers = append(roamers, r)
-	}
-	return roamers, nil
+	return &judge{Backend: b, policy: policy, refusals: make(map[string]string)}
 }
 
-// addMovers sets who moves with a user, or why one of them can't. The user comes last: until they have moved, the next
-// attempt finds their bots again.
-func (b *Backend) addMovers(ctx context.Context, r *Roamer) error {
+// judge returns the verdict on a user, which has no To unless they have connected through only one other region.
+func (j *judge) judge(ctx context.Context, x *logpb.Roamer) (Roamer, error) {
+	v := j.policy.Decide(x, j.Now())
+	r := Roamer{User: x.GetUser(), To: v.To, Days: v.Days, Stays: v.Stays, record: x, verdict: v}
+	if !v.Moves() {
+		return r, nil
+	}
+	if _, isKnown := j.refusals[v.To]; !isKnown {
+		j.refusals[v.To] = j.whyNotTo(ctx, v.To)
+	}
+	r.Stays = j.refusals[v.To]
+	if r.Stays != "" {
+		return r, nil
+	}
+	err := j.addBots(ctx, &r)
+	return r, err
+}
+
+// addBots sets who moves with a user, or why one of them or the user can't.
+func (b *Backend) addBots(ctx context.Context, r *Roamer) error {
 	candidates, err := b.candidatesOfUser(ctx, r.User, r.To)
 	if errors.Is(err, homes.ErrOutsideZone) {
 		r.Stays = "in a room that is pinned elsewhere"
@@ -141,8 +175,8 @@ func (b *Backend) addMovers(ctx context.Context, r *Roamer) error {
 	if err != nil {
 		return err
 	}
-	bots := candidates.People[1:]
-	for _, bot := range bots {
+	r.bots = candidates.People[1:]
+	for _, bot := range r.bots {
 		x, err := b.Region.Moves.Roamer(ctx, bot)
 		if err != nil {
 			return err
@@ -151,7 +185,6 @@ func (b *Backend) addMovers(ctx context.Context, r *Roamer) error {
 			r.Stays = "bot " + bot + " is exempt"
 		}
 	}
-	r.movers = append(bots, r.User)
 	return nil
 }
 
@@ -210,11 +243,15 @@ func (b *Backend) judgeAgain(ctx context.Context, req moveUserRequest) (*Roamer,
 	return &found[0], nil
 }
 
+// moveRoamer moves a user after their bots: until the user has moved, the next attempt finds the bots again.
 func (b *Backend) moveRoamer(ctx context.Context, r *Roamer) error {
-	for _, user := range r.movers {
-		if err := b.Region.Moves.MoveUser(ctx, user, r.To, func(homes.Stage) {}); err != nil {
-			return fmt.Errorf("the move of %s is incomplete: %w", user, err)
+	for _, bot := range r.bots {
+		if err := b.Region.Moves.MoveUser(ctx, bot, r.To, func(homes.Stage) {}); err != nil {
+			return fmt.Errorf("the move of %s is incomplete: %w", bot, err)
 		}
+	}
+	if err := b.Region.Moves.Follow(ctx, r.record, r.verdict); err != nil {
+		return fmt.Errorf("the move of %s is incomplete: %w", r.User, err)
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func (b *Backend) dueAmong(ctx context.Context, records []*logpb.Roamer) ([]Roam
 		users[i] = r.User
 	}
 	isOnline, err := b.Presence.Online(ctx, users)
-	return slices.DeleteFunc(roamers, func(r Roamer) bool { return isOnline[r.User] && !r.isOverdue }), err
+	return slices.DeleteFunc(roamers, func(r Roamer) bool { return isOnline[r.User] && !r.verdict.IsOverdue }), err
 }
 
 // followAll moves users, a few at a time. It stops once the setting is off or a region is unhealthy. A user whose move

@@ -26,6 +26,7 @@ var routes = []route{
 	moveCandidatesRoute,
 	moveRoute,
 	roamersRoute,
+	visitsRoute,
 	followRoute,
 	exemptRoute,
 	removeRegionRoute,

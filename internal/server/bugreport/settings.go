@@ -45,6 +45,7 @@ var settings = map[string]rule{
 	"detours.via":                       keep,
 	"probes.ca_file":                    hide,
 	"standby":                           keep,
+	"homes.closed_regions":              keep,
 	"zones":                             keep,
 	"zones.key":                         keep,
 	"store.url":                         keepScheme,

@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/admin"
@@ -12,13 +14,38 @@ func followPart(n *Node) part {
 	return part{
 		run: func(ctx context.Context) { n.admin.FollowUsers(ctx, n.jobs) },
 		reload: func(r *reload) {
-			r.inUse.Homes.FollowUsers = r.next.Homes.FollowUsers
-			n.admin.SetFollowSettings(followSettingsOf(r.inUse)) // zonesPart has reloaded the zones
-			r.claim("homes.follow_users")
+			inUse, next := &r.inUse.Homes, r.next.Homes
+			inUse.FollowUsers, inUse.ClosedRegions = next.FollowUsers, next.ClosedRegions
+			n.admin.SetFollowSettings(followSettingsOf(r.inUse)) // earlier parts have reloaded the other settings
+			r.claim("homes.follow_users", "homes.closed_regions")
 		},
 	}
 }
 
 func followSettingsOf(c *config.Config) admin.FollowSettings {
-	return admin.FollowSettings{IsOn: c.Homes.FollowUsers, Period: c.Homes.Period, Zones: c.Zones}
+	return admin.FollowSettings{
+		IsOn:          c.Homes.FollowUsers,
+		Period:        c.Homes.Period,
+		Zones:         c.Zones,
+		ClosedRegions: c.Homes.ClosedRegions,
+		Services:      servicesOf(c),
+	}
+}
+
+// servicesOf returns the optional services that a region gives its users, sorted. Regions of different releases compare
+// these names, so they must not change.
+func servicesOf(c *config.Config) []string {
+	has := map[string]bool{
+		"file storage":         c.FilesTo() != "",
+		"standby":              c.Standby != "",
+		"database":             c.Store.URL != "",
+		"scheduled backups":    c.Backup.To != "",
+		"encryption at rest":   c.Encryption.KeyFile != "",
+		"search":               c.Search,
+		"push notifications":   c.Notifications.PushKeyFile != "",
+		"email digests":        c.Notifications.SMTP.URL != "",
+		"notification webhook": c.Notifications.Webhook.URL != "",
+		"call relay":           c.TURN.Listen != "" || c.TURN.TLSListen != "" || len(c.TURN.URLs) > 0,
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(has)), func(name string) bool { return !has[name] })
 }

@@ -121,6 +121,8 @@ links: { %s }
 	require.NoError(t, os.WriteFile(key, []byte(strings.Repeat("l", 32)), 0o600))
 	require.Contains(t, n.change(same, "configuration reloaded"), "changed=[auth.keys]")
 	require.Contains(t, n.change(same+"detours: { via: [eu-west] }", "configuration reloaded"), "changed=[detours.via]")
+	closed := same + "detours: { via: [eu-west] }\nhomes: { closed_regions: [eu-west] }"
+	require.Contains(t, n.change(closed, "configuration reloaded"), "changed=[homes.closed_regions]")
 }
 
 // After a reload, a node uses the new certificate for new connections. Existing ones continue.

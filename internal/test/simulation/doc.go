@@ -27,7 +27,8 @@
 //   - moves-are-invisible: A move or a failover in an otherwise healthy world changes nothing that a user sees,
 //     including unread counts, threads, activity and search.
 //   - homes-follow-users: A user who has connected through only one other region for a period is noticed. Nobody would
-//     move after a short trip, with a device at home, during an outage, while exempt, out of a zone, or straight back.
+//     move after a short trip, with a device at home, during an outage, while exempt, or to a region without their
+//     standby. A user can return early, but only once, and only a return leaves a zone.
 //   - work-finishes: Nodes start, links catch up, requests succeed, deleted rooms are restored or destroyed, and parley
 //     status lists no problem.
 //

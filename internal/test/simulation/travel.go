@@ -14,6 +14,8 @@ import (
 const (
 	// travelDay is the length of a day in a scenario with a journey.
 	travelDay = 4 * time.Second
+	// daysToSettle is after how many days of a connection its user would move.
+	daysToSettle = 10
 	// maxPause is how long after a repair the probes that had failed may still pause moves.
 	maxPause = 4 * time.Minute
 )
@@ -54,6 +56,8 @@ type journey struct {
 	clients   []*worldtest.User // those that are connected
 	// isCalm means that no fault can keep the user from being noticed.
 	isCalm bool
+	// isReturning means that via is the home that the user has just been moved from.
+	isReturning bool
 }
 
 // travel lets a new user, whose home is the first argument, connect through the step's region for over a period. An
@@ -63,7 +67,7 @@ func travel(c *call) error {
 	if j.home == j.via || !c.isWhole(c.world.Region(j.home)) || !c.isWhole(c.world.Region(j.via)) {
 		return errNotSent
 	}
-	ctx, cancel := context.WithTimeout(c.t.Context(), worldtest.Patience+maxPause+40*travelDay)
+	ctx, cancel := context.WithTimeout(c.t.Context(), worldtest.Patience+maxPause+50*travelDay)
 	defer cancel()
 	defer j.leave()
 	c.ctx, c.users = ctx, append(c.users, User{Name: c.actor(), Home: j.home})
@@ -77,7 +81,7 @@ func travel(c *call) error {
 		}
 	}
 	c.wait(2 * travelDay) // nodes take a moment to notice an outage, and remember one for a day
-	days, regions := 9, []string{j.via}
+	days, regions := daysToSettle, []string{j.via}
 	switch kind {
 	case "briefly":
 		days = 3
@@ -96,15 +100,28 @@ func travel(c *call) error {
 			return err
 		}
 	}
-	hasMoved, err := j.follow(days == 9 && len(regions) == 1)
+	hasMoved, err := j.follow(days == daysToSettle && len(regions) == 1)
 	if err != nil || !hasMoved || kind != "there-and-back" {
 		return err
 	}
-	j.home, j.via = j.via, j.home
-	if err := j.stay(9, j.via); err != nil {
+	return j.goBack()
+}
+
+// goBack lets a user who has just moved settle in their previous home. That takes them back at once, even out of a
+// zone, but only once: they then settle abroad again, and stay.
+func (j *journey) goBack() error {
+	j.home, j.via, j.isReturning = j.via, j.home, true
+	if err := j.stay(daysToSettle, j.via); err != nil {
 		return err
 	}
-	return j.checkStays("moves back")
+	if hasMoved, err := j.follow(true); err != nil || !hasMoved {
+		return err
+	}
+	j.home, j.via = j.via, j.home
+	if err := j.stay(daysToSettle, j.via); err != nil {
+		return err
+	}
+	return j.checkStays("moves a third time")
 }
 
 // leave closes the user's clients.
@@ -177,6 +194,7 @@ func (j *journey) follow(hasSettled bool) (hasMoved bool, _ error) {
 	j.noteIf(j.isCalm, stakeTraveled)
 	isDown := func(region *worldtest.Region) bool { return !region.IsRunning() }
 	leavesZone := slices.Contains(j.scenario.Zone, j.home) && !slices.Contains(j.scenario.Zone, j.via)
+	losesStandby := j.scenario.Standbys[j.home] != "" && j.scenario.Standbys[j.via] == ""
 	switch {
 	case r == nil && hasSettled && j.isCalm:
 		j.breaks("isn't noticed")
@@ -185,8 +203,12 @@ func (j *journey) follow(hasSettled bool) (hasMoved bool, _ error) {
 		j.breaks("is taken to have settled")
 	case slices.ContainsFunc(j.world.Regions, isDown):
 		j.breaks("is noticed during an outage")
-	case r.Stays == "" && leavesZone:
+	case r.Stays == "" && leavesZone && !j.isReturning:
 		j.breaks("leaves a zone")
+	case r.Stays == "" && losesStandby:
+		j.breaks("loses their standby")
+	case r.Stays != "" && j.isReturning && j.isCalm && !losesStandby:
+		j.breaks("can't return")
 	case r.Stays == "" && j.isCalm && j.scenario.Delay <= 5*time.Millisecond:
 		j.breaks("moves for no gain")
 	case r.Stays == "" && j.isCalm:

@@ -138,6 +138,9 @@ func (n *Node) create(ctx context.Context) error {
 		MaxEntryVersion:           r.EntryVersion,
 		Load:                      func() float64 { return 1 }, // the machine's would differ between runs of one seed
 	}
+	if cfg.FilesTo() == "" {
+		dev.FileStorage = nil
+	}
 	if observe := w.cfg.ObserveCommand; observe != nil {
 		dev.ObserveCommand = func(command *logpb.Command) { observe(r.Name, command) }
 	}

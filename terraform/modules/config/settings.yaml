@@ -74,6 +74,8 @@ standby_after: duration
 homes: section
 homes.follow_users: boolean
 homes.period: duration
+homes.closed_regions: list
+homes.closed_regions.*: text
 zones: map
 zones.*: list
 zones.*.*: text
