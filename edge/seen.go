@@ -20,42 +20,51 @@ const (
 	stillSeenInterval = 15 * time.Minute
 	// minStoresPerDay shortens both intervals if a day is short, so that a connection counts on each of its days.
 	minStoresPerDay = 4
+	// maxStopover is how soon a client must leave for a nearer region, unless a day is shorter, for its connection not
+	// to be a visit. Clients look for one after 10 s, and after up to five minutes if they have switched before.
+	maxStopover = 6 * time.Minute
 )
 
 // sighting is a person with a session.
 type sighting struct {
-	user  string
-	visit *visit // nil for a client of this region
+	user        string
+	visit       *visit
+	hasEnded    bool
+	isLeaving   bool // see request.Whereabouts
+	isAncillary bool // likewise
 }
 
-// visit is a connection through another region. Once its session has started, only storeSeen uses it.
+// visit is a connection through a region. Once its session has started, only storeSeen uses it.
 type visit struct {
-	region   string
+	region   string // "" for this one
 	openedAt time.Time
 	// isDiverted means that the client would rather be elsewhere, or may have been sent there by an outage. It may stay
-	// for days after that has ended, so the connection never counts. Once a removed region is out of links, its former
-	// clients count where they now connect.
+	// for days after that has ended, so the log counts the connection only if its user was there before. Once a removed
+	// region is out of links, its former clients count where they now connect.
 	isDiverted bool
 }
 
-// newVisit returns the visit of a client, or nil if it is connected to this region.
+// newVisit returns the visit of a client.
 func (s *Server) newVisit(entry entryPoint) *visit {
 	if entry.region == s.region.Name() {
-		return nil
+		return &visit{openedAt: time.Now()}
 	}
 	return &visit{region: entry.region, openedAt: time.Now(), isDiverted: entry.nearest != ""}
 }
 
 // via returns the value of accounts.Sighting.Via. day and counts are as in RecordSeen.
-func (v *visit) via(day time.Duration, counts func() bool) string {
-	if v == nil {
-		return ""
-	}
+func (x sighting) via(day time.Duration, counts func() bool) string {
+	v := x.visit
+	age, isRelayed := time.Since(v.openedAt), v.region != ""
 	// It takes minutes to notice some outages. The first two stores of a lasting connection cover that time.
-	if time.Since(v.openedAt) < 2*refreshInterval(day) && !counts() {
+	if isRelayed && age < 2*refreshInterval(day) && !counts() {
 		v.isDiverted = true
 	}
-	if v.isDiverted || !counts() {
+	mayBeStopover := age < min(maxStopover, day) && (!x.hasEnded || x.isLeaving)
+	switch {
+	case mayBeStopover, x.isAncillary:
+		return state.NoVisit
+	case isRelayed && (v.isDiverted || !counts()):
 		return state.Diverted + v.region
 	}
 	return v.region
@@ -72,9 +81,16 @@ func (s *Server) noteSeenLocked(sess *session) {
 		return
 	}
 	if s.seen == nil {
-		s.seen = make(map[sighting]struct{})
+		s.seen = make(map[*visit]sighting)
 	}
-	s.seen[sighting{sess.User, sess.visit}] = struct{}{}
+	_, isOpen := s.sessions[sess]
+	s.seen[sess.visit] = sighting{
+		user:        sess.User,
+		visit:       sess.visit,
+		hasEnded:    !isOpen,
+		isLeaving:   sess.Whereabouts.IsLeaving(),
+		isAncillary: sess.Whereabouts.IsAncillary(),
+	}
 }
 
 // RecordSeen stores when people were last connected, until ctx is done. It also stores through which regions, by days
@@ -102,8 +118,12 @@ func (s *Server) storeSeen(ctx context.Context, withConnected bool, day time.Dur
 	s.seen = nil
 	s.mu.Unlock()
 	seen := make(map[accounts.Sighting]struct{}, len(noted))
-	for x := range noted {
-		seen[accounts.Sighting{User: x.user, Via: x.visit.via(day, counts)}] = struct{}{}
+	isCalm := false
+	for _, x := range noted {
+		seen[accounts.Sighting{User: x.user, Via: x.via(day, counts)}] = struct{}{}
+		if x.visit.isDiverted {
+			isCalm = counts()
+		}
 	}
 	timeout := seenInterval
 	if ctx.Err() != nil {
@@ -111,7 +131,7 @@ func (s *Server) storeSeen(ctx context.Context, withConnected bool, day time.Dur
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if err := s.region.Accounts.RecordSeen(ctx, slices.Collect(maps.Keys(seen)), day); err != nil {
+	if err := s.region.Accounts.RecordSeen(ctx, slices.Collect(maps.Keys(seen)), day, isCalm); err != nil {
 		s.log.Debug("cannot store when users were last seen", "err", err)
 	}
 }

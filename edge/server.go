@@ -55,7 +55,7 @@ type Server struct {
 	mu       sync.Mutex
 	conns    connectionSet
 	sessions map[*session]struct{}
-	seen     map[sighting]struct{} // the sessions of people that have begun or ended since storeSeen
+	seen     map[*visit]sighting // the sessions of people that have begun or ended since storeSeen
 	draining bool
 }
 

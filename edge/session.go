@@ -26,7 +26,7 @@ type session struct {
 	limit      *limits.User
 	cancel     context.CancelFunc // ends Context
 	ready      chan struct{}      // closed with the welcome
-	visit      *visit             // nil unless another region relays the client
+	visit      *visit
 }
 
 // tooManyRetry is the retry delay for a user with too many connections.
@@ -67,6 +67,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 		ready:  make(chan struct{}),
 		visit:  s.newVisit(entry),
 	}
+	sess.Whereabouts.Begin(entry.region, h.hello.RequestsOnly)
 	sess.Context = withProgressFrames(ctx, h.hello, func(f wire.ServerFrame) { sess.Queue.Send(f) })
 	sess.Queue = s.queues.NewQueue(&sess.Recipient, c, cancel, h.hello.MergeMarks)
 	sess.dispatcher = request.NewDispatcher(&sess.Session, limit)

@@ -16,12 +16,12 @@ import (
 // Sighting says that a person is connected now, or was a moment ago.
 type Sighting struct {
 	User string
-	Via  string // the region that relays them, perhaps after state.Diverted, or "" for this one
+	Via  string // the region that relays them, perhaps after state.Diverted, "" for this one, or state.NoVisit
 }
 
 // RecordSeen stores when people were last connected to this region, and the visits of those who roam, by days of a
-// length. It does nothing until the region's upgrade is finalized.
-func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Duration) error {
+// length. isCalm is as in logpb.Seen. It does nothing until the region's upgrade is finalized.
+func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Duration, isCalm bool) error {
 	byShard := make([][]Sighting, len(a.shards))
 	for _, s := range seen {
 		number := event.UserShard(s.User, len(a.shards))
@@ -30,7 +30,7 @@ func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Dur
 	return fanout.Do(ctx, shard.Timeout, byShard, func(ctx context.Context, seen []Sighting) error {
 		slices.SortFunc(seen, func(a, b Sighting) int { return strings.Compare(b.Via, a.Via) }) // relayed users first
 		for some := range slices.Chunk(seen, state.MaxSeen) {
-			x := &logpb.Seen{DayLength: day.Milliseconds()}
+			x := &logpb.Seen{DayLength: day.Milliseconds(), IsCalm: isCalm}
 			for _, s := range some {
 				if x.Users = append(x.Users, s.User); s.Via != "" {
 					x.Via = append(x.Via, s.Via)

@@ -2,7 +2,7 @@
 //
 // Clients measure their round trips to all regions and report them in a ping. A Tracker counts these reports by
 // network, and recommends a region to the next clients of a network once most of its clients have found that region
-// clearly nearer.
+// clearly nearer. Whereabouts tells a user's home from the same reports that a client is only passing through.
 //
 // # Guarantees
 //

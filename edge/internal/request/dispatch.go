@@ -41,6 +41,7 @@ func (d *Dispatcher) Handle(msg []byte) error {
 		return d.rejectMalformed(err)
 	}
 	s.Received.WithLabelValues(f.Type()).Inc()
+	s.Whereabouts.Observe(f)
 	s.Queue.WaitForSpace()
 	r := records[f.Type()]
 	q := r.request(s, f)

@@ -74,6 +74,8 @@ type Session struct {
 	Distances *nearest.Reporter
 	// IsRoaming means that the client is connected to another region, which relays its frames.
 	IsRoaming bool
+	// Whereabouts has what the client's frames say about where its user lives.
+	Whereabouts nearest.Whereabouts
 
 	order   ordering
 	listing listCursor

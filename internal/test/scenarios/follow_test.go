@@ -68,7 +68,7 @@ func TestHomesFollowUsersWhoHaveSettledElsewhere(t *testing.T) {
 		w.Connect("online:ci", client.Config{URLs: w.bb.nodes.URLs(), Token: client.StaticToken(bot)})
 		w.bb.postJSON(w.Token("script", "aa"), "/v1/bots", map[string]any{"name": "ci"})
 		require.NoError(t, w.bb.nodes.Admin().Exempt(w.ctx, "exempt", true))
-		passDays(6)
+		passDays(7)
 		require.NotEmpty(t, w.aa.roamer("script").GetRoaming().GetVisits(), "HTTP requests count")
 		require.Empty(t, w.aa.roamer("online:ci").GetRoaming().GetVisits(), "bots don't")
 		require.NoError(t, w.aa.nodes.Admin().Exempt(w.ctx, "script:ci", true))
