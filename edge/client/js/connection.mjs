@@ -473,6 +473,7 @@ export class Connection {
   async #goHome() {
     const { socket } = this;
     const nearer = await this.#ask('/readyz') && await this.#isOwnBetter();
+    if (this.rtt && this.socket === socket) await this.#report();
     if (this.socket !== socket) return; // the connection has changed meanwhile
     this.due.clear();
     if (!nearer) {
@@ -484,12 +485,22 @@ export class Connection {
     this.open();
   }
 
+  // report sends the round trips now, so that the connection doesn't count as a visit. It waits only briefly for the answer.
+  #report() {
+    return new Promise((resolve) => {
+      this.#timer('report', PROBE_AFTER, resolve);
+      this.#ping().then(resolve);
+    });
+  }
+
   // isOwnBetter returns whether the page's own host is clearly nearer than the connected region. For the user's home region it
-  // is enough to be no farther away, because the others only relay to it.
+  // is enough to be no farther away, because the others only relay to it. If it is clearly nearer, the next ping says so.
   async #isOwnBetter() {
     const { region, home } = this.welcome;
     const isRelayedToOwn = region !== home && this.places.own.name === home;
     const [own, connected] = [await this.#distance(this.places.own), await this.#distance(this.places.at)];
+    const { name } = this.places.own;
+    if (name && connected !== Infinity && isNearer(own, connected)) this.rtt = { [name]: own, [region]: connected };
     return isNearer(own, connected) || (isRelayedToOwn && own !== Infinity && own <= connected + SAME_DISTANCE);
   }
 

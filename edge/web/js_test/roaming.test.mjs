@@ -11,10 +11,11 @@ const REGIONS = { [OWN]: 'us-east', [OTHER]: 'eu-west' };
 /**
  * Starts a client in two regions.
  * @param {Record<string, number>} rtt ms by host; the test may change them, and Infinity is an outage
- * @param {{home?: string, lifetime?: number}} [options] the user's region, and the ms after which a token expires
+ * @param {{home?: string, lifetime?: number, reports?: object[]}} [options] the user's region, the ms after which a token
+ *   expires, and a list that gets the round trips in pings
  * @returns {Promise<(ms: number) => Promise<string>>} lets time pass, and returns the host of the latest connection
  */
-async function start(rtt, { home = 'us-east', lifetime = Infinity } = {}) {
+async function start(rtt, { home = 'us-east', lifetime = Infinity, reports = [] } = {}) {
   const [time, net] = [new FakeTime(), sockets()];
   /** @param {string} url */
   async function fetch(url) {
@@ -37,7 +38,12 @@ async function start(rtt, { home = 'us-east', lifetime = Infinity } = {}) {
         socket.open();
         await socket.answer('hello', welcome({ region: host() === OWN ? 'us-east' : 'eu-west', home }));
       } else if (time.t - connection.since >= lifetime) await socket.drop(4001, 'the token has expired');
-      else for (const { id } of socket.take('ping')) await socket.frame({ t: 'pong', re: id, now: time.t });
+      else {
+        for (const ping of socket.take('ping')) {
+          if (ping.rtt) reports.push({ at: host(), ...ping.rtt });
+          await socket.frame({ t: 'pong', re: ping.id, now: time.t });
+        }
+      }
     }
     return host();
   };
@@ -66,4 +72,17 @@ test('token renewals postpone neither the move to a nearer region nor the return
   rtt[OWN] = 3;
   assert.equal(await pass(280_000), OTHER);
   assert.equal(await pass(40_000), OWN);
+});
+
+test('the client reports its round trips before it returns to a nearer region', async () => {
+  const rtt = { [OWN]: 3, [OTHER]: 90 };
+  /** @type {object[]} */
+  const reports = [];
+  const pass = await start(rtt, { reports });
+  await pass(1000);
+  rtt[OWN] = Infinity;
+  assert.equal(await pass(15_000), OTHER);
+  rtt[OWN] = 3;
+  assert.equal(await pass(30_000), OWN);
+  assert.deepEqual(reports[0], { at: OTHER, 'us-east': 3, 'eu-west': 90 });
 });
