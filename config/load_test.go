@@ -78,7 +78,7 @@ turn: { min_port: 50000, max_port: 50100, allocations_per_user: 8, bytes_per_sec
   listen: "10.0.0.1:3478", nat: [10.0.0.1=203.0.113.7], urls: ["turn:203.0.113.7"], allow: [10.8.0.0/16] }
 standby: eu-west
 standby_after: 20s
-homes: { follow_users: true, period: 336h, closed_regions: [eu-west] }
+homes: { follow_users: true, period: 336h, closed_regions: [us-east] }
 detours: { enabled: false, via: [us-east] }
 probes: { every: 30s, ca_file: clients.pem }
 zones: { eu: [eu-west, eu-central] }
@@ -115,7 +115,7 @@ func TestEveryKey(t *testing.T) {
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SASL: "plain", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},
 		Probes: Probes{Every: 30 * time.Second, CAFile: at("clients.pem")},
-		Homes:  Homes{FollowUsers: true, Period: 14 * 24 * time.Hour, ClosedRegions: []string{"eu-west"}},
+		Homes:  Homes{FollowUsers: true, Period: 14 * 24 * time.Hour, ClosedRegions: []string{"us-east"}},
 		TURN: TURN{
 			MinPort: 50000, MaxPort: 50100, AllocationsPerUser: 8, BytesPerSecond: 100000, Listen: "10.0.0.1:3478",
 			NAT: []string{"10.0.0.1=203.0.113.7"}, URLs: []string{"turn:203.0.113.7"}, Allow: []string{"10.8.0.0/16"},
