@@ -5,8 +5,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
 // The node still answers other regions, so that neither a heartbeat nor a detour makes them leave it.
@@ -30,5 +34,27 @@ func TestLinkLeavesANodeThatIsCutOffFromItsLeaders(t *testing.T) {
 		w.within(greetInterval+time.Second, "the other node answers", func() bool { return answers(eu + ":2") })
 		w.settle()
 		require.True(t, answers(eu+":2"), "the link stays there")
+	})
+}
+
+func TestLinkLeavesARolledBackNodeThatOutlivesTheRecovery(t *testing.T) {
+	t.Parallel()
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := newDetourWorld(t, us, eu)
+		w.addresses[eu] = []string{eu + ":1", eu + ":2"}
+		w.start(eu, 0, func(_ transport.Identity, method string, _ any) error {
+			if method == linkpb.Region_Greet_FullMethodName {
+				return status.Error(codes.DataLoss, "rolled back")
+			}
+			return nil
+		})
+		links := w.start(us, 0)
+		w.settle()
+		require.True(t, links.IsUnreachable(eu))
+
+		w.start(eu, 1)
+		w.within(greetInterval, "the region is up again", func() bool { return !links.IsUnreachable(eu) })
+		w.settle()
+		require.False(t, links.IsUnreachable(eu), "the link stays with the recovered node")
 	})
 }

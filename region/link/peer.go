@@ -129,6 +129,9 @@ func (p *peer) watchURL() {
 		case errors.Is(err, errWrongRegion):
 			p.log.Error("a link's addresses belong to a different region", "err", err)
 		default:
+			if p.checkRollback() != nil {
+				route.addresses.rotate() // another node may have been recovered while this one was left running
+			}
 			wait = delays.NextBackOff()
 			p.suspectWithStandby()
 		}
