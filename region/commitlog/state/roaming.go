@@ -83,8 +83,8 @@ func (t *txn) addVisits(x *logpb.Seen, isDeactivated map[string]bool) error {
 	return nil
 }
 
-// wasLastThrough reports whether a region is the only one through which a user was connected on the latest day that
-// counts. If so, it wasn't an outage that sent them there.
+// wasLastThrough reports whether a user was connected through a region on the latest day that counts. If so, it wasn't
+// an outage that sent them there.
 func wasLastThrough(r *logpb.Roaming, region string) bool {
 	var here, elsewhere int64 // the latest days
 	for _, v := range r.GetVisits() {
@@ -96,7 +96,7 @@ func wasLastThrough(r *logpb.Roaming, region string) bool {
 			elsewhere = max(elsewhere, v.GetDay())
 		}
 	}
-	return here > elsewhere
+	return here > 0 && here >= elsewhere
 }
 
 // unexpired returns what is still needed of r. The visits end with the last one to another region than home, and also

@@ -121,7 +121,7 @@ func TestDivertedConnectionCountsAgainOnlyWhereItsUserWasBefore(t *testing.T) {
 		"there before":       {[]string{"bb", Diverted + "cc"}, true, versionResumedVisits, true},
 		"during the outage":  {[]string{"bb"}, false, versionResumedVisits, false},
 		"at home before":     {[]string{"aa"}, true, versionResumedVisits, false},
-		"in both before":     {[]string{"bb", "aa"}, true, versionResumedVisits, false},
+		"in both before":     {[]string{"bb", "aa"}, true, versionResumedVisits, true},
 		"diverted before":    {[]string{Diverted + "bb"}, true, versionResumedVisits, false},
 		"an earlier version": {[]string{"bb"}, true, versionResumedVisits - 1, false},
 	} {
@@ -138,6 +138,18 @@ func TestDivertedConnectionCountsAgainOnlyWhereItsUserWasBefore(t *testing.T) {
 		visits := ann.GetRoaming().GetVisits()
 		require.Equal(t, c.counts, !visits[len(visits)-1].GetIsDiverted(), name)
 	}
+}
+
+func TestConnectionStaysDivertedIfItsUserWasElsewhereOnALaterDay(t *testing.T) {
+	s := newRoamingRegion(t)
+	s.see(100, "ann", "bb")
+	s.see(101, "ann", "aa")
+	x := &logpb.Seen{Users: []string{"ann"}, Via: []string{Diverted + "bb"}, DayLength: testDay, IsCalm: true}
+	s.do(&logpb.Command{Seen: x})
+	ann, err := s.roamer("ann")
+	require.NoError(t, err)
+	require.Len(t, ann.GetRoaming().GetVisits(), 3)
+	require.True(t, ann.GetRoaming().GetVisits()[2].GetIsDiverted())
 }
 
 func TestNoVersionRecordsAConnectionThatIsNoVisit(t *testing.T) {
