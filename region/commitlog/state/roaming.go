@@ -158,6 +158,10 @@ func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
 	}
 	r := &logpb.Roaming{Arrived: t.now}
 	if former := u.GetTrail().GetFormerHomes(); len(former) > 0 && t.version >= VersionTrails {
+		// The user may have been erased during the move, and nothing would erase the trail again.
+		if isDeactivated, err := t.isDeactivated(u.GetUser()); err != nil || isDeactivated {
+			return err
+		}
 		r.Trail = &logpb.Trail{
 			FormerHomes:   former[max(0, len(former)-maxFormerHomes):],
 			IsEarlyReturn: u.GetTrail().GetIsEarlyReturn(),

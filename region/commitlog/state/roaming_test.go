@@ -160,14 +160,18 @@ func TestNoVersionRecordsAConnectionThatIsNoVisit(t *testing.T) {
 	require.Equal(t, map[string]string{"ann": "bb100 "}, s.visits())
 }
 
-// followToBB moves ann as an automatic move does, and returns her new home, which writes entries of a version.
-func followToBB(t *testing.T, version uint32) *testRegion {
+// followToBB moves ann as an automatic move does, and returns her new home. That writes entries of a version, and
+// applies some commands during the move.
+func followToBB(t *testing.T, version uint32, meanwhile ...*logpb.Command) *testRegion {
 	t.Helper()
 	aa := newRoamingRegion(t)
 	bb := aa.w.at("bb")
 	bb.version = version
 	trail := &logpb.Trail{FormerHomes: []string{"aa"}}
 	aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "aa", NextHome: "bb", Moves: 1}})
+	for _, c := range meanwhile {
+		bb.do(c)
+	}
 	aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "bb", Moves: 2, Trail: trail}})
 	aa.w.replicateAll(true)
 	return bb
@@ -196,5 +200,16 @@ func TestEarlierEntriesRecordNoTrail(t *testing.T) {
 	x, err := followToBB(t, VersionTrails-1).roamer("ann")
 	require.NoError(t, err)
 	require.Positive(t, x.GetRoaming().GetArrived())
+	require.Nil(t, x.GetRoaming().GetTrail())
+}
+
+func TestMoveThatEndsAfterAnErasureLeavesNoTrail(t *testing.T) {
+	bb := followToBB(t, VersionTrails,
+		&logpb.Command{PutAccount: &logpb.Account{User: "ann", Deactivated: 1}},
+		&logpb.Command{Seen: &logpb.Seen{Users: []string{"ann"}, Forget: true}},
+	)
+	x, err := bb.roamer("ann")
+	require.NoError(t, err)
+	require.Equal(t, "bb", x.GetHome())
 	require.Nil(t, x.GetRoaming().GetTrail())
 }
