@@ -29,6 +29,7 @@ const (
 type sighting struct {
 	user        string
 	visit       *visit
+	age         time.Duration // of the connection
 	hasEnded    bool
 	isLeaving   bool // see request.Whereabouts
 	isAncillary bool // likewise
@@ -55,12 +56,12 @@ func (s *Server) newVisit(entry entryPoint) *visit {
 // via returns the value of accounts.Sighting.Via. day and counts are as in RecordSeen.
 func (x sighting) via(day time.Duration, counts func() bool) string {
 	v := x.visit
-	age, isRelayed := time.Since(v.openedAt), v.region != ""
+	isRelayed := v.region != ""
 	// It takes minutes to notice some outages. The first two stores of a lasting connection cover that time.
-	if isRelayed && age < 2*refreshInterval(day) && !counts() {
+	if isRelayed && x.age < 2*refreshInterval(day) && !counts() {
 		v.isDiverted = true
 	}
-	mayBeStopover := age < min(maxStopover, day) && (!x.hasEnded || x.isLeaving)
+	mayBeStopover := x.age < min(maxStopover, day) && (!x.hasEnded || x.isLeaving)
 	switch {
 	case mayBeStopover, x.isAncillary:
 		return state.NoVisit
@@ -87,6 +88,7 @@ func (s *Server) noteSeenLocked(sess *session) {
 	s.seen[sess.visit] = sighting{
 		user:        sess.User,
 		visit:       sess.visit,
+		age:         time.Since(sess.visit.openedAt),
 		hasEnded:    !isOpen,
 		isLeaving:   sess.Whereabouts.IsLeaving(),
 		isAncillary: sess.Whereabouts.IsAncillary(),

@@ -52,7 +52,7 @@ func (s *site) travel(users ...*worldtest.User) {
 
 // Everyone lives near bb, and opens the address of aa every day. Only ann's and cat's clients switch by themselves.
 func TestConnectionThatIsSoonLeftForANearerRegionIsNoVisit(t *testing.T) {
-	const day = 14 * time.Second // longer than a client takes to switch
+	const day = 12 * time.Second // longer than a client takes to switch
 	cfg := withShortDays(worldtest.Config{}, false)
 	cfg.Configure = func(c *config.Config) { c.Homes.Period = 7 * day }
 	run(t, cfg, func(t *testing.T, w *world) {
