@@ -39,9 +39,11 @@ type sighting struct {
 type visit struct {
 	region   string // "" for this one
 	openedAt time.Time
-	// isDiverted means that the client would rather be elsewhere, or may have been sent there by an outage. It may stay
-	// for days after that has ended, so the log counts the connection only if its user was there before. Once a removed
-	// region is out of links, its former clients count where they now connect.
+	// isMisrouted means that another region is nearer to the client, so the connection never counts.
+	isMisrouted bool
+	// isDiverted means that an outage may have sent the client there. It may stay for days after that has ended, so the
+	// log counts the connection only if its user was there before. Once a removed region is out of links, its former
+	// clients count where they now connect.
 	isDiverted bool
 }
 
@@ -50,7 +52,7 @@ func (s *Server) newVisit(entry entryPoint) *visit {
 	if entry.region == s.region.Name() {
 		return &visit{openedAt: time.Now()}
 	}
-	return &visit{region: entry.region, openedAt: time.Now(), isDiverted: entry.nearest != ""}
+	return &visit{region: entry.region, openedAt: time.Now(), isMisrouted: entry.nearest != ""}
 }
 
 // via returns the value of accounts.Sighting.Via. day and counts are as in RecordSeen.
@@ -65,7 +67,7 @@ func (x sighting) via(day time.Duration, counts func() bool) string {
 	switch {
 	case mayBeStopover, x.isAncillary:
 		return state.NoVisit
-	case isRelayed && (v.isDiverted || !counts()):
+	case isRelayed && (v.isMisrouted || v.isDiverted || !counts()):
 		return state.Diverted + v.region
 	}
 	return v.region
@@ -120,12 +122,10 @@ func (s *Server) storeSeen(ctx context.Context, withConnected bool, day time.Dur
 	s.seen = nil
 	s.mu.Unlock()
 	seen := make(map[accounts.Sighting]struct{}, len(noted))
-	isCalm := false
 	for _, x := range noted {
-		seen[accounts.Sighting{User: x.user, Via: x.via(day, counts)}] = struct{}{}
-		if x.visit.isDiverted {
-			isCalm = counts()
-		}
+		via := x.via(day, counts)
+		isCalm := x.visit.isDiverted && !x.visit.isMisrouted && counts()
+		seen[accounts.Sighting{User: x.user, Via: via, IsCalm: isCalm}] = struct{}{}
 	}
 	timeout := seenInterval
 	if ctx.Err() != nil {
@@ -133,7 +133,7 @@ func (s *Server) storeSeen(ctx context.Context, withConnected bool, day time.Dur
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if err := s.region.Accounts.RecordSeen(ctx, slices.Collect(maps.Keys(seen)), day, isCalm); err != nil {
+	if err := s.region.Accounts.RecordSeen(ctx, slices.Collect(maps.Keys(seen)), day); err != nil {
 		s.log.Debug("cannot store when users were last seen", "err", err)
 	}
 }

@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -17,20 +18,27 @@ import (
 type Sighting struct {
 	User string
 	Via  string // the region that relays them, perhaps after state.Diverted, "" for this one, or state.NoVisit
+	// IsCalm means that only an outage has diverted the connection, and that the outage is over.
+	IsCalm bool
 }
 
 // RecordSeen stores when people were last connected to this region, and the visits of those who roam, by days of a
-// length. isCalm is as in logpb.Seen. It does nothing until the region's upgrade is finalized.
-func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Duration, isCalm bool) error {
-	byShard := make([][]Sighting, len(a.shards))
-	for _, s := range seen {
-		number := event.UserShard(s.User, len(a.shards))
-		byShard[number] = append(byShard[number], s)
+// length. It does nothing until the region's upgrade is finalized.
+func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Duration) error {
+	type batch struct {
+		shard  int
+		isCalm bool
 	}
-	return fanout.Do(ctx, shard.Timeout, byShard, func(ctx context.Context, seen []Sighting) error {
+	byBatch := make(map[batch][]Sighting)
+	for _, s := range seen {
+		b := batch{shard: event.UserShard(s.User, len(a.shards)), isCalm: s.IsCalm}
+		byBatch[b] = append(byBatch[b], s)
+	}
+	batches := slices.Collect(maps.Values(byBatch))
+	return fanout.Do(ctx, shard.Timeout, batches, func(ctx context.Context, seen []Sighting) error {
 		slices.SortFunc(seen, func(a, b Sighting) int { return strings.Compare(b.Via, a.Via) }) // relayed users first
 		for some := range slices.Chunk(seen, state.MaxSeen) {
-			x := &logpb.Seen{DayLength: day.Milliseconds(), IsCalm: isCalm}
+			x := &logpb.Seen{DayLength: day.Milliseconds(), IsCalm: some[0].IsCalm}
 			for _, s := range some {
 				if x.Users = append(x.Users, s.User); s.Via != "" {
 					x.Via = append(x.Via, s.Via)

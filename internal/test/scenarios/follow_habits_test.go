@@ -104,6 +104,27 @@ func TestConnectionCountsAgainAfterItsHomeHasRestarted(t *testing.T) {
 	})
 }
 
+// ann has connected through bb before, as in the test above, but bb has since learned that cc is nearer to her network.
+func TestMisroutedConnectionNeverCounts(t *testing.T) {
+	run(t, withShortDays(worldtest.Config{}, false), func(t *testing.T, w *world) {
+		passDays(2)
+		ann := w.bb.roam("ann")
+		passDays(2)
+		ann.Close()
+		for _, user := range []string{"amy", "abe", "ada"} {
+			u := w.bb.roam(user)
+			_, err := u.Ping(w.ctx, wire.Ping{RTT: map[string]float64{"aa": 90, "bb": 90, "cc": 1}})
+			require.NoError(t, err)
+			u.Close()
+		}
+		welcome, err := w.bb.roam("ann").Connected(w.ctx)
+		require.NoError(t, err)
+		require.NotNil(t, welcome.Better)
+		passDays(daysToSettle)
+		require.Empty(t, w.aa.verdicts())
+	})
+}
+
 func TestHomeReturnsEarlyOnlyOnce(t *testing.T) {
 	run(t, withShortDays(twoRegions, false), func(t *testing.T, w *world) {
 		passDays(2)
