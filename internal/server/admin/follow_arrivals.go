@@ -11,6 +11,9 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
+// ServiceBackups is the name of scheduled backups in FollowSettings.Services.
+const ServiceBackups = "scheduled backups"
+
 var offerCall = regioncall.Declare(calls, "follow/offer", (*Backend).offerHere)
 
 // offer is what a region has for the users whose homes would follow them there.
@@ -19,19 +22,28 @@ type offer struct {
 	IsClosed bool     `json:"closed"`
 }
 
-func (b *Backend) offerHere(context.Context, struct{}) (offer, error) {
-	settings := b.followSettings.Load()
-	return offer{Services: settings.Services, IsClosed: slices.Contains(settings.ClosedRegions, b.RegionName)}, nil
+func (b *Backend) offerHere(ctx context.Context, _ struct{}) (offer, error) {
+	isClosed := slices.Contains(b.followSettings.Load().ClosedRegions, b.RegionName)
+	return offer{Services: b.servicesHere(ctx), IsClosed: isClosed}, nil
+}
+
+// servicesHere returns the services of this region. Backups need to be configured only on its voters.
+func (b *Backend) servicesHere(ctx context.Context) []string {
+	services := slices.Clone(b.followSettings.Load().Services)
+	if !slices.Contains(services, ServiceBackups) && b.Report.Region(ctx).Backup != nil {
+		return append(services, ServiceBackups)
+	}
+	return services
 }
 
 // whyNotTo returns why no home follows its user from this region to another one, or "". Either region can close it.
 func (b *Backend) whyNotTo(ctx context.Context, region string) string {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
-	settings := b.followSettings.Load()
+	settings, services := b.followSettings.Load(), b.servicesHere(ctx)
 	o, err := offerCall.In(ctx, b, region, struct{}{})
 	isOffered := func(service string) bool { return slices.Contains(o.Services, service) }
-	switch lacking := slices.DeleteFunc(slices.Clone(settings.Services), isOffered); {
+	switch lacking := slices.DeleteFunc(services, isOffered); {
 	case o.IsClosed, slices.Contains(settings.ClosedRegions, region):
 		return region + " is closed to arrivals"
 	case errors.Is(err, shard.ErrUnsupported):

@@ -39,7 +39,7 @@ func servicesOf(c *config.Config) []string {
 		"file storage":         c.FilesTo() != "",
 		"standby":              c.Standby != "",
 		"database":             c.Store.URL != "",
-		"scheduled backups":    c.Backup.To != "",
+		admin.ServiceBackups:   c.Backup.To != "",
 		"encryption at rest":   c.Encryption.KeyFile != "",
 		"search":               c.Search,
 		"push notifications":   c.Notifications.PushKeyFile != "",

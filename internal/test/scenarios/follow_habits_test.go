@@ -180,6 +180,26 @@ func TestNobodyMovesToARegionThatLacksWhatTheirHomeHas(t *testing.T) {
 	})
 }
 
+func TestNodeWithoutAVoteKnowsOfItsRegionsBackups(t *testing.T) {
+	cfg := withShortDays(twoRegions, false)
+	shortenDays, backups := cfg.Configure, t.TempDir()
+	cfg.Voters = 2
+	cfg.Configure = func(c *config.Config) {
+		shortenDays(c)
+		c.Log.Voters = c.Log.Voters[:1]
+		if c.Region == "aa" && c.Node == c.Log.Voters[0] {
+			c.Backup.To = backups
+		}
+	}
+	run(t, cfg, func(t *testing.T, w *world) {
+		passDays(2)
+		w.bb.travel(w.aa.user("ann"))
+		v, err := w.aa.nodes.Nodes[1].Admin().Visits(w.ctx, "ann")
+		require.NoError(t, err)
+		require.Equal(t, "bb has no scheduled backups", v.Stays)
+	})
+}
+
 func TestNobodyMovesToAClosedRegion(t *testing.T) {
 	run(t, withShortDays(twoRegions, false), func(t *testing.T, w *world) {
 		passDays(2)
