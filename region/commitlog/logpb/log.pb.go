@@ -6911,6 +6911,7 @@ type Meta struct {
 	TenureOfLastEvent  uint64                 `protobuf:"fixed64,3302,opt,name=tenure_of_last_event,json=tenureOfLastEvent,proto3" json:"tenure_of_last_event,omitempty"`  // in which the log last issued an event ID
 	TenureOfUpgrade    uint64                 `protobuf:"fixed64,3303,opt,name=tenure_of_upgrade,json=tenureOfUpgrade,proto3" json:"tenure_of_upgrade,omitempty"`          // the first one, if earlier rows have none
 	RowOfLastEvent     uint64                 `protobuf:"varint,3700,opt,name=row_of_last_event,json=rowOfLastEvent,proto3" json:"row_of_last_event,omitempty"`            // the first row written since the log last issued an event ID; from version 7 on
+	TimeOfLastEvent    int64                  `protobuf:"varint,3701,opt,name=time_of_last_event,json=timeOfLastEvent,proto3" json:"time_of_last_event,omitempty"`         // of the entry that last issued an event ID; from version 7 on
 	LastDeletion       uint64                 `protobuf:"varint,850,opt,name=last_deletion,json=lastDeletion,proto3" json:"last_deletion,omitempty"`                       // index of the last entry that deleted content, or carried deleted content; from version 4 on
 	LastRowWithContent uint64                 `protobuf:"varint,851,opt,name=last_row_with_content,json=lastRowWithContent,proto3" json:"last_row_with_content,omitempty"` // number of the last row from before version 4 (see Row.lacks_content), or before the deletion of a room
 	unknownFields      protoimpl.UnknownFields
@@ -7111,6 +7112,13 @@ func (x *Meta) GetTenureOfUpgrade() uint64 {
 func (x *Meta) GetRowOfLastEvent() uint64 {
 	if x != nil {
 		return x.RowOfLastEvent
+	}
+	return 0
+}
+
+func (x *Meta) GetTimeOfLastEvent() int64 {
+	if x != nil {
+		return x.TimeOfLastEvent
 	}
 	return 0
 }
@@ -8228,7 +8236,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xbe\b\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\xec\b\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -8254,7 +8262,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\brollback\x18\xe5\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\x120\n" +
 	"\x14tenure_of_last_event\x18\xe6\x19 \x01(\x06R\x11tenureOfLastEvent\x12+\n" +
 	"\x11tenure_of_upgrade\x18\xe7\x19 \x01(\x06R\x0ftenureOfUpgrade\x12*\n" +
-	"\x11row_of_last_event\x18\xf4\x1c \x01(\x04R\x0erowOfLastEvent\x12$\n" +
+	"\x11row_of_last_event\x18\xf4\x1c \x01(\x04R\x0erowOfLastEvent\x12,\n" +
+	"\x12time_of_last_event\x18\xf5\x1c \x01(\x03R\x0ftimeOfLastEvent\x12$\n" +
 	"\rlast_deletion\x18\xd2\x06 \x01(\x04R\flastDeletion\x122\n" +
 	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"\xf9\x01\n" +
 	"\fLinkPosition\x12\x16\n" +

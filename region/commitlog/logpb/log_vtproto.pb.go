@@ -7140,6 +7140,15 @@ func (m *Meta) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.TimeOfLastEvent != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.TimeOfLastEvent))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xe7
+		i--
+		dAtA[i] = 0xa8
+	}
 	if m.RowOfLastEvent != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.RowOfLastEvent))
 		i--
@@ -10678,6 +10687,9 @@ func (m *Meta) SizeVT() (n int) {
 	}
 	if m.RowOfLastEvent != 0 {
 		n += 3 + protohelpers.SizeOfVarint(uint64(m.RowOfLastEvent))
+	}
+	if m.TimeOfLastEvent != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.TimeOfLastEvent))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -30433,6 +30445,25 @@ func (m *Meta) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.RowOfLastEvent |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 3701:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field TimeOfLastEvent", wireType)
+			}
+			m.TimeOfLastEvent = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.TimeOfLastEvent |= int64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

@@ -108,7 +108,7 @@ const (
 	tableMoving   = 'b' // user -> Moving: moves that have not ended
 	tableFailover = 'F' // region -> Failover: the regions whose standby this one is
 
-	tableTenure = '&' // tenure -> number of the last row before it
+	tableTenure = '&' // tenure -> number of the last row before it and, from version 7 on, time of the last event
 	tableAge    = 'A' // time -> number of the last row at that time
 	tableReader = 'R' // region -> ReaderPosition: how far that region has replicated this log
 	tableExport = 'X' // target -> ExportPosition: how far an export target has the events of this log

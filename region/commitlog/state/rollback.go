@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -13,17 +14,18 @@ import (
 // numbers again. Only a reader that has seen the lost rows can tell, and not by their number, because the log soon grows
 // past its old end.
 //
-// So each leadership draws a random ID, its tenure, and the log records where each tenure began: 17 bytes for each
+// So each leadership draws a random ID, its tenure, and the log records where each tenure began: 25 bytes for each
 // election, which are never removed. A reader's position names the tenure in which it has read. If the log lacks that
 // tenure, or the tenure ended before the reader's row, the log was rolled back. It then refuses everything until it is
 // recovered with a new origin.
 //
 // The database's position is just as unknown after a second copy of the disks has written to it. So the database also
 // keeps its latest tenures, which show at which row the two histories part. A log that has issued no event ID since
-// that row can be recovered.
+// that row can be recovered. A snapshot with memory continues its tenure, so its rows up to there may differ too: each
+// tenure therefore also records the time of the last event before it.
 
 // maxTenures is how many tenures Reader.Tenures returns, and tenureBytes the size of each.
-const maxTenures, tenureBytes = 32, 16
+const maxTenures, tenureBytes = 32, 24
 
 // tenureRandomBits is how many of a tenure's lowest bits are random. The others are its start, in Unix milliseconds.
 const tenureRandomBits = 20
@@ -45,10 +47,12 @@ func tenureKey(tenure uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{tableTenure}, tenure)
 }
 
-// Tenures returns the latest tenures up to one, for a PositionCheck. Each is an ID and the last row before it.
+// Tenures returns the latest tenures up to one, for a PositionCheck. Each is a tenureStart.
 func (r Reader) Tenures(upto uint64) (list []byte, err error) {
 	err = r.scan(tenureKey(0), tenureKey(upto+1), func(key, value []byte) (bool, error) {
-		list = append(append(list, key[1:]...), value...)
+		var item [tenureBytes]byte // earlier versions store no time
+		copy(item[:], slices.Concat(key[1:], value))
+		list = append(list, item[:]...)
 		list = list[max(0, len(list)-maxTenures*tenureBytes):]
 		return true, nil
 	})
@@ -56,13 +60,21 @@ func (r Reader) Tenures(upto uint64) (list []byte, err error) {
 }
 
 // tenureStart is an item of Reader.Tenures.
-type tenureStart struct{ id, after uint64 }
+type tenureStart struct {
+	id        uint64
+	after     uint64 // the last row before it
+	eventTime uint64 // of the last event before it, or 0 if that is unknown
+}
 
 // tenuresOf returns the tenures of a position. It returns nil if they don't lead up to the position, because an earlier
 // release has moved it since.
 func tenuresOf(x *logpb.PositionCheck) (all []tenureStart) {
 	for b := x.GetTenures(); len(b) >= tenureBytes; b = b[tenureBytes:] {
-		all = append(all, tenureStart{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])})
+		all = append(all, tenureStart{
+			id:        binary.BigEndian.Uint64(b),
+			after:     binary.BigEndian.Uint64(b[8:]),
+			eventTime: binary.BigEndian.Uint64(b[16:]),
+		})
 	}
 	if len(all) == 0 || all[len(all)-1].id != x.GetTenure() {
 		return nil
@@ -75,6 +87,7 @@ func (t *txn) recordIssuedID() {
 	t.s.meta.TenureOfLastEvent = t.s.meta.GetTenure()
 	if t.version >= versionSecondCopies {
 		t.s.meta.RowOfLastEvent = t.s.meta.GetRows() + 1
+		t.s.meta.TimeOfLastEvent = t.now
 	}
 }
 
@@ -87,7 +100,11 @@ func (t *txn) beginTenure(tenure uint64) error {
 		t.s.meta.TenureOfUpgrade = tenure
 	}
 	t.s.meta.Tenure = tenure
-	return t.set(tenureKey(tenure), binary.BigEndian.AppendUint64(nil, t.s.meta.GetRows()))
+	start := binary.BigEndian.AppendUint64(nil, t.s.meta.GetRows())
+	if t.version >= versionSecondCopies {
+		start = binary.BigEndian.AppendUint64(start, uint64(t.s.meta.GetTimeOfLastEvent()))
+	}
+	return t.set(tenureKey(tenure), start)
 }
 
 // checkPosition records a rollback if a reader has a position that this log has never been at.
@@ -159,8 +176,10 @@ func (t *txn) compareTenures(theirs []tenureStart, r *logpb.Rollback) error {
 			next = other.id
 		}
 		r.IsSecondCopy, r.Since = isOriginal, int64(next>>tenureRandomBits)
-		tenure, row := t.s.meta.GetTenureOfLastEvent(), cmp.Or(t.s.meta.GetRowOfLastEvent(), end)
-		r.HasEvents = tenure > shared || (tenure == shared && row > other.after)
+		meta := t.s.meta
+		tenure, row := meta.GetTenureOfLastEvent(), cmp.Or(meta.GetRowOfLastEvent(), end)
+		isUnknownToThem := row > other.after || (isOriginal && uint64(meta.GetTimeOfLastEvent()) != other.eventTime)
+		r.HasEvents = tenure > shared || (tenure == shared && isUnknownToThem)
 		return nil
 	}
 	return nil

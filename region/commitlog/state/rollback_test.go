@@ -61,7 +61,8 @@ func TestOnlyAPositionFromTheLogsOwnPastIsAccepted(t *testing.T) {
 	}
 }
 
-// Each history has a letter for each entry: a digit begins that tenure, e issues an event ID, and r writes other rows.
+// Each history has a letter for each entry: a digit begins that tenure, e issues an event ID, r writes other rows, and
+// w waits.
 func TestTenuresShowWhereTwoHistoriesPart(t *testing.T) {
 	rollback := func(since int64, hasEvents bool) *logpb.Rollback {
 		return &logpb.Rollback{Since: since, HasEvents: hasEvents}
@@ -87,6 +88,7 @@ func TestTenuresShowWhereTwoHistoriesPart(t *testing.T) {
 		"a rollback with an event":         {own: "1e3e", stored: "1ee2e", want: rollback(3, true)},
 		"a rollback with an earlier clock": {own: "1e2e", stored: "1ee3e", want: rollback(2, true)},
 		"a snapshot with memory":           {own: "1ee", stored: "1eee2e", want: rollback(0, true)},
+		"memory, and then more rows":       {own: "1ewerrr", stored: "1eee2e", want: secondCopy(2, true)},
 		"no shared tenure":                 {own: "1e", stored: "2e3e", want: rollback(0, true)},
 		"stale tenures":                    {own: "1e", stored: "1e2e3e", isStale: true, want: rollback(0, true)},
 		"an earlier version": {
@@ -104,6 +106,8 @@ func TestTenuresShowWhereTwoHistoriesPart(t *testing.T) {
 					switch step {
 					case 'e':
 						aa.say(room, "ann", fmt.Sprint(i))
+					case 'w':
+						aa.clock += 1000
 					case 'r':
 						aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: fmt.Sprint("user", i), Home: "aa"}})
 					default:
