@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -55,7 +56,8 @@ func TestBlockedUserIsLeftOutOfPushesAndDigests(t *testing.T) {
 	r.read(room, "bob", wanted)
 	require.Eventually(t, func() bool {
 		notices, err := r.ShardOf(room).NoticesOf(t.Context(), "bob")
-		return err == nil && len(notices) == 0
+		isOfRoom := func(n *logpb.Notice) bool { return len(n.GetConv()) > 0 } // the shard may have his next digest too
+		return err == nil && !slices.ContainsFunc(notices, isOfRoom)
 	}, time.Minute, 10*time.Millisecond, "the unread messages of ann keep no notification alive")
 }
 
