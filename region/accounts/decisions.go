@@ -27,6 +27,7 @@ func (a *Accounts) decide(
 	if err != nil {
 		return nil, err
 	}
+	basis.SkipsSpareGrants = author != nil && bootstrap.GetInUse() >= state.VersionSpareGrants
 	for _, c := range changes {
 		if c.User = user; c.GetRight() == logpb.Right_ACTIVE_ACCOUNT {
 			c.WasHeld = !state.IsDeactivated(account)

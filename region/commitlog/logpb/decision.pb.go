@@ -387,20 +387,21 @@ func (x *Span) GetUpto() uint64 {
 // Basis is the authority on which a command rests. All events of the command have the same, apart from unchanged,
 // seniorities and unseen.
 type Basis struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Rank          Basis_Rank             `protobuf:"varint,2,opt,name=rank,proto3,enum=parley.log.v1.Basis_Rank" json:"rank,omitempty"`
-	SinceTs       int64                  `protobuf:"varint,3,opt,name=since_ts,json=sinceTs,proto3" json:"since_ts,omitempty"` // the stamp from which the user has had the rank
-	SinceN        uint32                 `protobuf:"varint,4,opt,name=since_n,json=sinceN,proto3" json:"since_n,omitempty"`
-	Row           uint64                 `protobuf:"varint,5,opt,name=row,proto3" json:"row,omitempty"`                                   // the command's first row; for an account, the decision's seq
-	AccountSeen   []*Pos                 `protobuf:"bytes,6,rep,name=account_seen,json=accountSeen,proto3" json:"account_seen,omitempty"` // the decisions about the user's account that the region had
-	Deactivation  *Pos                   `protobuf:"bytes,7,opt,name=deactivation,proto3" json:"deactivation,omitempty"`                  // the command hands over a room for this deactivation of the user
-	Unchanged     []*RightChange         `protobuf:"bytes,8,rep,name=unchanged,proto3" json:"unchanged,omitempty"`                        // those of an event's changes that changed nothing in its region
-	Seniorities   []*Place               `protobuf:"bytes,2490,rep,name=seniorities,proto3" json:"seniorities,omitempty"`                 // of a restriction or an undo: one for each of the event's members
-	Inherited     []*Inheritance         `protobuf:"bytes,3150,rep,name=inherited,proto3" json:"inherited,omitempty"`                     // from version 6 on: what has made the author or the heir a room's successor
-	Unseen        []*Span                `protobuf:"bytes,3200,rep,name=unseen,proto3" json:"unseen,omitempty"`                           // from version 6 on: lost events, which the region lacked although its heads cover them
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	User             string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Rank             Basis_Rank             `protobuf:"varint,2,opt,name=rank,proto3,enum=parley.log.v1.Basis_Rank" json:"rank,omitempty"`
+	SinceTs          int64                  `protobuf:"varint,3,opt,name=since_ts,json=sinceTs,proto3" json:"since_ts,omitempty"` // the stamp from which the user has had the rank
+	SinceN           uint32                 `protobuf:"varint,4,opt,name=since_n,json=sinceN,proto3" json:"since_n,omitempty"`
+	Row              uint64                 `protobuf:"varint,5,opt,name=row,proto3" json:"row,omitempty"`                                                     // the command's first row; for an account, the decision's seq
+	AccountSeen      []*Pos                 `protobuf:"bytes,6,rep,name=account_seen,json=accountSeen,proto3" json:"account_seen,omitempty"`                   // the decisions about the user's account that the region had
+	Deactivation     *Pos                   `protobuf:"bytes,7,opt,name=deactivation,proto3" json:"deactivation,omitempty"`                                    // the command hands over a room for this deactivation of the user
+	Unchanged        []*RightChange         `protobuf:"bytes,8,rep,name=unchanged,proto3" json:"unchanged,omitempty"`                                          // those of an event's changes that changed nothing in its region
+	Seniorities      []*Place               `protobuf:"bytes,2490,rep,name=seniorities,proto3" json:"seniorities,omitempty"`                                   // of a restriction or an undo: one for each of the event's members
+	Inherited        []*Inheritance         `protobuf:"bytes,3150,rep,name=inherited,proto3" json:"inherited,omitempty"`                                       // from version 6 on: what has made the author or the heir a room's successor
+	Unseen           []*Span                `protobuf:"bytes,3200,rep,name=unseen,proto3" json:"unseen,omitempty"`                                             // from version 6 on: lost events, which the region lacked although its heads cover them
+	SkipsSpareGrants bool                   `protobuf:"varint,9,opt,name=skips_spare_grants,json=skipsSpareGrants,proto3" json:"skips_spare_grants,omitempty"` // set from version 7 on, so that the verdicts on earlier decisions stay as they are
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Basis) Reset() {
@@ -508,6 +509,13 @@ func (x *Basis) GetUnseen() []*Span {
 		return x.Unseen
 	}
 	return nil
+}
+
+func (x *Basis) GetSkipsSpareGrants() bool {
+	if x != nil {
+		return x.SkipsSpareGrants
+	}
+	return false
 }
 
 // Inheritance is a decision that has taken someone out of the line of succession: see state/successor.go.
@@ -818,7 +826,7 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\x04Span\x12\x17\n" +
 	"\x06origin\x18\x80\x19 \x01(\tR\x06origin\x12\x15\n" +
 	"\x05after\x18\x81\x19 \x01(\x04R\x05after\x12\x13\n" +
-	"\x04upto\x18\x82\x19 \x01(\x04R\x04upto\"\xa4\x04\n" +
+	"\x04upto\x18\x82\x19 \x01(\x04R\x04upto\"\xd2\x04\n" +
 	"\x05Basis\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12-\n" +
 	"\x04rank\x18\x02 \x01(\x0e2\x19.parley.log.v1.Basis.RankR\x04rank\x12\x19\n" +
@@ -830,7 +838,8 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\tunchanged\x18\b \x03(\v2\x1a.parley.log.v1.RightChangeR\tunchanged\x127\n" +
 	"\vseniorities\x18\xba\x13 \x03(\v2\x14.parley.log.v1.PlaceR\vseniorities\x129\n" +
 	"\tinherited\x18\xce\x18 \x03(\v2\x1a.parley.log.v1.InheritanceR\tinherited\x12,\n" +
-	"\x06unseen\x18\x80\x19 \x03(\v2\x13.parley.log.v1.SpanR\x06unseen\"G\n" +
+	"\x06unseen\x18\x80\x19 \x03(\v2\x13.parley.log.v1.SpanR\x06unseen\x12,\n" +
+	"\x12skips_spare_grants\x18\t \x01(\bR\x10skipsSpareGrants\"G\n" +
 	"\x04Rank\x12\b\n" +
 	"\x04NONE\x10\x00\x12\v\n" +
 	"\aVISITOR\x10\x01\x12\n" +

@@ -340,6 +340,16 @@ func (m *Basis) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 			dAtA[i] = 0xd2
 		}
 	}
+	if m.SkipsSpareGrants {
+		i--
+		if m.SkipsSpareGrants {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x48
+	}
 	if len(m.Unchanged) > 0 {
 		for iNdEx := len(m.Unchanged) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.Unchanged[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -817,6 +827,9 @@ func (m *Basis) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.SkipsSpareGrants {
+		n += 2
 	}
 	if len(m.Seniorities) > 0 {
 		for _, e := range m.Seniorities {
@@ -1739,6 +1752,26 @@ func (m *Basis) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 9:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field SkipsSpareGrants", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.SkipsSpareGrants = bool(v != 0)
 		case 2490:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Seniorities", wireType)

@@ -179,7 +179,9 @@ func (t *txn) judgeAccount(a *logpb.Account, added []*logpb.Decision) (map[autho
 		}
 	}
 	touched := make(map[authority.Right]bool)
-	for _, x := range authority.NewLedger(all).Resolve(needsOf) {
+	ledger := authority.NewLedger(all)
+	ledger.SkipsSpareGrants = t.version >= VersionSpareGrants
+	for _, x := range ledger.Resolve(needsOf) {
 		if x.GetUser() == a.GetUser() {
 			touched[authority.RightOf(x.RightChange)] = true
 		}

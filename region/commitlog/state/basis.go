@@ -23,6 +23,7 @@ func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
 		return err
 	}
 	t.basis = &logpb.Basis{User: user, Rank: rank, Row: t.s.meta.GetRows() + 1}
+	t.basis.SkipsSpareGrants = t.version >= VersionSpareGrants
 	t.basis.AccountSeen = raiseToCover(nil, account.GetDecisions())
 	if rank != logpb.Basis_OWNER {
 		return nil

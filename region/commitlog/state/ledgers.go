@@ -47,6 +47,7 @@ func (t *txn) judge(c *conversation) (ledger *authority.Ledger, flipped []author
 		ledger = authority.NewLedger(decisions)
 		ledger.HeedsGaps = t.version >= versionUnseen
 		ledger.HeedsInheritance = t.version >= versionInheritance
+		ledger.SkipsSpareGrants = t.version >= VersionSpareGrants
 		t.s.ledgers[c.id] = ledger
 		t.s.countChanges(c.id, ledger.CountChanges())
 	}

@@ -195,4 +195,6 @@ const (
 	VersionTrails = 7
 	// versionResumedVisits is the first version in which a connection counts again after an outage.
 	versionResumedVisits = 7
+	// VersionSpareGrants is the first version in which repeating a grant can't make its holder's decisions void.
+	VersionSpareGrants = 7
 )

@@ -33,6 +33,7 @@ func randomHistory(r *rand.Rand) (decisions []*logpb.Decision) {
 				Origin: origin, Seq: heads[i].Get(origin) + 1, Ts: clocks[i], IsUndo: r.IntN(10) == 0,
 				Seen: logpb.FromCursor(heads[i].With("start", 1)), Basis: &logpb.Basis{User: author, Row: row + 1},
 			}
+			d.Basis.SkipsSpareGrants = row%4 > 0
 			for _, k := range r.Perm(len(some))[:1+r.IntN(4)/3] {
 				x := &logpb.RightChange{User: some[k], IsGrant: r.IntN(2) == 0, WasHeld: r.IntN(2) == 0}
 				d.Changes = append(d.Changes, x)
@@ -76,6 +77,7 @@ func TestAddedDecisionsGetTheVerdictsOfAFreshLedger(t *testing.T) {
 		}
 		kept := NewLedger(nil)
 		kept.HeedsInheritance = seed%3 > 0
+		kept.SkipsSpareGrants = seed%3 > 1
 		kept.Resolve(needsAuthor)
 		var copies []*logpb.Decision
 		for _, d := range decisions {
@@ -83,6 +85,7 @@ func TestAddedDecisionsGetTheVerdictsOfAFreshLedger(t *testing.T) {
 			if require.True(t, kept.Add(d)); r.IntN(4) > 0 {
 				fresh := NewLedger(copies)
 				fresh.HeedsInheritance = kept.HeedsInheritance
+				fresh.SkipsSpareGrants = kept.SkipsSpareGrants
 				want, have := describe(fresh, fresh.Resolve(needsAuthor)), describe(kept, kept.Resolve(needsAuthor))
 				require.True(t, slices.Equal(want, have), "seed %d: want %v, have %v", seed, want, have)
 			}

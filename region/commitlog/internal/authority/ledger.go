@@ -37,6 +37,9 @@ type Ledger struct {
 	HeedsGaps bool
 	// HeedsInheritance voids a change together with the restrictions that its basis lists as inherited. Set it likewise.
 	HeedsInheritance bool
+	// SkipsSpareGrants keeps a change from waiting for grants of a right that its author holds anyway, if its basis
+	// says so. Set it likewise.
+	SkipsSpareGrants bool
 
 	changes []*Change           // without those of undos
 	byRight map[Right][]*Change // likewise, by place

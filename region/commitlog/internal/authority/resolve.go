@@ -136,7 +136,22 @@ func (l *Ledger) openFor(c *Change, need Right) (earlier, threats []*Change) {
 			threats = append(threats, other)
 		}
 	}
+	if l.SkipsSpareGrants && c.Of.GetBasis().GetSkipsSpareGrants() && l.areSpare(earlier, c, need) {
+		earlier = nil
+	}
 	return earlier, threats
+}
+
+// areSpare reports whether some open changes are all grants without which c has a right. Waiting for them could put c
+// in a circle that it loses, although their verdicts make no difference to it.
+func (l *Ledger) areSpare(open []*Change, c *Change, need Right) bool {
+	isRestriction := func(other *Change) bool { return !other.GetIsGrant() }
+	if len(open) == 0 || slices.ContainsFunc(open, isRestriction) {
+		return false
+	}
+	return l.holds(need, func(other *Change) bool {
+		return !other.isOpen && isValid(other) && l.relate(c, other.Of) == Earlier
+	})
 }
 
 // awaitedBy is openFor for all that c needs. Its open causes count as earlier changes.

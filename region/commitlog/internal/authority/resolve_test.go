@@ -29,7 +29,7 @@ func parse(steps ...string) (decisions []*logpb.Decision) {
 		decisions = append(decisions, &logpb.Decision{
 			Origin: region, Seq: heads[region], Ts: int64(i + 1),
 			Seen:    append(slices.Clone(shared), &logpb.Pos{Origin: region, Seq: heads[region] - 1}),
-			Basis:   &logpb.Basis{User: words[1], Row: heads[region]},
+			Basis:   &logpb.Basis{User: words[1], Row: heads[region], SkipsSpareGrants: true},
 			Changes: []*logpb.RightChange{{User: words[2][1:], IsGrant: isGrant, WasHeld: !isGrant}},
 		})
 	}
@@ -67,6 +67,9 @@ func TestRestrictionsWin(t *testing.T) {
 		"an accomplice doesn't help the junior": {
 			[]string{"bb ben +abe", "bb abe -ann", "aa ann -ben"}, "-abe +ann -ben",
 		},
+		"a repeated grant makes no circle": {
+			[]string{"aa op +eve", "heal", "bb ben +eve", "bb eve -ann", "aa ann -ben"}, "-ann +ben +eve",
+		},
 		"seniority doesn't help outside a circle": {
 			[]string{"aa ann -eve", "bb ben -cid", "cc cid -ben", "bb ben -ann"}, "-ann +ben -cid +eve",
 		},
@@ -75,6 +78,7 @@ func TestRestrictionsWin(t *testing.T) {
 			decisions := parse(c.steps...)
 			for range 2 {
 				l := NewLedger(decisions)
+				l.SkipsSpareGrants = true
 				l.Resolve(needsAuthor)
 				for _, want := range strings.Fields(c.want) {
 					isHeld, _ := l.Holds(Right{User: want[1:]})
@@ -85,6 +89,17 @@ func TestRestrictionsWin(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestEarlierDecisionsKeepTheirVerdictsInALaterVersion(t *testing.T) {
+	decisions := parse("aa op +eve", "heal", "bb ben +eve", "bb eve -ann", "aa ann -ben")
+	for _, d := range decisions {
+		d.Basis.SkipsSpareGrants = false
+	}
+	require.NotEmpty(t, NewLedger(decisions).Resolve(needsAuthor))
+	upgraded := NewLedger(decisions)
+	upgraded.SkipsSpareGrants = true
+	require.Empty(t, upgraded.Resolve(needsAuthor))
 }
 
 // BenchmarkResolve judges a room that 10,000 users have joined, with a conflict at its end.
