@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/parley-chat/parley/internal/util/knob"
@@ -157,7 +158,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	historyStart, startStamp := c.historyStart, c.historyStartStamp
 	for _, e := range events {
 		historyStart, startStamp = historyStart.With(e.Origin, e.Seq), startStamp.Max(e.Stamp)
-		if err := t.removeEvent(e); err != nil {
+		if err := cmp.Or(t.removeEvent(e), t.keepStrayDeletion(c, e)); err != nil {
 			return Result{}, err
 		}
 	}

@@ -114,6 +114,18 @@ func (t *txn) keepDeletion(e *event.Event) error {
 	return t.set(idKey(tablePendingDeletion, e.Conv, e.Ref), nil)
 }
 
+// keepStrayDeletion stores a deletion that isn't among the events of a former replica: it is beyond the heads, or was
+// dropped. If the replicas lose the deletion with their disks, they get it back from here when they reconcile.
+func (t *txn) keepStrayDeletion(c *conversation, e *event.Event) error {
+	if t.version < versionStrayDeletions || e.Kind != event.KindDelete {
+		return nil
+	}
+	if e.HasContent() {
+		e = e.Emptied() // no erasure would find it here
+	}
+	return t.put(idKey(tableDeletion, c.id, e.ID()), logpb.FromEvent(e))
+}
+
 // hasOnlyLeaves reports whether a snapshot is like those of sendLeaves.
 func (t *txn) hasOnlyLeaves(snapshot *logpb.ConversationSnapshot) bool {
 	memberships := snapshot.GetMemberships()

@@ -24,7 +24,7 @@ const (
 	tableEdit            = 'x' // conversation, target's origin, 0, target's seq, origin, 0, seq -> nothing
 	tablePendingDeletion = 'd' // conversation, origin, 0, seq -> nothing: a deletion arrived before the event that it deletes
 	// tableDeletion lists the deletions. It sorts after tableConv, in the order in which Reconcile reads them.
-	tableDeletion = 'f' // conversation, origin, 0, seq -> nothing
+	tableDeletion = 'f' // conversation, origin, 0, seq -> nothing, or the Event of keepStrayDeletion
 	tableBackfill = 'o' // conversation -> nothing: events below its history start are to be copied here
 
 	tableRole       = 'a' // conversation, user -> Role

@@ -117,7 +117,7 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 // region needs when it reconciles.
 func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
 	var c *conversation // the conversation of the latest key
-	return func(key, _ []byte) error {
+	return func(key, value []byte) error {
 		id, err := decodeID(key, 1+len(event.Conv{}))
 		if err != nil {
 			return err
@@ -127,8 +127,18 @@ func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) fu
 				return err
 			}
 		}
-		if c.membersAt(region) > 0 || !slices.Contains(c.regionsWithEvents(""), region) {
-			return nil // the region fetches the deletion as an event, or has nothing to delete
+		if !slices.Contains(c.regionsWithEvents(""), region) {
+			return nil // the region has nothing to delete
+		}
+		if len(value) > 0 { // see keepStrayDeletion
+			stray := &logpb.Event{}
+			if err = stray.UnmarshalVT(value); err == nil {
+				add(&logpb.ReplicationItem{Event: stray})
+			}
+			return err
+		}
+		if c.membersAt(region) > 0 {
+			return nil // the region fetches the deletion as an event
 		}
 		e, err := r.Event(c.id, id)
 		if e != nil {

@@ -326,6 +326,11 @@ func (p *itemPlan) applyEvent(e *event.Event, item *logpb.ReplicationItem) error
 	if e.Kind != event.KindDelete {
 		return nil
 	}
+	if id.Seq > c.heads.Get(id.Origin) {
+		if err := t.keepStrayDeletion(c, e); err != nil {
+			return err
+		}
+	}
 	return t.deleteEvent(c, e.Ref) // see planEvent
 }
 

@@ -197,4 +197,6 @@ const (
 	versionResumedVisits = 7
 	// VersionSpareGrants is the first version in which repeating a grant can't make its holder's decisions void.
 	VersionSpareGrants = 7
+	// versionStrayDeletions is the first version in which a former replica can give a lost deletion back.
+	versionStrayDeletions = 7
 )
