@@ -117,6 +117,36 @@ func TestMoveWhoseRecordWasLostEnds(t *testing.T) {
 	}
 }
 
+// A standby that can't reach a room's region learns of its user's join from a snapshot of the user's home.
+func TestStandbyBackfillsARoomWhoseMemberArrivesInASnapshot(t *testing.T) {
+	for _, hasReplica := range []bool{false, true} {
+		t.Run(fmt.Sprint("has a replica: ", hasReplica), func(t *testing.T) {
+			rs := newTestRegions(t, "aa", "bb", "cc")
+			defer rs.close()
+			aa, cc := rs.at("aa"), rs.at("cc")
+			room := aa.room("a0")
+			pass := func() {
+				snapshot, err := aa.ConversationSnapshot(room)
+				require.NoError(t, err)
+				for _, m := range snapshot.GetMemberships()[1:] {
+					m.NextHome = "cc"
+				}
+				snapshot.Heads[0].Seq = 1 // the join comes later
+				items := []*logpb.ReplicationItem{{Snapshot: snapshot}}
+				cc.take(aa, &logpb.ReplicationBatch{Origin: aa.origin, Items: items})
+			}
+			if hasReplica {
+				pass()
+			}
+			aa.add(room, "a0", "b0")
+			pass()
+			pending, err := cc.PendingBackfills(1)
+			require.NoError(t, err)
+			require.Equal(t, []event.Conv{room}, pending)
+		})
+	}
+}
+
 // fillOne backfills the latest events below the history start of one conversation.
 func (s *testRegion) fillOne(limit int) bool {
 	s.w.t.Helper()

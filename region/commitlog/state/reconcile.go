@@ -329,7 +329,13 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 	if c.membersAt(from) == 0 {
 		except = "" // the sender lacks the events that were written here before this region knew of the sender's replica
 	}
-	for _, membership := range later {
+	for i, membership := range later {
+		// The join may follow, but it then changes nothing.
+		if t.version >= versionSnapshotBackfill && t.isReturningAuthor(c, replaced[i], membership) {
+			if err := t.requestBackfill(c); err != nil {
+				return err
+			}
+		}
 		if err := t.setMembership(c, membership); err != nil {
 			return err
 		}

@@ -382,7 +382,8 @@ func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.Convers
 			continue
 		}
 		info.Joined = append(info.Joined, membership.GetMember().GetUser())
-		if t.hasMovedHere(membership) { // the user was a member before
+		isStandby := t.version >= versionSnapshotBackfill && membership.GetNextHome() == t.s.region
+		if t.hasMovedHere(membership) || isStandby { // the user was a member before, or their home may fail
 			if err := t.requestBackfill(c); err != nil {
 				return err
 			}

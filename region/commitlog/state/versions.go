@@ -199,4 +199,7 @@ const (
 	VersionSpareGrants = 7
 	// versionStrayDeletions is the first version in which a former replica can give a lost deletion back.
 	versionStrayDeletions = 7
+	// versionSnapshotBackfill is the first version in which a member who arrives in a snapshot causes the same backfill
+	// as one who arrives by a join.
+	versionSnapshotBackfill = 7
 )
