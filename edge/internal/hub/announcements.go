@@ -47,6 +47,12 @@ func (s *Subscriber) announceJoinLocked(lc *localConversation, info *state.Conve
 			stopAt:       info.Head,
 			announcement: frame,
 		})
+		return
+	}
+	// A snapshot raises a conversation's head without events, so the hub's can be lower. Rows that fill that gap are
+	// news to the other members, but not to this one.
+	if !lc.head.Covers(info.Head) {
+		s.setPositionLocked(lc.id, &replayPosition{cursor: info.Head})
 	}
 }
 
