@@ -79,11 +79,14 @@ func (c *Client) handleAnswer(f wire.ServerFrame) {
 	c.noteWaitLocked(r, f)
 	c.mu.Unlock()
 	c.wakeWriter() // requests that waited for this answer may be sent now
-	if r == nil || r.answer == nil {
+	if r == nil {
 		return
 	}
 	if info, ok := f.(*wire.Conversation); ok && r.isJoin {
-		c.handleJoined(info)
+		c.handleJoined(info, r.answer == nil)
+	}
+	if r.answer == nil {
+		return
 	}
 	if refusal, ok := f.(*wire.Error); ok {
 		r.answer(nil, refusal)

@@ -26,10 +26,14 @@ func (c *Client) join(ctx context.Context, f wire.ClientFrame) (*wire.Conversati
 }
 
 // handleJoined handles the answer to a join. The server announces the room in that answer, so for a user who has left
-// it earlier, the live stream continues there and not after their leave.
-func (c *Client) handleJoined(info *wire.Conversation) {
+// it earlier, the live stream continues there and not after their leave. If the caller has given the request up, the
+// application learns of the room as it does when someone adds the user.
+func (c *Client) handleJoined(info *wire.Conversation, isGivenUp bool) {
 	if s := c.convs[info.ID]; s != nil && s.hasLeft {
 		c.setLiveStart(info.ID, info.Head)
+	}
+	if h := c.cfg.Handlers.Conversation; h != nil && isGivenUp {
+		h(info)
 	}
 }
 

@@ -1,7 +1,9 @@
 package client
 
 import (
+	"context"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -35,5 +37,39 @@ func TestPublicRoomIsFoundJoinedAndConfigured(t *testing.T) {
 		var refusal *wire.Error
 		require.ErrorAs(t, c.DeleteRoom(t.Context(), room.ID), &refusal)
 		require.Equal(t, wire.CodeForbidden, refusal.Code)
+	})
+}
+
+func TestLateAnswerToAJoinThatWasGivenUpAnnouncesTheRoom(t *testing.T) {
+	room := event.Conv{0xaa}
+	var announced []event.Cursor
+	watch := func(cfg *Config) {
+		cfg.Handlers.Conversation = func(info *wire.Conversation) { announced = append(announced, info.Head) }
+	}
+	play(t, watch, func(t *testing.T, s *server, c *Client, r *record) {
+		welcome := listing(about(room, nil))
+		welcome.User = "alice"
+		p, _ := s.welcome(welcome)
+		leave := ev(room, east, 1)
+		leave.Kind, leave.Text = event.KindLeave, "alice"
+		p.send(frames(leave)...)
+
+		ctx, giveUp := context.WithCancel(t.Context())
+		result := make(chan error)
+		go func() {
+			_, err := c.JoinRoom(ctx, room)
+			result <- err
+		}()
+		join := next[*wire.JoinRoom](p)
+		giveUp()
+		require.ErrorIs(t, <-result, ErrUnanswered)
+
+		answer := about(room, cursor(0, 9))
+		answer.Re = join.ID
+		p.send(answer)
+		p.send(frames(ev(room, east, 10))...)
+		synctest.Wait()
+		require.Empty(t, r.kinds())
+		require.Equal(t, []event.Cursor{nil, cursor(0, 9)}, announced)
 	})
 }
