@@ -21,7 +21,17 @@ var (
 	UserHomesAtOnce = declare("user-homes-at-once")
 )
 
-// All has all knobs, by name. It does not change after initialization.
+// Scenarios don't name these knobs.
+var (
+	// RecentKeys lowers the size of a generation in the filter of idempotency keys. While it is turned, each answer of
+	// the filter is also compared with the plain lookup.
+	RecentKeys = &Knob{}
+	// RetentionSpeed multiplies the time that passes for the retention clocks, so that they follow a jump of days
+	// within a minute.
+	RetentionSpeed = &Knob{}
+)
+
+// All has the knobs that a scenario can turn, by name. It does not change after initialization.
 var All = make(map[string]*Knob)
 
 // Knob can lower one limit.
@@ -39,6 +49,12 @@ func (k *Knob) Or(limit int) int {
 	}
 	return limit
 }
+
+// IsTurned reports whether the knob has a value.
+func (k *Knob) IsTurned() bool { return k.value.Load() > 0 }
+
+// Times returns n, multiplied by the knob's value if it is turned.
+func (k *Knob) Times(n int64) int64 { return n * max(1, int64(k.value.Load())) }
 
 // Turn lowers the limit to a positive value, or restores it with 0.
 func (k *Knob) Turn(value int32) { k.value.Store(value) }

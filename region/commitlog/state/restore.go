@@ -103,6 +103,7 @@ func (s *State) replace(tables []string) error {
 		return err
 	}
 	s.clearCache()
+	s.recentKeys = recentKeys{}
 	s.meta, err = s.Meta()
 	s.publishVersions()
 	return err

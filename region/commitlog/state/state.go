@@ -65,6 +65,7 @@ type State struct {
 	// ledgers has the ledgers of some rooms, and changeCount is the number of decisions that were added to them.
 	ledgers     map[event.Conv]*authority.Ledger
 	changeCount int
+	recentKeys  recentKeys
 	scratch     scratch
 }
 

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -43,7 +42,7 @@ type txn struct {
 	isEvicting  bool           // the leaves being written are undos
 	isInvited   bool           // the joins of the current command rest on an invitation
 
-	committedKeys *pebble.Iterator // reads the keys from before this txn; nil until the first use
+	committedKeys, flushedKeys keyIterator
 }
 
 // scratch is the memory that one txn leaves to the next.
@@ -62,6 +61,7 @@ const (
 func (s *State) newTxn() *txn {
 	b := s.db.NewIndexedBatch()
 	t := &txn{Reader: Reader{r: b, region: s.region}, s: s, b: b, scratch: s.scratch}
+	t.flushedKeys.skipsMemtables = true
 	if s.scratch = (scratch{}); t.keys == nil {
 		t.keys = make(map[string]*logpb.IdempotencyKey)
 	}
@@ -74,29 +74,19 @@ func (t *txn) close() error {
 		clear(t.dirty)
 		t.s.scratch = scratch{dirty: t.dirty[:0], buf: t.buf, keys: t.keys}
 	}
-	var err error
-	if t.committedKeys != nil {
-		err = t.committedKeys.Close()
-	}
-	return errors.Join(err, t.b.Close())
+	return errors.Join(t.committedKeys.close(), t.flushedKeys.close(), t.b.Close())
 }
 
-// key returns the record of an idempotency key, or nil. dbKey is its database key, see idempotencyKeyOf. Nearly every
-// idempotency key is new. An iterator finds that out from the Bloom filters; Get would not use those of the lowest
-// level.
+// key returns the record of an idempotency key, or nil. dbKey is its database key, see idempotencyKeyOf.
 func (t *txn) key(dbKey []byte) (*logpb.IdempotencyKey, error) {
 	if k, ok := t.keys[string(dbKey)]; ok {
 		return k, nil
 	}
-	if t.committedKeys == nil {
-		var err error
-		t.committedKeys, err = t.s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tableKey}, UpperBound: []byte{tableKey + 1}, UseL6Filters: true})
-		if err != nil {
-			return nil, fmt.Errorf("read idempotency keys: %w", err)
-		}
+	if isNew, err := t.isCertainlyNew(dbKey); err != nil || isNew {
+		return nil, err
 	}
-	if !t.committedKeys.SeekPrefixGE(dbKey) || !bytes.Equal(t.committedKeys.Key(), dbKey) {
-		return nil, t.committedKeys.Error()
+	if isFound, err := t.seekKey(&t.committedKeys, dbKey); err != nil || !isFound {
+		return nil, err
 	}
 	value, err := t.committedKeys.ValueAndErr()
 	if err != nil {
@@ -132,6 +122,9 @@ func (t *txn) put(key []byte, m encoded) error {
 }
 
 func (t *txn) set(key, value []byte) error {
+	if key[0] == tableKey {
+		t.s.recentKeys.add(key)
+	}
 	if err := t.b.Set(key, value, nil); err != nil {
 		return fmt.Errorf("write key %x: %w", string(key), err)
 	}
@@ -260,5 +253,5 @@ func (t *txn) commit(applied uint64) error {
 	if len(t.s.convs) > maxConvs || t.s.membershipCount > maxMemberships {
 		t.s.clearCache()
 	}
-	return nil
+	return t.s.rotateRecentKeys()
 }
