@@ -15,6 +15,16 @@ type codec struct{}
 
 var _ encoding.CodecV2 = codec{}
 
+// buffers has a size for each power of two from 256 bytes to 1 MiB. A pool clears all of a buffer before it hands it
+// out, and gRPC's own has no size between 32 KiB and 1 MiB.
+var buffers = func() mem.BufferPool {
+	var sizes []int
+	for size := 1 << 8; size <= 1<<20; size *= 2 {
+		sizes = append(sizes, size)
+	}
+	return mem.NewTieredBufferPool(sizes...)
+}()
+
 // fastMessage is a message with code from vtprotobuf.
 type fastMessage interface {
 	SizeVT() int
@@ -26,13 +36,12 @@ type fastMessage interface {
 func (codec) Marshal(v any) (mem.BufferSlice, error) {
 	switch m := v.(type) {
 	case fastMessage:
-		pool := mem.DefaultBufferPool()
-		buf := pool.Get(m.SizeVT())
+		buf := buffers.Get(m.SizeVT())
 		if _, err := m.MarshalToSizedBufferVT(*buf); err != nil {
-			pool.Put(buf)
+			buffers.Put(buf)
 			return nil, fmt.Errorf("encode %T: %w", v, err)
 		}
-		return mem.BufferSlice{mem.NewBuffer(buf, pool)}, nil
+		return mem.BufferSlice{mem.NewBuffer(buf, buffers)}, nil
 	case proto.Message:
 		data, err := marshal(m)
 		if err != nil {
@@ -45,7 +54,7 @@ func (codec) Marshal(v any) (mem.BufferSlice, error) {
 
 // Unmarshal implements encoding.CodecV2. The message does not refer to data afterwards.
 func (codec) Unmarshal(data mem.BufferSlice, v any) (err error) {
-	buf := data.MaterializeToBuffer(mem.DefaultBufferPool())
+	buf := data.MaterializeToBuffer(buffers)
 	defer buf.Free()
 	switch m := v.(type) {
 	case fastMessage:

@@ -53,3 +53,12 @@ func TestMalformedMessageIsRejected(t *testing.T) {
 		require.Error(t, err, name)
 	}
 }
+
+func TestBufferIsLessThanTwiceItsMessage(t *testing.T) {
+	for _, size := range []int{2000, 40_000, 300_000} {
+		data, err := codec{}.Marshal(&logpb.Event{Data: make([]byte, size)})
+		require.NoError(t, err)
+		require.Less(t, cap(data[0].ReadOnlyData()), 2*size)
+		data.Free()
+	}
+}
