@@ -27,6 +27,7 @@
 //     background. Followers, a single voter and changes of the voters write synchronously.
 //   - tick.go explains batching. The wait begins when half of the node's processors are busy, and is longest at 85%.
 //   - tail.go caches the latest 4,096 rows of a shard, up to 8 MiB. Feeds that are further behind read from disk.
+//     A follower keeps 256, and those that its search index has yet to read.
 //   - votes.go has the rules that elections need beyond those of the Raft library.
 //   - snapshots.go copies a shard to another voter, and sparse.go lets a voter hold only some shards.
 //

@@ -38,6 +38,7 @@ func (r Replica) LastRow() uint64 { return r.s.tail.lastRow() }
 func (r Replica) Rows(after uint64, limit int) (rows []*state.Row, last uint64, err error) {
 	err = r.Read(func(reader state.Reader) error {
 		last = r.s.tail.lastRow()
+		r.s.tail.keepAfter(after)
 		var isCached bool
 		if rows, isCached = r.s.tail.rowsAfter(after, limit); isCached {
 			return nil

@@ -1,6 +1,7 @@
 package commitlog
 
 import (
+	"math"
 	"slices"
 	"sync"
 
@@ -13,6 +14,9 @@ import (
 const (
 	tailRows  = 4096
 	tailBytes = 8 << 20
+	// followerRows is how many rows a follower keeps that its Replica has read. Only a leader has feeds, and each cached
+	// row makes every garbage collection take longer. The first feeds after an election start among these.
+	followerRows = 256
 )
 
 // tail caches the latest rows of a shard, and wakes feeds when there are more.
@@ -26,6 +30,8 @@ type tail struct {
 	rows    []*state.Row // ends with row number last
 	bytes   int          // of memory
 	readers map[*Feed]struct{}
+	// replicaAt is the position from which the Replica has last read. It is the largest number until then.
+	replicaAt uint64
 
 	lastForAll uint64            // no later row concerns all regions
 	lastChat   map[string]uint64 // by region: the last row of chat for it
@@ -33,7 +39,13 @@ type tail struct {
 }
 
 func newTail(last uint64) *tail {
-	return &tail{last: last, lastForAll: last, readers: make(map[*Feed]struct{}), lastChat: make(map[string]uint64)}
+	return &tail{
+		last:       last,
+		readers:    make(map[*Feed]struct{}),
+		replicaAt:  math.MaxUint64,
+		lastForAll: last,
+		lastChat:   make(map[string]uint64),
+	}
 }
 
 // reset clears the cache and continues after a row, when the state was replaced.
@@ -64,13 +76,33 @@ func (t *tail) add(rows []*state.Row) {
 	}
 	t.rows = append(t.rows, rows...)
 	t.last = rows[len(rows)-1].N
-	drop := 0
-	for len(t.rows)-drop > knob.TailRows.Or(tailRows) || t.bytes > tailBytes && drop < len(t.rows) {
+	drop, keep := 0, t.capacityLocked()
+	for len(t.rows)-drop > keep || (t.bytes > tailBytes && drop < len(t.rows)) {
 		t.bytes -= memoryOf(t.rows[drop])
 		t.rows[drop] = nil // readers may hold the array
 		drop++
 	}
 	t.rows = t.rows[drop:]
+}
+
+// capacityLocked returns how many rows are worth keeping.
+func (t *tail) capacityLocked() int {
+	most := knob.TailRows.Or(tailRows)
+	if len(t.readers) > 0 {
+		return most
+	}
+	unread := t.last - min(t.replicaAt, t.last)
+	if unread > uint64(most) { // the Replica reads from disk anyway
+		unread = 0
+	}
+	return min(most, followerRows+int(unread))
+}
+
+// keepAfter makes the tail keep the rows that the Replica reads next.
+func (t *tail) keepAfter(row uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.replicaAt = row
 }
 
 // wake wakes the feeds that the new rows concern.

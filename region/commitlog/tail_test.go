@@ -85,3 +85,27 @@ func TestCachedRowsAreBoundedByMemory(t *testing.T) {
 	require.True(t, held)
 	require.Len(t, rows, 1)
 }
+
+func TestFollowerCachesOnlyTheRowsThatItWillRead(t *testing.T) {
+	cache := newTail(0)
+	add := func(count int) {
+		for range count {
+			e := &event.Event{Kind: event.KindMessage}
+			cache.add([]*state.Row{{N: cache.lastRow() + 1, Change: &state.EventAdded{Event: e}}})
+		}
+	}
+	add(1000)
+	require.Len(t, cache.rows, followerRows)
+
+	cache.keepAfter(1000) // the search index
+	add(1000)
+	_, isCached := cache.rowsAfter(1000, 1)
+	require.True(t, isCached)
+
+	add(tailRows)
+	require.Len(t, cache.rows, followerRows, "the index reads from disk now")
+
+	cache.readers[&Feed{}] = struct{}{} // a leader
+	add(2 * tailRows)
+	require.Len(t, cache.rows, tailRows)
+}
