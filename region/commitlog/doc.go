@@ -7,7 +7,8 @@
 //     order. An acknowledged command survives any crash, is applied once, and its event keeps its sequence number.
 //   - A commit waits for one sync: the leader writes its log while the followers write theirs. An entry counts only
 //     once the leader has synced it too. A leader whose write fails steps down.
-//   - Commands wait for a batch only while the node is busy, and for one tick of 5 ms at most.
+//   - Commands wait for a batch only while the node is busy, for a tick of up to 5 ms, or 25 ms while it
+//     is saturated. They wait for a second tick if their shard still has an entry in flight.
 //   - A Feed returns all rows after a position, in order, and reports its progress at least once a second. Feeds and
 //     writers do not wait for each other.
 //   - Every command that Append accepts gets a result, also when the log is closed.
@@ -25,7 +26,8 @@
 //
 //   - write_behind.go explains how a commit gets by with one sync. Only a leader with other voters writes in the
 //     background. Followers, a single voter and changes of the voters write synchronously.
-//   - tick.go explains batching. The wait begins when half of the node's processors are busy, and is longest at 85%.
+//   - tick.go explains batching. The wait begins when half of the node's processors are busy, and grows further while 85%
+//     are.
 //   - tail.go caches the latest 4,096 rows of a shard, up to 8 MiB. Feeds that are further behind read from disk.
 //     A follower keeps 256, and those that its search index has yet to read.
 //   - votes.go has the rules that elections need beyond those of the Raft library.

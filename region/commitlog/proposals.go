@@ -33,6 +33,7 @@ type proposals struct {
 	waiting            []request       // not proposed yet
 	inflight           []inflightEntry // in the order of the log
 	isHeld             bool            // the next tick calls release
+	isOverdue          bool            // a tick has passed without releasing them
 	hasProposedUpgrade bool            // see entryVersion
 }
 
@@ -68,11 +69,18 @@ func (l *Leader) propose(r request) bool {
 	return true
 }
 
-// release proposes the requests that have waited for the tick.
+// release proposes the requests that have waited for the tick. If the shard's last entry is still in flight, a further
+// one would mostly wait behind it, so they collect a larger batch for one more tick. They never wait longer, so that a
+// slow disk still gets overlapping entries. A replication batch is awaited, and waits for no tick at all.
 func (l *Leader) release() {
 	l.proposals.mu.Lock()
 	defer l.proposals.mu.Unlock()
-	l.proposals.isHeld = false
+	if len(l.proposals.inflight) > 0 && !l.proposals.isOverdue {
+		l.proposals.isOverdue = true
+		l.shard.tick.hold(l.release)
+		return
+	}
+	l.proposals.isHeld, l.proposals.isOverdue = false, false
 	l.proposeWaitingLocked()
 }
 

@@ -14,6 +14,10 @@ const (
 	calmLoad = 0.5
 	busyLoad = 0.85
 	maxWait  = 5 * time.Millisecond
+	// A node that is still busier than busyLoad waits up to maxExtra longer. Each window changes that by extraStep
+	// times the difference, so a saturated node takes about two seconds to get there.
+	maxExtra  = 20 * time.Millisecond
+	extraStep = 16 * time.Millisecond
 	// minBatch is how many commands a wait must be expected to collect. With fewer, it saves too little.
 	minBatch = 8
 	// loadWindow is the time over which the load is measured.
@@ -25,7 +29,8 @@ const (
 // for one timer, which then has them proposed together.
 //
 // The wait follows the load on the processors, so it is zero at any rate while half are idle. Waiting lowers the load,
-// and each window moves the wait only a part of the way, so that it settles instead of swinging.
+// and each window moves the wait only a part of the way, so that it settles instead of swinging. A node that
+// is saturated even so waits longer and longer, until its load is back at busyLoad.
 //
 // Commands are held only if there is something to batch them with: the node applies enough commands, as a leader or a
 // follower, and at least a quarter of those that it accepts arrive while another one is unanswered. A sender who waits
@@ -40,6 +45,7 @@ type commitTick struct {
 	mu          sync.Mutex
 	wait        time.Duration // what the load calls for
 	isBatching  bool          // the wait would collect a batch
+	extra       time.Duration // added to the wait of a saturated node
 	isMeasuring bool
 	windowStart time.Time
 	arrived     int // requests in this window
@@ -79,13 +85,19 @@ func (t *commitTick) arrive() (shouldWait bool) {
 
 // endWindow adjusts the wait to the window's load, and begins the next window.
 func (t *commitTick) endWindow() {
-	share := min(max((t.load()-calmLoad)/(busyLoad-calmLoad), 0), 1)
+	load := t.load()
+	share := min(max((load-calmLoad)/(busyLoad-calmLoad), 0), 1)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
 	t.wait += (time.Duration(share*float64(maxWait)) - t.wait) / 3
 	batch := float64(t.applied.Swap(0)) * t.wait.Seconds() / now.Sub(t.windowStart).Seconds()
 	t.isBatching = batch >= minBatch && t.overlapping > t.arrived/4
+	if t.isBatching {
+		t.extra = min(max(t.extra+time.Duration((load-busyLoad)*float64(extraStep)), 0), maxExtra)
+	} else {
+		t.extra = 0
+	}
 	t.windowStart, t.arrived, t.overlapping, t.isMeasuring = now, 0, 0, false
 }
 
@@ -94,7 +106,7 @@ func (t *commitTick) hold(release func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.held = append(t.held, release); len(t.held) == 1 {
-		time.AfterFunc(t.wait, t.fire)
+		time.AfterFunc(t.wait+t.extra, t.fire)
 	}
 }
 

@@ -31,7 +31,7 @@ func (l load) offer(tick *commitTick, windows int) time.Duration {
 	tick.load = func() float64 {
 		tick.mu.Lock()
 		defer tick.mu.Unlock()
-		return l.busy - l.saving*tick.wait.Seconds()*1000
+		return l.busy - l.saving*(tick.wait+tick.extra).Seconds()*1000
 	}
 	var shouldWait bool
 	for end := time.Now().Add(time.Duration(windows) * loadWindow); time.Now().Before(end); {
@@ -44,7 +44,7 @@ func (l load) offer(tick *commitTick, windows int) time.Duration {
 	if !shouldWait {
 		return 0
 	}
-	return tick.wait
+	return tick.wait + tick.extra
 }
 
 // settled is a number of windows after which the wait no longer changes.
@@ -59,9 +59,9 @@ func TestTheWaitGrowsWithTheLoad(t *testing.T) {
 		"a high rate with idle processors": {[]load{{rate: 20_000, busy: 0.5}}, 0},
 		"two fifths of the way":            {[]load{{rate: 5000, busy: 0.64}}, maxWait * 2 / 5},
 		"four fifths of the way":           {[]load{{rate: 5000, busy: 0.78}}, maxWait * 4 / 5},
-		"no idle processor":                {[]load{peak}, maxWait},
+		"no idle processor":                {[]load{peak}, maxWait + maxExtra},
 		"busy with other work":             {[]load{{rate: 500, busy: 1}}, 0},
-		"mostly as a follower":             {[]load{{rate: 500, busy: 1, followed: 4}}, maxWait},
+		"mostly as a follower":             {[]load{{rate: 500, busy: 1, followed: 4}}, maxWait + maxExtra},
 		"rare requests of a follower":      {[]load{{rate: 50, busy: 1, followed: 100}}, 0},
 		"one fast sender":                  {[]load{{rate: 5000, busy: 1, isSequential: true}}, 0},
 		"one fast sender after a peak":     {[]load{peak, {rate: 5000, busy: 1, isSequential: true}}, 0},
@@ -79,6 +79,20 @@ func TestTheWaitGrowsWithTheLoad(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSaturatedNodeSettlesOnTheWaitThatItNeeds(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		var tick commitTick
+		saturated := load{rate: 5000, busy: 1.15, saving: 0.02} // 15 ms bring it down to busyLoad
+		last := time.Duration(0)
+		for range 2 * settled {
+			wait := saturated.offer(&tick, 1)
+			require.GreaterOrEqual(t, wait, last-time.Millisecond/10, "it doesn't swing")
+			last = wait
+		}
+		require.InDelta(t, 15*time.Millisecond, last, float64(time.Millisecond/2))
+	})
 }
 
 func TestLoneCommandAfterAPeakIsNotHeld(t *testing.T) {
@@ -147,4 +161,39 @@ func TestHeldCommandsShareAnEntry(t *testing.T) {
 	require.Equal(t, before+2, leader.shard.LastEntry())
 	require.Zero(t, tick.unanswered.Load())
 	require.EqualValues(t, 21, tick.applied.Load())
+}
+
+func TestHeldCommandsWaitOneMoreTickForAnEntryInFlight(t *testing.T) {
+	t.Parallel()
+	l := open(t, t.TempDir(), 1)
+	defer func() { require.NoError(t, l.Close()) }()
+	tick, future := l.cfg.tick, time.Now().Add(time.Hour)
+	tick.windowStart = future // so that the machine's load is never measured
+	id := room(t, l)
+	leader := shardOf(t, l, id)
+	tick.isBatching, tick.wait = true, time.Hour // only the test fires the tick
+	var answered sync.WaitGroup
+	send := func(key string) {
+		answered.Add(1)
+		tick.lastArrival = future
+		require.NoError(t, leader.Append(t.Context(), say(id, "ann", key, "text"),
+			func(state.Result, error) { answered.Done() }))
+	}
+	waiting := func() int {
+		leader.proposals.mu.Lock()
+		defer leader.proposals.mu.Unlock()
+		return len(leader.proposals.waiting)
+	}
+
+	leader.proposals.answering.Lock() // so that entries stay in flight
+	send("first")
+	tick.fire()
+	require.Zero(t, waiting())
+	send("second")
+	tick.fire()
+	require.Equal(t, 1, waiting())
+	tick.fire()
+	require.Zero(t, waiting())
+	leader.proposals.answering.Unlock()
+	answered.Wait()
 }
