@@ -14,20 +14,21 @@ import (
 	"github.com/parley-chat/parley/internal/tools/bench"
 )
 
-// runNATS measures three servers of NATS JetStream that each write a message to the disk before it counts.
+// runNATS measures three servers of NATS JetStream that each write a message to the disk before it counts. Its
+// clients use WebSockets, as Parley's do.
 func runNATS(ctx context.Context, l load) (f *figures, err error) {
 	s, err := newServers()
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, s.stop()) }()
-	ports, err := freePorts(ctx, 6)
+	ports, err := freePorts(ctx, 9)
 	if err != nil {
 		return nil, err
 	}
 	var routes, urls []string
 	for i := range 3 {
-		urls, routes = append(urls, "nats://"+local(ports[i])), append(routes, "nats://"+local(ports[3+i]))
+		urls, routes = append(urls, "ws://"+local(ports[6+i])), append(routes, "nats://"+local(ports[3+i]))
 	}
 	for i := range 3 {
 		config := fmt.Sprintf(`
@@ -35,12 +36,14 @@ server_name: n%d
 listen: "%s"
 jetstream: { store_dir: "%s", sync_interval: always }
 cluster: { name: load, listen: "%s", routes: ["%s"] }
-`, i, local(ports[i]), filepath.Join(s.dir, fmt.Sprint("data-", i)), local(ports[3+i]), strings.Join(routes, `", "`))
+websocket: { listen: "%s", no_tls: true }
+`, i, local(ports[i]), filepath.Join(s.dir, fmt.Sprint("data-", i)), local(ports[3+i]), strings.Join(routes, `", "`),
+			local(ports[6+i]))
 		file := filepath.Join(s.dir, fmt.Sprint(i, ".conf"))
 		if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
 			return nil, err
 		}
-		if err := s.start(ctx, local(ports[i]), "nats-server", "-c", file); err != nil {
+		if err := s.start(ctx, local(ports[6+i]), "nats-server", "-c", file); err != nil {
 			return nil, err
 		}
 	}
