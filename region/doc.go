@@ -47,7 +47,6 @@
 //	storage                       the zones of storage
 //	internal/disk                 full and failing disks
 //	internal/lsm                  purges a Pebble database
-//	internal/webhook              webhook signatures
 //
 // # Compaction
 //

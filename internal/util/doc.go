@@ -14,4 +14,5 @@
 //	picture/picturetest  builds images for tests
 //	s3                   the client for S3-compatible stores
 //	s3/s3test            an S3-compatible store for tests
+//	webhook              signs requests to other systems
 package util

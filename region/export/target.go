@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	signed "github.com/parley-chat/parley/internal/util/webhook"
 	"github.com/parley-chat/parley/region/event"
-	signed "github.com/parley-chat/parley/region/internal/webhook"
 	"github.com/parley-chat/parley/region/storage"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/retry"
-	signed "github.com/parley-chat/parley/region/internal/webhook"
+	signed "github.com/parley-chat/parley/internal/util/webhook"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 
-	signed "github.com/parley-chat/parley/region/internal/webhook"
+	signed "github.com/parley-chat/parley/internal/util/webhook"
 )
 
 // Webhook passes notifications to the operator's own program, for other ways to reach users.
