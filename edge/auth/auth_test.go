@@ -284,3 +284,36 @@ func FuzzVerify(f *testing.F) {
 		require.Zero(t, identity)
 	})
 }
+
+func TestTokenHasTheRoleOfTheKeyThatSignedIt(t *testing.T) {
+	service, participant := first, second
+	service.Role, participant.Role = auth.RoleService, auth.RoleParticipant
+	participant.Alternatives = [][]byte{[]byte(strings.Repeat("c", 32))}
+	ordinary := auth.Key{Secret: []byte(strings.Repeat("d", 32))}
+	v := verifier(t, now, service, participant, ordinary)
+	for name, c := range map[string]struct {
+		secret         []byte
+		header, claims map[string]any
+		want           auth.Role
+	}{
+		"without a key ID":  {secret: service.Secret, want: auth.RoleService},
+		"with a key ID":     {secret: participant.Secret, header: map[string]any{"kid": "second"}, want: "participant"},
+		"by an alternative": {secret: participant.Alternatives[0], want: auth.RoleParticipant},
+		"despite a claim":   {secret: participant.Secret, claims: map[string]any{"role": "service"}, want: "participant"},
+		"none":              {secret: ordinary.Secret, claims: map[string]any{"role": "service"}},
+	} {
+		identity, err := v.Verify(sign(t, jwt.SigningMethodHS256, c.secret, c.header, c.claims))
+		require.NoError(t, err, name)
+		require.Equal(t, c.want, identity.Role, name)
+	}
+	_, err := v.Verify(sign(t, jwt.SigningMethodHS256, participant.Secret, map[string]any{"kid": "first"}, nil))
+	require.ErrorIs(t, err, auth.ErrInvalid, "another key's ID")
+}
+
+func TestRolesNeedTheirOwnSecrets(t *testing.T) {
+	participant := auth.Key{Secret: second.Secret, Alternatives: [][]byte{first.Secret}, Role: auth.RoleParticipant}
+	_, err := auth.New(auth.Config{Keys: []auth.Key{first, participant}})
+	require.ErrorContains(t, err, "keys 0 and 1 have the same secret")
+	_, err = auth.New(auth.Config{Keys: []auth.Key{{Secret: first.Secret, Role: "admin"}}})
+	require.ErrorContains(t, err, `role "admin": want participant, service or none`)
+}

@@ -4,12 +4,23 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
 // minSecret is the minimum size of a secret for HS256: the size of its hash.
 const minSecret = 32
+
+// Role says what kind of client holds a key's tokens. The zero value is that of ordinary users.
+type Role string
+
+const (
+	// RoleParticipant is an app's customer, who takes part only in the conversations that they were added to.
+	RoleParticipant Role = "participant"
+	// RoleService is an app's backend. It can do what a user can, with higher rate limits.
+	RoleService Role = "service"
+)
 
 // Key signs and verifies tokens.
 type Key struct {
@@ -19,6 +30,8 @@ type Key struct {
 	// it, and without surrounding white space, as issuers may read it. Tokens that are signed with them are accepted
 	// too.
 	Alternatives [][]byte
+	// Role applies to every token that the key signs. Signing doesn't need it.
+	Role Role
 }
 
 // String omits the secret.
@@ -31,7 +44,20 @@ func (k Key) check() error {
 	if len(k.Secret) < minSecret {
 		return fmt.Errorf("%v: secret of %d bytes: want at least %d", k, len(k.Secret), minSecret)
 	}
+	if k.Role != "" && k.Role != RoleParticipant && k.Role != RoleService {
+		return fmt.Errorf("%v: role %q: want %s, %s or none", k, k.Role, RoleParticipant, RoleService)
+	}
 	return nil
+}
+
+// secrets returns the secret and its alternatives.
+func (k Key) secrets() [][]byte { return append([][]byte{k.Secret}, k.Alternatives...) }
+
+// sharesSecretWith reports whether a token can be valid under both keys.
+func (k Key) sharesSecretWith(other Key) bool {
+	return slices.ContainsFunc(k.secrets(), func(secret []byte) bool {
+		return slices.ContainsFunc(other.secrets(), func(theirs []byte) bool { return bytes.Equal(secret, theirs) })
+	})
 }
 
 // ReadSecret reads the secret of a key from a file, without the final line break. If the file has a byte order mark

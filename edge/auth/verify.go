@@ -3,6 +3,7 @@ package auth
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -32,6 +33,8 @@ type Identity struct {
 	Issued time.Time
 	// TokenID is the jti claim, or "".
 	TokenID string
+	// Role is the role of the key that signed the token.
+	Role Role
 }
 
 // Config configures a Verifier.
@@ -51,6 +54,7 @@ type Verifier struct {
 	maxLife time.Duration                     // Config.MaxLife
 	all     jwt.VerificationKeySet            // secrets of all keys
 	byID    map[string]jwt.VerificationKeySet // secrets of the keys that have an ID
+	byRole  map[Role][][]byte                 // secrets of the keys that have a role
 }
 
 // New returns a Verifier.
@@ -62,15 +66,28 @@ func New(c Config) (*Verifier, error) {
 		c.Now = time.Now
 	}
 	v := &Verifier{
-		parser: newParser(c.Now, c.Leeway), now: c.Now, leeway: c.Leeway, maxLife: c.MaxLife, byID: make(map[string]jwt.VerificationKeySet),
+		parser:  newParser(c.Now, c.Leeway),
+		now:     c.Now,
+		leeway:  c.Leeway,
+		maxLife: c.MaxLife,
+		byID:    make(map[string]jwt.VerificationKeySet),
+		byRole:  make(map[Role][][]byte),
 	}
-	for _, k := range c.Keys {
+	for i, k := range c.Keys {
 		if err := k.check(); err != nil {
 			return nil, fmt.Errorf("auth: %w", err)
 		}
-		secrets := []jwt.VerificationKey{k.Secret}
-		for _, other := range k.Alternatives {
-			secrets = append(secrets, other)
+		for j, earlier := range c.Keys[:i] {
+			if earlier.Role != k.Role && earlier.sharesSecretWith(k) {
+				return nil, fmt.Errorf("auth: keys %d and %d have the same secret: want another one for each role", j, i)
+			}
+		}
+		if k.Role != "" {
+			v.byRole[k.Role] = append(v.byRole[k.Role], k.secrets()...)
+		}
+		var secrets []jwt.VerificationKey
+		for _, secret := range k.secrets() {
+			secrets = append(secrets, secret)
 		}
 		v.all.Keys = append(v.all.Keys, secrets...)
 		if k.ID == "" {
@@ -129,8 +146,22 @@ func (v *Verifier) Verify(token string) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	id.Home = home
+	id.Home, id.Role = home, v.roleOf(parsed)
 	return id, nil
+}
+
+// roleOf returns the role of the key that signed a valid token. The signature decides, because the token may name no
+// key.
+func (v *Verifier) roleOf(token *jwt.Token) Role {
+	signed := token.Raw[:strings.LastIndexByte(token.Raw, '.')]
+	for role, secrets := range v.byRole {
+		for _, secret := range secrets {
+			if jwt.SigningMethodHS256.Verify(signed, token.Signature, secret) == nil {
+				return role
+			}
+		}
+	}
+	return ""
 }
 
 // Identify returns the identity in the claims of another issuer's token. The caller has checked its signature, issuer
