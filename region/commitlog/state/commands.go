@@ -126,9 +126,12 @@ func findCommand(cmd *logpb.Command, version uint32) *command {
 	return nil
 }
 
-// Supports reports whether entries of a version can hold a command, and the room settings that it names. Entries
-// before VersionRooms create a room without its settings.
+// Supports reports whether entries of a version can hold a command, its restriction to a member's rights, and the room
+// settings that it names. Entries before VersionRooms create a room without its settings.
 func Supports(version uint32, cmd *logpb.Command) bool {
+	if cmd.GetPostEvent().GetAsMember() && version < VersionParticipants {
+		return false
+	}
 	change := cmp.Or(
 		cmd.GetCreateConversation(), cmd.GetCreatePinnedRoom(), cmd.GetConfigureRoom(), cmd.GetAdministerRoom())
 	return findCommand(cmd, version) != nil && SettingsVersion(change.GetSettings()...) <= max(version, VersionRooms)

@@ -56,13 +56,17 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if membership, err := t.membership(c, e.From); err != nil || membership.GetMoves() > 0 && !needsReplicaIn(membership, t.s.region) {
 		return refuse(Moved, "the home region of %s is %s", e.From, member.GetHome()), err
 	}
+	asMember := x.GetAsMember() && t.version >= VersionParticipants
+	if asMember {
+		member = &logpb.Member{User: e.From, Home: member.GetHome(), Role: event.RoleMember}
+	}
 	if refusal, err := t.checkBlocksFor(c, e); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
 	if refusal := t.checkCiphertext(c, e); refusal != nil {
 		return Result{Refusal: refusal}, nil
 	}
-	if refusal, err := t.checkSettingsFor(c, e, member); refusal != nil || err != nil {
+	if refusal, err := t.checkSettingsFor(c, e, member, asMember); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
 	if refusal, err := t.checkReference(c, e, member); refusal != nil || err != nil {

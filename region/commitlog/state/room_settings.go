@@ -195,8 +195,9 @@ func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
 }
 
 // checkSettingsFor refuses an event that the settings of a room do not allow. Deletions are always allowed, and
-// everybody may react to an announcement. A bot may announce if it or its creator is an owner.
-func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Member) (*Refusal, error) {
+// everybody may react to an announcement. A bot may announce if it or its creator is an owner. With asMember, no
+// ownership counts.
+func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Member, asMember bool) (*Refusal, error) {
 	switch {
 	case c.settings == nil || e.Kind == event.KindDelete:
 		return nil, nil
@@ -206,7 +207,7 @@ func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Me
 		return nil, nil
 	}
 	_, creator, err := t.memberOf(c.id, BotCreator(e.From))
-	if err != nil || creator.GetRole() == event.RoleOwner {
+	if err != nil || (creator.GetRole() == event.RoleOwner && !asMember) {
 		return nil, err
 	}
 	return refuse(Forbidden, "Only owners can post in this room.").Refusal, nil

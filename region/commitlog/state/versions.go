@@ -202,4 +202,6 @@ const (
 	// versionSnapshotBackfill is the first version in which a member who arrives in a snapshot causes the same backfill
 	// as one who arrives by a join.
 	versionSnapshotBackfill = 7
+	// VersionParticipants is the first version in which an event's sender can lack the rights of the owner that they are.
+	VersionParticipants = 7
 )
