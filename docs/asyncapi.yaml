@@ -1609,6 +1609,7 @@ components:
         blocked: { type: boolean, description: 'The user has blocked the other user in this direct conversation.' }
         unread: { $ref: '#/components/schemas/unread' }
         group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
+        last_message: { $ref: '#/components/schemas/server.event', description: 'The latest message that isn''t deleted and doesn''t stay in a thread, with its latest edit, if it is among the last 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.' }
     server.conversations:
       type: object
       required: [t, re, conversations, more]
@@ -1812,6 +1813,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         members: { type: array, items: { $ref: '#/components/schemas/member' } }
         more: { type: boolean }
+        marks: { type: array, items: { $ref: '#/components/schemas/memberMark' }, description: 'How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing since they joined is left out.' }
     server.found:
       type: object
       required: [t, re, results, more]

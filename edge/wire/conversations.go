@@ -43,3 +43,12 @@ func (r *reader) refuseRoomFields(f *Create) {
 	refuse("announcement", f.Announcement)
 	refuse("encrypted", f.Encrypted)
 }
+
+// LatestMessage returns the message with which an inbox shows the conversation, or nil.
+func (f *Conversation) LatestMessage() *event.Event {
+	isShown := f.Last != nil && f.Last.Kind == event.KindMessage && !f.Last.InThread && f.Last.HasContent()
+	if f.LastMessage == nil && isShown {
+		return f.Last
+	}
+	return f.LastMessage
+}

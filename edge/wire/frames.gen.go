@@ -1063,6 +1063,10 @@ type Conversation struct {
 	// It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty,
 	// so derive a title from the members.
 	Group bool
+	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the last
+	// 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it
+	// is the same as `last`. LatestMessage covers that case.
+	LastMessage *event.Event
 }
 
 // Type returns "conversation".
@@ -1130,6 +1134,9 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	if f.Group {
 		dst = appendBool(append(dst, `,"group":`...), f.Group)
 	}
+	if f.LastMessage != nil {
+		dst = AppendEvent(append(dst, `,"last_message":`...), f.LastMessage)
+	}
 	return append(dst, '}')
 }
 
@@ -1157,6 +1164,7 @@ func (f *Conversation) decode(r reader) *Error {
 	f.Blocked = r.boolean("blocked")
 	f.Unread = optObject(&r, "unread", (*reader).unread)
 	f.Group = r.boolean("group")
+	f.LastMessage = object(&r, "last_message", r.opt("last_message"), (*reader).event)
 	return r.err
 }
 
@@ -3678,6 +3686,9 @@ type MembersReply struct {
 	Conv    event.Conv
 	Members []Member
 	More    bool
+	// How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing
+	// since they joined is left out.
+	Marks []MemberMark
 }
 
 // Type returns "members".
@@ -3692,6 +3703,9 @@ func (f *MembersReply) appendTo(dst []byte) []byte {
 	dst = appendConv(append(dst, `,"conv":`...), f.Conv)
 	dst = appendItems(append(dst, `,"members":`...), f.Members, appendMember)
 	dst = appendBool(append(dst, `,"more":`...), f.More)
+	if len(f.Marks) > 0 {
+		dst = appendItems(append(dst, `,"marks":`...), f.Marks, appendMemberMark)
+	}
 	return append(dst, '}')
 }
 
@@ -3700,6 +3714,7 @@ func (f *MembersReply) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	f.Members = objects(&r, "members", (*reader).member)
 	f.More = r.boolean("more")
+	f.Marks = objects(&r, "marks", (*reader).memberMark)
 	return r.err
 }
 

@@ -243,6 +243,10 @@ func serverFrames() []ServerFrame {
 			{ID: convB, Name: "tea", MemberCount: 1},
 		}},
 		&MembersReply{Re: 7, Conv: convB, Members: []Member{{User: "bob", Home: "eu-west", Role: "owner"}}, More: true},
+		&MembersReply{Re: 7, Conv: convB, Members: []Member{{User: "bob", Home: "eu-west"}}, Marks: []MemberMark{
+			{From: "bob", Upto: event.Cursor{{Origin: "eu-west.k3f9ab", Seq: 7}}},
+		}},
+		&Conversation{ID: convA, Kind: event.ConvRoom, LastMessage: sampleEvent()},
 		&Event{Event: sampleEvent()},
 		&Event{Event: full},
 		&Event{Event: dup},

@@ -32,6 +32,9 @@ func FromViews(views []*state.View) []*View {
 		if v.LastInRoom != nil {
 			x.LastInRoom = logpb.FromEvent(v.LastInRoom)
 		}
+		if v.LastMessage != nil {
+			x.LastMessage = logpb.FromEvent(v.LastMessage)
+		}
 		out = append(out, x)
 	}
 	return out
@@ -60,6 +63,11 @@ func ToViews(views []*View) ([]*state.View, error) {
 		}
 		if x.GetLastInRoom() != nil {
 			if out[i].LastInRoom, err = x.GetLastInRoom().Event(); err != nil {
+				return nil, err
+			}
+		}
+		if x.GetLastMessage() != nil {
+			if out[i].LastMessage, err = x.GetLastMessage().Event(); err != nil {
 				return nil, err
 			}
 		}

@@ -2424,6 +2424,7 @@ type MembersQuery struct {
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
 	After         string                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
 	Limit         uint32                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	ReceiptsUpTo  uint32                 `protobuf:"varint,4,opt,name=receipts_up_to,json=receiptsUpTo,proto3" json:"receipts_up_to,omitempty"` // asks for receipts, if the conversation has at most this many members
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2475,6 +2476,13 @@ func (x *MembersQuery) GetAfter() string {
 func (x *MembersQuery) GetLimit() uint32 {
 	if x != nil {
 		return x.Limit
+	}
+	return 0
+}
+
+func (x *MembersQuery) GetReceiptsUpTo() uint32 {
+	if x != nil {
+		return x.ReceiptsUpTo
 	}
 	return 0
 }
@@ -2632,6 +2640,7 @@ type AskReply struct {
 	Views                []*View                       `protobuf:"bytes,7,rep,name=views,proto3" json:"views,omitempty"`
 	Rooms                *logpb.ListedRooms            `protobuf:"bytes,1400,opt,name=rooms,proto3" json:"rooms,omitempty"`
 	Members              []*logpb.Member               `protobuf:"bytes,8,rep,name=members,proto3" json:"members,omitempty"`
+	Receipts             []*logpb.ReadMark             `protobuf:"bytes,16,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	ConversationSnapshot *logpb.ConversationSnapshot   `protobuf:"bytes,9,opt,name=conversation_snapshot,json=conversationSnapshot,proto3" json:"conversation_snapshot,omitempty"`
 	Items                []*logpb.ReplicationItem      `protobuf:"bytes,10,rep,name=items,proto3" json:"items,omitempty"`
 	Next                 []byte                        `protobuf:"bytes,11,opt,name=next,proto3" json:"next,omitempty"` // where the rest begins
@@ -2779,6 +2788,13 @@ func (x *AskReply) GetRooms() *logpb.ListedRooms {
 func (x *AskReply) GetMembers() []*logpb.Member {
 	if x != nil {
 		return x.Members
+	}
+	return nil
+}
+
+func (x *AskReply) GetReceipts() []*logpb.ReadMark {
+	if x != nil {
+		return x.Receipts
 	}
 	return nil
 }
@@ -3354,6 +3370,7 @@ type View struct {
 	HistoryStartN  uint32                 `protobuf:"varint,10,opt,name=history_start_n,json=historyStartN,proto3" json:"history_start_n,omitempty"`
 	Last           *logpb.Event           `protobuf:"bytes,11,opt,name=last,proto3" json:"last,omitempty"`
 	LastInRoom     *logpb.Event           `protobuf:"bytes,1700,opt,name=last_in_room,json=lastInRoom,proto3" json:"last_in_room,omitempty"`
+	LastMessage    *logpb.Event           `protobuf:"bytes,17,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
 	ActiveTs       int64                  `protobuf:"varint,12,opt,name=active_ts,json=activeTs,proto3" json:"active_ts,omitempty"`
 	ActiveN        uint32                 `protobuf:"varint,13,opt,name=active_n,json=activeN,proto3" json:"active_n,omitempty"`
 	Read           []*logpb.Pos           `protobuf:"bytes,14,rep,name=read,proto3" json:"read,omitempty"`
@@ -3496,6 +3513,13 @@ func (x *View) GetLast() *logpb.Event {
 func (x *View) GetLastInRoom() *logpb.Event {
 	if x != nil {
 		return x.LastInRoom
+	}
+	return nil
+}
+
+func (x *View) GetLastMessage() *logpb.Event {
+	if x != nil {
+		return x.LastMessage
 	}
 	return nil
 }
@@ -3854,11 +3878,12 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\rR\bcomplete\x12 \n" +
 	"\vwith_hidden\x18\xfc\x11 \x01(\bR\n" +
-	"withHidden\"N\n" +
+	"withHidden\"t\n" +
 	"\fMembersQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
-	"\x05limit\x18\x03 \x01(\rR\x05limit\"\x9a\x03\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\x12$\n" +
+	"\x0ereceipts_up_to\x18\x04 \x01(\rR\freceiptsUpTo\"\x9a\x03\n" +
 	"\tPageQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -3874,7 +3899,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x99\x13\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xce\x13\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3887,7 +3912,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05views\x18\a \x03(\v2\x15.parley.query.v1.ViewR\x05views\x121\n" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x1a.parley.log.v1.ListedRoomsR\x05rooms\x12/\n" +
-	"\amembers\x18\b \x03(\v2\x15.parley.log.v1.MemberR\amembers\x12X\n" +
+	"\amembers\x18\b \x03(\v2\x15.parley.log.v1.MemberR\amembers\x123\n" +
+	"\breceipts\x18\x10 \x03(\v2\x17.parley.log.v1.ReadMarkR\breceipts\x12X\n" +
 	"\x15conversation_snapshot\x18\t \x01(\v2#.parley.log.v1.ConversationSnapshotR\x14conversationSnapshot\x124\n" +
 	"\x05items\x18\n" +
 	" \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x12\n" +
@@ -3957,7 +3983,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x82\b\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xbb\b\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -3974,7 +4000,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	" \x01(\rR\rhistoryStartN\x12(\n" +
 	"\x04last\x18\v \x01(\v2\x14.parley.log.v1.EventR\x04last\x127\n" +
 	"\flast_in_room\x18\xa4\r \x01(\v2\x14.parley.log.v1.EventR\n" +
-	"lastInRoom\x12\x1b\n" +
+	"lastInRoom\x127\n" +
+	"\flast_message\x18\x11 \x01(\v2\x14.parley.log.v1.EventR\vlastMessage\x12\x1b\n" +
 	"\tactive_ts\x18\f \x01(\x03R\bactiveTs\x12\x19\n" +
 	"\bactive_n\x18\r \x01(\rR\aactiveN\x12&\n" +
 	"\x04read\x18\x0e \x03(\v2\x12.parley.log.v1.PosR\x04read\x12%\n" +
@@ -4070,26 +4097,27 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.Event)(nil),                // 52: parley.log.v1.Event
 	(*logpb.ListedRooms)(nil),          // 53: parley.log.v1.ListedRooms
 	(*logpb.Member)(nil),               // 54: parley.log.v1.Member
-	(*logpb.ConversationSnapshot)(nil), // 55: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 56: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 57: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 58: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 59: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 60: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 61: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 62: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 63: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 64: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 65: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 66: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 67: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 68: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 69: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 70: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 71: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 72: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 73: parley.log.v1.KeysInUse
-	(*logpb.RoomSettings)(nil),         // 74: parley.log.v1.RoomSettings
+	(*logpb.ReadMark)(nil),             // 55: parley.log.v1.ReadMark
+	(*logpb.ConversationSnapshot)(nil), // 56: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 57: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 58: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 59: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 60: parley.log.v1.RetentionReply
+	(*logpb.Bot)(nil),                  // 61: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 62: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 63: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 64: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 65: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 66: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 67: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 68: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 69: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 70: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 71: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 72: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 73: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 74: parley.log.v1.KeysInUse
+	(*logpb.RoomSettings)(nil),         // 75: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	23, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -4144,54 +4172,56 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	32, // 49: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
 	53, // 50: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
 	54, // 51: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	55, // 52: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	56, // 53: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	48, // 54: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	46, // 55: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	36, // 56: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	57, // 57: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,  // 58: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	58, // 59: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	43, // 60: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
-	59, // 61: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	31, // 62: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	16, // 63: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	60, // 64: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	61, // 65: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	62, // 66: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	63, // 67: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	64, // 68: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	65, // 69: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	45, // 70: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	66, // 71: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	67, // 72: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	68, // 73: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	28, // 74: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	69, // 75: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	70, // 76: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	71, // 77: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	48, // 78: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	47, // 79: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	72, // 80: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	73, // 81: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	30, // 82: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	29, // 83: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	52, // 84: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	52, // 85: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	54, // 86: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	48, // 87: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	48, // 88: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	52, // 89: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	52, // 90: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	48, // 91: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	33, // 92: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	74, // 93: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	47, // 94: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	95, // [95:95] is the sub-list for method output_type
-	95, // [95:95] is the sub-list for method input_type
-	95, // [95:95] is the sub-list for extension type_name
-	95, // [95:95] is the sub-list for extension extendee
-	0,  // [0:95] is the sub-list for field type_name
+	55, // 52: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	56, // 53: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	57, // 54: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	48, // 55: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	46, // 56: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	36, // 57: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	58, // 58: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	5,  // 59: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	59, // 60: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	43, // 61: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
+	60, // 62: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	31, // 63: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	16, // 64: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	61, // 65: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	62, // 66: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	63, // 67: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	64, // 68: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	65, // 69: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	66, // 70: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	45, // 71: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	67, // 72: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	68, // 73: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	69, // 74: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	28, // 75: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	70, // 76: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	71, // 77: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	72, // 78: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	48, // 79: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	47, // 80: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	73, // 81: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	74, // 82: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	30, // 83: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	29, // 84: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	52, // 85: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	52, // 86: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	54, // 87: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	48, // 88: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	48, // 89: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	52, // 90: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	52, // 91: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	52, // 92: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	48, // 93: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	33, // 94: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	75, // 95: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	47, // 96: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	97, // [97:97] is the sub-list for method output_type
+	97, // [97:97] is the sub-list for method input_type
+	97, // [97:97] is the sub-list for extension type_name
+	97, // [97:97] is the sub-list for extension extendee
+	0,  // [0:97] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }

@@ -131,37 +131,61 @@ var readMarkQuery = register(query[convAndUser, event.Cursor]{
 type Members struct {
 	List []event.Member
 	More bool // further pages follow
+	// Receipts are the read marks of those members who have read something, if the request asks for them.
+	Receipts []*logpb.ReadMark
 }
 
 // Members returns at most limit members, starting after the name afterUser. It fails if the requesting user is not a
 // member. If user is "", that is not checked.
 func (s Shard) Members(ctx context.Context, conv event.Conv, user, afterUser string, limit int) (Members, error) {
-	return membersQuery.ask(ctx, s, membersArgs{conv, user, afterUser, limit})
+	return membersQuery.ask(ctx, s, membersArgs{conv: conv, user: user, after: afterUser, limit: limit})
+}
+
+// MembersWithReceipts is Members with their receipts, if the conversation has at most maxMembers.
+func (s Shard) MembersWithReceipts(
+	ctx context.Context, conv event.Conv, user, afterUser string, limit, maxMembers int,
+) (Members, error) {
+	return membersQuery.ask(ctx, s, membersArgs{conv, user, afterUser, limit, maxMembers})
 }
 
 type membersArgs struct {
-	conv        event.Conv
-	user, after string
-	limit       int
+	conv         event.Conv
+	user, after  string
+	limit        int
+	receiptsUpTo int // 0 for no receipts
 }
 
 var membersQuery = register(query[membersArgs, Members]{
 	encodeRequest: func(q membersArgs) *request {
 		x := &querypb.MembersQuery{Conv: q.conv[:], After: q.after, Limit: toUint32(q.limit)}
+		x.ReceiptsUpTo = toUint32(q.receiptsUpTo)
 		return &request{Of: &querypb.AskRequest_Members{Members: x}, Member: q.user}
 	},
 	decodeRequest: func(r *request) (membersArgs, error) {
 		x := r.GetMembers()
-		return membersArgs{ToConv(x.GetConv()), r.GetMember(), x.GetAfter(), int(x.GetLimit())}, nil
+		return membersArgs{
+			conv:         ToConv(x.GetConv()),
+			user:         r.GetMember(),
+			after:        x.GetAfter(),
+			limit:        int(x.GetLimit()),
+			receiptsUpTo: int(x.GetReceiptsUpTo()),
+		}, nil
 	},
 	read: func(l leader, q membersArgs) (m Members, err error) {
 		m.List, m.More, err = l.Members(q.conv, q.after, q.limit)
+		if err == nil && q.receiptsUpTo > 0 {
+			m.Receipts, err = l.Receipts(q.conv, m.List, q.receiptsUpTo)
+		}
 		if err == nil && q.user != "" {
 			err = l.CheckMember(q.conv, q.user)
 		}
 		return m, err
 	},
-	encodeReply: func(m Members) *reply { return &reply{Members: logpb.FromMembers(m.List), More: m.More} },
-	decodeReply: func(a *reply) (Members, error) { return Members{logpb.ToMembers(a.GetMembers()), a.GetMore()}, nil },
-	memberOf:    func(q membersArgs) event.Conv { return q.conv },
+	encodeReply: func(m Members) *reply {
+		return &reply{Members: logpb.FromMembers(m.List), More: m.More, Receipts: m.Receipts}
+	},
+	decodeReply: func(a *reply) (Members, error) {
+		return Members{List: logpb.ToMembers(a.GetMembers()), More: a.GetMore(), Receipts: a.GetReceipts()}, nil
+	},
+	memberOf: func(q membersArgs) event.Conv { return q.conv },
 })

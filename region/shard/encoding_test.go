@@ -71,6 +71,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.JoinedConversations, "ann", event.Conv{}, 2),
 		call(shard.Shard.ReadUpTo, f.room, "ben"),
 		call(shard.Shard.Members, f.room, "ben", "ann", 1),
+		call(shard.Shard.MembersWithReceipts, f.room, "ben", "", 10, 100),
 		call(shard.Shard.Invitations, f.room),
 		call(shard.Shard.Pins, f.room, "ben"),
 		call(shard.Shard.Threads, &logpb.ThreadsQuery{

@@ -126,6 +126,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 			Read:        v.Read,
 			Last:        listed(v.Last),
 			LastInRoom:  listed(v.LastInRoom),
+			LastMessage: v.LastMessage,
 			Role:        v.Role,
 			Blocked:     v.HasBlocked,
 			Zone:        v.Zone.GetName(),

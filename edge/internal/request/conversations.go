@@ -45,6 +45,9 @@ func describe(ctx context.Context, s *Session, id uint64, conv event.Conv) (wire
 // withHeads describes conversations, with the heads after which the session receives live events.
 func withHeads(s *Session, views []*state.View) []*wire.Conversation {
 	listed := hub.Describe(views)
+	for _, c := range listed {
+		c.LastMessage = c.LatestMessage() // only a welcome, which slow networks wait for, saves these bytes
+	}
 	if s.Subscriber != nil {
 		s.Subscriber.SetHeads(listed)
 	}

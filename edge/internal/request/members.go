@@ -3,6 +3,7 @@ package request
 import (
 	"context"
 
+	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -35,7 +36,8 @@ func listMembers(ctx context.Context, s *Session, f *wire.Members) (wire.ServerF
 	if err := s.checkKnownMember(f.Conv); err != nil {
 		return nil, err
 	}
-	members, err := s.Region.ShardOf(f.Conv).Members(ctx, f.Conv, s.User, f.After, f.Limit)
+	members, err := s.Region.ShardOf(f.Conv).
+		MembersWithReceipts(ctx, f.Conv, s.User, f.After, f.Limit, hub.MaxNoticeMembers)
 	if err != nil {
 		return nil, err
 	}
@@ -47,6 +49,9 @@ func listMembers(ctx context.Context, s *Session, f *wire.Members) (wire.ServerF
 	}
 	for i, m := range members.List {
 		reply.Members[i] = wire.Member{User: m.User, Home: m.Home, Role: m.Role}
+	}
+	for _, m := range members.Receipts {
+		reply.Marks = append(reply.Marks, wire.MemberMark{From: m.GetUser(), Upto: logpb.ToCursor(m.GetUpto())})
 	}
 	return reply, nil
 }

@@ -145,6 +145,14 @@ server:
         description: >-
           It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is
           empty, so derive a title from the members.
+      - name: last_message
+        number: 10
+        type: server.event
+        description: >-
+          The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the
+          last 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits
+          it if it is the same as `last`.
+        doc: LatestMessage covers that case.
 
   - name: conversations
     number: 2

@@ -81,6 +81,13 @@ server:
       - { name: conv, number: 2, type: conv, required: true }
       - { name: members, number: 3, type: array, items: member, required: true }
       - { name: more, number: 4, type: boolean, required: true }
+      - name: marks
+        number: 5
+        type: array
+        items: memberMark
+        description: >-
+          How far the members on this page have read, in a conversation of up to 100 members. A member who has read
+          nothing since they joined is left out.
 
 objects:
   - name: member

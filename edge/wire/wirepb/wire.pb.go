@@ -5527,7 +5527,11 @@ type Conversation struct {
 	Direct *bool `protobuf:"varint,2001,opt,name=direct,proto3,oneof" json:"direct,omitempty"`
 	// It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty,
 	// so derive a title from the members.
-	Group         *bool `protobuf:"varint,3540,opt,name=group,proto3,oneof" json:"group,omitempty"`
+	Group *bool `protobuf:"varint,3540,opt,name=group,proto3,oneof" json:"group,omitempty"`
+	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the last
+	// 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it
+	// is the same as `last`.
+	LastMessage   *Event `protobuf:"bytes,10,opt,name=last_message,json=lastMessage,proto3,oneof" json:"last_message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5721,6 +5725,13 @@ func (x *Conversation) GetGroup() bool {
 		return *x.Group
 	}
 	return false
+}
+
+func (x *Conversation) GetLastMessage() *Event {
+	if x != nil {
+		return x.LastMessage
+	}
+	return nil
 }
 
 // The response to `list`.
@@ -7266,11 +7277,14 @@ func (x *Rooms) GetIncomplete() bool {
 
 // The response to `members`.
 type Members struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
-	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	Members       []*Member              `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
-	More          bool                   `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Re      uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Conv    string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Members []*Member              `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
+	More    bool                   `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
+	// How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing
+	// since they joined is left out.
+	Marks         []*MemberMark `protobuf:"bytes,5,rep,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7331,6 +7345,13 @@ func (x *Members) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *Members) GetMarks() []*MemberMark {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
 }
 
 // The response to `search`.
@@ -10282,7 +10303,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\aexpires\x18\x04 \x01(\x04H\x01R\aexpires\x88\x01\x01B\r\n" +
 	"\v_relay_onlyB\n" +
 	"\n" +
-	"\b_expires\"\xdb\a\n" +
+	"\b_expires\"\xad\b\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -10311,7 +10332,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	" \x01(\bH\fR\barchived\x88\x01\x01\x12\"\n" +
 	"\tencrypted\x18\xd0\x0f \x01(\bH\rR\tencrypted\x88\x01\x01\x12\x1c\n" +
 	"\x06direct\x18\xd1\x0f \x01(\bH\x0eR\x06direct\x88\x01\x01\x12\x1a\n" +
-	"\x05group\x18\xd4\x1b \x01(\bH\x0fR\x05group\x88\x01\x01B\x05\n" +
+	"\x05group\x18\xd4\x1b \x01(\bH\x0fR\x05group\x88\x01\x01\x12?\n" +
+	"\flast_message\x18\n" +
+	" \x01(\v2\x17.parley.client.v1.EventH\x10R\vlastMessage\x88\x01\x01B\x05\n" +
 	"\x03_reB\x11\n" +
 	"\x0f_retention_daysB\x11\n" +
 	"\x0f_expired_beforeB\a\n" +
@@ -10329,7 +10352,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"_encryptedB\t\n" +
 	"\a_directB\b\n" +
-	"\x06_group\"\xae\x01\n" +
+	"\x06_groupB\x0f\n" +
+	"\r_last_message\"\xae\x01\n" +
 	"\rConversations\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12D\n" +
 	"\rconversations\x18\x02 \x03(\v2\x1e.parley.client.v1.ConversationR\rconversations\x12\x12\n" +
@@ -10506,12 +10530,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"incomplete\x18\xac\x1b \x01(\bH\x01R\n" +
 	"incomplete\x88\x01\x01B\a\n" +
 	"\x05_nextB\r\n" +
-	"\v_incomplete\"u\n" +
+	"\v_incomplete\"\xa9\x01\n" +
 	"\aMembers\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x122\n" +
 	"\amembers\x18\x03 \x03(\v2\x18.parley.client.v1.MemberR\amembers\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"\xbe\x01\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\x122\n" +
+	"\x05marks\x18\x05 \x03(\v2\x1c.parley.client.v1.MemberMarkR\x05marks\"\xbe\x01\n" +
 	"\x05Found\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x128\n" +
 	"\aresults\x18\x02 \x03(\v2\x1e.parley.client.v1.FoundMessageR\aresults\x12\x19\n" +
@@ -11000,40 +11025,42 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	65,  // 105: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
 	65,  // 106: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
 	87,  // 107: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	55,  // 108: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	89,  // 109: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	65,  // 110: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	81,  // 111: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	62,  // 112: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	90,  // 113: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	93,  // 114: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	106, // 115: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	95,  // 116: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	94,  // 117: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	94,  // 118: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	70,  // 119: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	98,  // 120: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	85,  // 121: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	99,  // 122: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	100, // 123: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	101, // 124: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	55,  // 125: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	103, // 126: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	104, // 127: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	104, // 128: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	105, // 129: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	105, // 130: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	81,  // 131: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	65,  // 132: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	65,  // 133: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	97,  // 134: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	65,  // 135: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	107, // 136: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	137, // [137:137] is the sub-list for method output_type
-	137, // [137:137] is the sub-list for method input_type
-	137, // [137:137] is the sub-list for extension type_name
-	137, // [137:137] is the sub-list for extension extendee
-	0,   // [0:137] is the sub-list for field type_name
+	65,  // 108: parley.client.v1.Conversation.last_message:type_name -> parley.client.v1.Event
+	55,  // 109: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	89,  // 110: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	65,  // 111: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	81,  // 112: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	62,  // 113: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	90,  // 114: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	93,  // 115: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	106, // 116: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	95,  // 117: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	94,  // 118: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	94,  // 119: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	70,  // 120: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	98,  // 121: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	85,  // 122: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	99,  // 123: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	100, // 124: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	98,  // 125: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
+	101, // 126: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	55,  // 127: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	103, // 128: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	104, // 129: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	104, // 130: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	105, // 131: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	105, // 132: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	81,  // 133: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	65,  // 134: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	65,  // 135: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	97,  // 136: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	65,  // 137: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	107, // 138: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	139, // [139:139] is the sub-list for method output_type
+	139, // [139:139] is the sub-list for method input_type
+	139, // [139:139] is the sub-list for extension type_name
+	139, // [139:139] is the sub-list for extension extendee
+	0,   // [0:139] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }

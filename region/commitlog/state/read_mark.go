@@ -15,8 +15,8 @@ import (
 // A user who joins has read all earlier events and the join itself, and does not start with years of unread messages.
 // A join that undoes a removal leaves the mark as it was.
 //
-// All regions with a replica store the read marks of all members. Clients see who has read a message while they are
-// connected, and a region that has lost its log gets the marks back from the others.
+// All regions with a replica store the read marks of all members. Clients see who has read a message, and
+// a region that has lost its log gets the marks back from the others.
 
 // markRead raises a user's read mark. It ignores events that the log does not have yet: the mark would hide them when
 // they arrive.

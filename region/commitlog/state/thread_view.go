@@ -25,8 +25,6 @@ const (
 	maxThreadEvents = 2_000
 	// maxListedThreads is how many of a user's threads a shard lists: the most recently used.
 	maxListedThreads = 2_000
-	// maxHiddenLast is how many events are examined to find the latest one that a room shows.
-	maxHiddenLast = 50
 )
 
 // ThreadMarks has the marks of a user by root. It may be nil.
@@ -356,21 +354,4 @@ func (r Reader) preview(conv event.Conv, id event.ID) (*logpb.Preview, error) {
 	text := cmp.Or(edit, e).Text
 	text = strings.ToValidUTF8(text[:min(len(text), maxPreview)], "")
 	return &logpb.Preview{Id: logpb.FromID(id), From: e.From, Ts: e.Stamp.TS, Text: text}, err
-}
-
-// lastInRoom returns the latest listed event that doesn't stay in a thread. It returns nil if there is none among the
-// latest events, or if only the database has its content.
-func (r Reader) lastInRoom(c *conversation) (*event.Event, error) {
-	var last *event.Event
-	examined := 0
-	err := r.eachEvent(c, Query{}, func(e *event.Event) bool {
-		if examined++; isListed(e, VersionCalls) && !e.InThread {
-			last = e
-		}
-		return last == nil && examined < maxHiddenLast
-	})
-	if err != nil || last == nil || last.Stored {
-		return nil, err
-	}
-	return r.withLatestEdit(c.id, last.ID())
 }

@@ -9,7 +9,7 @@ import (
 const maxTrimRows = 1_000
 
 // trimContent removes the text and data of older events that the database has. The rest stays: sender, place, and the
-// hash that tells events with the same key apart. The event that a conversation list shows keeps its content, and so
+// hash that tells events with the same key apart. The events that a conversation list shows keep their content, and so
 // do deletions, which Reconcile sends without asking the database.
 func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 	t.s.meta.Stored = max(t.s.meta.GetStored(), x.GetUpto())
@@ -51,7 +51,23 @@ func (t *txn) trimEvent(e *event.Event) error {
 	if !e.HasContent() || e.ServerMade() || e.Kind == event.KindDelete || c != nil && c.lastListed == e.ID() {
 		return nil
 	}
+	if isLast, err := t.isLastMessage(c, e); isLast || err != nil {
+		return err
+	}
 	trimmed := e.Emptied()
 	trimmed.Stored, trimmed.Mentions, trimmed.Forwarded, trimmed.Files = true, e.Mentions, e.Forwarded, onlyIDs(e.Files)
 	return t.put(eventKey(e.Conv, e.ID()), logpb.FromEvent(trimmed))
+}
+
+// isLastMessage reports whether an event is the View.LastMessage of a conversation, which may be nil.
+func (t *txn) isLastMessage(c *conversation, e *event.Event) (bool, error) {
+	if t.version < versionLastMessage || c == nil || c.lastListed.IsZero() || !isShownMessage(e) {
+		return false, nil
+	}
+	last, err := t.Event(c.id, c.lastListed)
+	if err != nil || last == nil || isShownMessage(last) {
+		return false, err
+	}
+	message, err := t.latestWhere(c, isShownMessage)
+	return message != nil && message.ID() == e.ID(), err
 }

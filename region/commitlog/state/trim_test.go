@@ -38,3 +38,26 @@ func TestDeletionsAreNeverTrimmed(t *testing.T) {
 	}
 	require.Equal(t, 1, deletions)
 }
+
+func TestLastMessageIsNotTrimmedAfterAJoin(t *testing.T) {
+	rs := newTestRegions(t, "aa")
+	defer rs.close()
+	aa, room := rs.at("aa"), event.KeyedRoom("a0", "one")
+	aa.append(&logpb.Command{CreateConversation: membership(room, "a0", "a0")})
+	var posted []event.ID
+	for _, text := range []string{"one", "two"} {
+		message := &logpb.Event{Conv: room[:], From: "a0", Key: text, Kind: event.KindMessage, Text: text}
+		posted = append(posted, aa.append(&logpb.Command{PostEvent: message})[0].ID)
+	}
+	aa.append(&logpb.Command{AddMembers: membership(room, "a0", "a1")})
+	trim := &logpb.TrimContent{Upto: uint64(len(aa.live)), Before: aa.clock + 1}
+	aa.apply(&logpb.Entry{Commands: []*logpb.Command{{TrimContent: trim}}})
+
+	first, err := aa.Event(room, posted[0])
+	require.NoError(t, err)
+	require.True(t, first.Stored)
+	views, err := aa.Conversations("a0", 1)
+	require.NoError(t, err)
+	require.NotNil(t, views[0].LastMessage)
+	require.Equal(t, "two", views[0].LastMessage.Text)
+}

@@ -204,4 +204,6 @@ const (
 	versionSnapshotBackfill = 7
 	// VersionParticipants is the first version in which an event's sender can lack the rights of the owner that they are.
 	VersionParticipants = 7
+	// versionLastMessage is the first version that doesn't trim a conversation's last message after a later event.
+	versionLastMessage = 7
 )

@@ -33,6 +33,7 @@ type View struct {
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
 	Last              *event.Event // the latest event that a list shows, with its latest edit, or nil
 	LastInRoom        *event.Event // likewise outside of threads, if Last stays in one; may be nil
+	LastMessage       *event.Event // the latest message that the room shows, if Last is none; may be nil
 	Active            event.Stamp  // the stamp of the latest event that a list shows
 	Read              event.Cursor // the read mark of the user in the request, if it has one
 	Unread            *Unread      // what they have not read; nil if the mark covers the heads
@@ -83,7 +84,41 @@ func (r Reader) viewFor(id event.Conv, user string, limit *countLimit) (*View, e
 // complete adds the fields that c.view does not set.
 func (r Reader) complete(v *View, c *conversation, user string, limit *countLimit) error {
 	v.isComplete = true
-	return errors.Join(r.addDetails(v, c), r.addUserFields(v, c, user, limit))
+	if err := errors.Join(r.addDetails(v, c), r.addUserFields(v, c, user, limit)); err != nil {
+		return err
+	}
+	if v.Last == nil || isShownMessage(v.Last) {
+		return nil
+	}
+	var err error
+	v.LastMessage, err = r.latestWhere(c, isShownMessage)
+	return err
+}
+
+// isShownMessage reports whether an event is a message that isn't deleted and doesn't stay in a thread.
+func isShownMessage(e *event.Event) bool {
+	return e.Kind == event.KindMessage && !e.InThread && (e.HasContent() || e.Stored)
+}
+
+// maxLookBack is how many events latestWhere examines.
+const maxLookBack = 50
+
+// latestWhere returns the latest event that matches, with its latest edit. It returns nil if there is none among the
+// latest events, or if only the database has its content.
+func (r Reader) latestWhere(c *conversation, matches func(*event.Event) bool) (*event.Event, error) {
+	var last *event.Event
+	examined := 0
+	err := r.eachEvent(c, Query{}, func(e *event.Event) bool {
+		examined++
+		if matches(e) {
+			last = e
+		}
+		return last == nil && examined < maxLookBack
+	})
+	if err != nil || last == nil || last.Stored {
+		return nil, err
+	}
+	return r.withLatestEdit(c.id, last.ID())
 }
 
 // addUserFields adds the fields that depend on the user.
@@ -148,7 +183,8 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 		}
 	}
 	if v.Last != nil && v.Last.InThread {
-		if v.LastInRoom, err = r.lastInRoom(c); err != nil {
+		isInRoom := func(e *event.Event) bool { return isListed(e, VersionCalls) && !e.InThread }
+		if v.LastInRoom, err = r.latestWhere(c, isInRoom); err != nil {
 			return err
 		}
 	}

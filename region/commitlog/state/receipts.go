@@ -1,0 +1,67 @@
+package state
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// Receipts returns the read marks of some members that the other members may see. There are none if the conversation
+// has more than maxMembers, or if a user of a direct conversation has blocked the other.
+func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int) (marks []*logpb.ReadMark, err error) {
+	r, done := r.pinned()
+	defer func() { err = errors.Join(err, done()) }()
+	c, err := r.conversation(conv)
+	if err != nil || c == nil || c.memberCount() > maxMembers {
+		return nil, err
+	}
+	if c.hasBlocks {
+		if _, isBlocked, err := r.blocksBetween(conv, ""); err != nil || isBlocked { // by any user
+			return nil, err
+		}
+	}
+	events := make(map[event.ID]*event.Event) // most marks end at the same few
+	for _, member := range members {
+		upto, err := r.ReadUpTo(conv, member.User)
+		if err != nil {
+			return nil, err
+		}
+		hasRead, err := r.hasRead(conv, member.User, upto, events)
+		if err != nil {
+			return nil, err
+		}
+		if hasRead {
+			marks = append(marks, &logpb.ReadMark{User: member.User, Upto: logpb.FromCursor(upto)})
+		}
+	}
+	return marks, nil
+}
+
+// hasRead reports whether a user's read mark certainly covers more than their joins have marked as read. events has
+// those that were read so far.
+func (r Reader) hasRead(
+	conv event.Conv, user string, mark event.Cursor, events map[event.ID]*event.Event,
+) (bool, error) {
+	var unproven event.Cursor
+	for _, pos := range mark {
+		id := event.ID(pos)
+		last, isKnown := events[id]
+		if !isKnown {
+			var err error
+			if last, err = r.Event(conv, id); err != nil {
+				return false, err
+			}
+			events[id] = last
+		}
+		isUser := func(m event.Member) bool { return m.User == user }
+		switch {
+		case last == nil: // it precedes this replica or has expired, and may be a join
+			unproven = unproven.Max(event.Cursor{pos})
+		case last.Kind == event.KindJoin && slices.ContainsFunc(last.Members, isUser):
+			unproven = unproven.Max(last.Before).Max(event.Cursor{pos})
+		}
+	}
+	return !unproven.Covers(mark), nil
+}
