@@ -11,6 +11,7 @@
 //	internal/workers        reused goroutines for that I/O
 //	internal/tokens         checks who the client is, and for how long
 //	internal/request        handles the frames of a session, one file per feature
+//	internal/sendhook       asks an app's backend whether a message may be sent
 //	internal/policy         who may send a request, and what it costs
 //	internal/limits         rate limits, overload and reconnect pacing
 //	internal/hub            reads the commit log, and passes each event to the sessions of members

@@ -1,0 +1,135 @@
+package sendhook
+
+import (
+	"encoding/base64"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/storage"
+)
+
+var secret = base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 32)))
+
+// newHook returns a hook in eu-west that a handler serves.
+func newHook(t testing.TB, serve http.HandlerFunc) *Hook {
+	t.Helper()
+	backend := httptest.NewServer(serve)
+	t.Cleanup(backend.Close)
+	place := storage.Place{Regions: []string{"eu-west"}}
+	hook, err := New(Config{URL: backend.URL + "/?key=private", Secret: secret, Timeout: time.Minute, Place: place})
+	require.NoError(t, err)
+	return hook
+}
+
+func question() Question {
+	return Question{Role: auth.RoleParticipant, Region: "eu-west", Event: &event.Event{
+		Conv:      event.Conv{15: 1},
+		From:      "ann",
+		Key:       "k1",
+		Kind:      event.KindMessage,
+		Text:      "Call <me>",
+		Data:      []byte("hi"),
+		Ref:       event.ID{Origin: "eu-west.1", Seq: 7},
+		Mentions:  []string{"ben"},
+		Files:     []event.File{{ID: "eu-west.f1", Name: "555-0100.png", Type: "image/png", Size: 90_000_000}},
+		Forwarded: "cyd",
+	}}
+}
+
+func TestRequestIsSignedAndHasWhatMembersGet(t *testing.T) {
+	hook := newHook(t, func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		verifier, _ := webhooks.NewWebhook(secret)
+		assert.NoError(t, verifier.Verify(body, r.Header))
+		assert.JSONEq(t, `{
+			"region": "eu-west", "role": "participant", "conv": "00000000-0000-0000-0000-000000000001",
+			"from": "ann", "key": "k1", "kind": "message", "text": "Call <me>", "data": "aGk=",
+			"ref": "eu-west.1/7", "mentions": ["ben"], "forwarded": "cyd",
+			"files": [{"id": "eu-west.f1", "name": "555-0100.png", "type": "image/png", "size": 90000000}]
+		}`, string(body))
+		w.WriteHeader(http.StatusNoContent)
+	})
+	rejection, err := hook.Ask(t.Context(), question())
+	require.NoError(t, err)
+	require.Empty(t, rejection)
+}
+
+func TestContentIsWithheldIfEncryptedOrPinnedElsewhere(t *testing.T) {
+	hook := newHook(t, nil)
+	encrypted, elsewhere, here := question(), question(), question()
+	encrypted.Event.Conv = event.Conv{6: 0xe0, 8: 0x80}
+	elsewhere.Zone = &logpb.Zone{Name: "us", Regions: []string{"us-east"}}
+	here.Zone = &logpb.Zone{Name: "eu", Regions: []string{"eu-central", "eu-west"}}
+	for reason, q := range map[string]Question{"encrypted": encrypted, "zone": elsewhere} {
+		body, err := hook.encode(q)
+		require.NoError(t, err)
+		require.Contains(t, string(body), `"withheld":"`+reason+`"`)
+		require.NotContains(t, string(body), "mentions")
+		require.NotRegexp(t, `"(text|data|files)"`, string(body))
+	}
+	body, err := hook.encode(here)
+	require.NoError(t, err)
+	require.Contains(t, string(body), "555-0100")
+}
+
+func TestOnlyAClearResponseIsAVerdict(t *testing.T) {
+	long := strings.Repeat("ä", 600)
+	for _, c := range []struct {
+		status                   int
+		body, rejection, failure string
+	}{
+		{status: 200, body: `{"accept":true,"text":"rewritten"}`},
+		{status: 200, body: `{"accept":false,"message":"No phone\nnumbers.\u001b"}`, rejection: "No phone numbers."},
+		{status: 200, body: `{"accept":false}`, rejection: defaultReason},
+		{status: 200, body: `{"accept":false,"message":7}`, rejection: defaultReason},
+		{status: 200, body: `{"accept":false,"message":"` + long + `"}`, rejection: long[:2*499] + "…"},
+		{status: 200, body: `{}`, failure: "invalid response"},
+		{status: 200, body: `<h1>Welcome</h1>`, failure: "invalid response"},
+		{status: 302, failure: "status 302"},
+		{status: 403, body: `{"accept":true}`, failure: "status 403"},
+	} {
+		rejection, err := newHook(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Location", "/")
+			w.WriteHeader(c.status)
+			_, _ = io.WriteString(w, c.body)
+		}).Ask(t.Context(), question())
+		require.Equal(t, c.rejection, rejection, c.body)
+		if c.failure == "" {
+			require.NoError(t, err, c.body)
+		} else {
+			require.ErrorContains(t, err, c.failure)
+		}
+	}
+}
+
+func TestSilentHookTimesOutWithoutRevealingItsURL(t *testing.T) {
+	hook := newHook(t, func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		<-r.Context().Done()
+	})
+	hook.client.Timeout = time.Millisecond
+	_, err := hook.Ask(t.Context(), question())
+	require.Error(t, err)
+	require.NotContains(t, err.Error(), "private")
+}
+
+func BenchmarkAsk(b *testing.B) {
+	hook := newHook(b, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) })
+	q := question()
+	b.ReportAllocs()
+	for b.Loop() {
+		_, err := hook.Ask(b.Context(), q)
+		require.NoError(b, err)
+	}
+}
