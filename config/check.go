@@ -58,7 +58,7 @@ func (r *reader) check(c *Config) {
 	checkRange(r, "homes.period", c.Homes.Period, MinHomesPeriod, MaxHomesPeriod)
 	r.checkRegions(c, "homes.closed_regions", c.Homes.ClosedRegions)
 	r.checkZones(c)
-	r.checkKeys(c.Auth.Keys)
+	r.checkKeys(c.Auth)
 	r.checkSignIn(c.Auth.SignInURL)
 	r.checkOIDC(c)
 	r.checkAccounts(c)
@@ -71,6 +71,7 @@ func (r *reader) check(c *Config) {
 	r.checkFiles(c)
 	r.checkStorageZones(c)
 	r.checkNotifications(c.Notifications)
+	r.checkSendHook(c)
 	r.checkTURN(c)
 	checkRange(r, "log.shards", c.Log.Shards, 1, MaxShards)
 	checkRange(r, "store.unflushed_bytes", c.Store.UnflushedBytes, 1<<20, 1<<50)
@@ -96,6 +97,12 @@ func (r *reader) check(c *Config) {
 	checkRange(r, "limits.request_burst", c.Limits.RequestBurst, 1, 1_000_000)
 	checkRange(r, "limits.changes_per_second", c.Limits.ChangesPerSecond, 1, 1_000_000)
 	checkRange(r, "limits.change_burst", c.Limits.ChangeBurst, 1, 1_000_000)
+	checkRange(r, "limits.service_sends_per_second", c.Limits.ServiceSendsPerSecond, 1, 1_000_000)
+	checkRange(r, "limits.service_send_burst", c.Limits.ServiceSendBurst, 1, 1_000_000)
+	checkRange(r, "limits.service_requests_per_second", c.Limits.ServiceRequestsPerSecond, 1, 1_000_000)
+	checkRange(r, "limits.service_request_burst", c.Limits.ServiceRequestBurst, 1, 1_000_000)
+	checkRange(r, "limits.service_changes_per_second", c.Limits.ServiceChangesPerSecond, 1, 1_000_000)
+	checkRange(r, "limits.service_change_burst", c.Limits.ServiceChangeBurst, 1, 1_000_000)
 	checkRange(r, "limits.reconnects_per_second", c.Limits.ReconnectsPerSecond, 1, 1_000_000)
 	if c.Limits.QueueDelay != 0 {
 		checkRange(r, "limits.queue_delay", c.Limits.QueueDelay, time.Millisecond, 10*time.Second)
@@ -282,7 +289,8 @@ func (r *reader) checkStandby(c *Config) {
 	}
 }
 
-func (r *reader) checkKeys(keys []Key) {
+func (r *reader) checkKeys(a Auth) {
+	keys := a.Keys
 	if len(keys) == 0 {
 		r.fail("auth.keys", "missing: want %s", formatOf(reflect.TypeOf(keys)))
 	}
@@ -301,6 +309,13 @@ func (r *reader) checkKeys(keys []Key) {
 			r.fail(key+"secret_file",
 				`missing: want a file of at least 32 bytes, such as the output of "openssl rand -hex 32"`)
 		}
+		if k.Role != "" {
+			checkOneOf(r, key+"role", k.Role, "participant", "service")
+		}
+	}
+	signsUsersIn := a.Accounts.Enabled || a.OIDC.Enabled()
+	if signsUsersIn && len(keys) > 0 && !slices.ContainsFunc(keys, func(k Key) bool { return k.Role == "" }) {
+		r.fail("auth.keys", "every key has a role: want one without, for the sessions of auth.accounts and auth.oidc")
 	}
 }
 

@@ -41,6 +41,7 @@ type Config struct {
 	Recover       Recover        `yaml:"recover"`
 	Files         Files          `yaml:"files"`
 	Notifications Notifications  `yaml:"notifications"`
+	SendHook      SendHook       `yaml:"send_hook"`
 	TURN          TURN           `yaml:"turn"`
 	// Search has the voters index messages, so that users can search them.
 	Search bool   `yaml:"search"`
@@ -276,6 +277,7 @@ type Key struct {
 	ID         string `yaml:"id"`  // the kid header of its tokens; may be empty
 	Alg        string `yaml:"alg"` // HS256
 	SecretFile string `yaml:"secret_file"`
+	Role       string `yaml:"role"` // of all its tokens: participant, service, or "" for ordinary users
 }
 
 // Users has the settings for what users see of each other.
@@ -299,6 +301,13 @@ type Limits struct {
 	RequestBurst      int `yaml:"request_burst"`
 	ChangesPerSecond  int `yaml:"changes_per_second"`
 	ChangeBurst       int `yaml:"change_burst"`
+	// Tokens with the role service have these rates instead.
+	ServiceSendsPerSecond    int `yaml:"service_sends_per_second"`
+	ServiceSendBurst         int `yaml:"service_send_burst"`
+	ServiceRequestsPerSecond int `yaml:"service_requests_per_second"`
+	ServiceRequestBurst      int `yaml:"service_request_burst"`
+	ServiceChangesPerSecond  int `yaml:"service_changes_per_second"`
+	ServiceChangeBurst       int `yaml:"service_change_burst"`
 	// ReconnectsPerSecond is the maximum rate at which clients sign in at this node, and at which it disconnects them when it stops.
 	ReconnectsPerSecond int `yaml:"reconnects_per_second"`
 	// QueueDelay is how long requests may wait in this node before it refuses some; 0 means any time.
@@ -330,6 +339,7 @@ func Defaults() *Config {
 		Files:         Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},
 		Notifications: Notifications{Content: true, SMTP: SMTP{After: 15 * time.Minute}},
 		TURN:          TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
+		SendHook:      SendHook{Timeout: 2 * time.Second, OnFailure: HookUnavailable},
 		Search:        true,
 		Auth: Auth{
 			Leeway: 30 * time.Second,
@@ -350,6 +360,13 @@ func Defaults() *Config {
 			ChangeBurst:         1000,
 			ReconnectsPerSecond: 1000,
 			QueueDelay:          500 * time.Millisecond,
+
+			ServiceSendsPerSecond:    2000,
+			ServiceSendBurst:         10_000,
+			ServiceRequestsPerSecond: 10_000,
+			ServiceRequestBurst:      200_000,
+			ServiceChangesPerSecond:  5000,
+			ServiceChangeBurst:       50_000,
 		},
 	}
 }
@@ -430,7 +447,7 @@ func (c *Config) files() []*string {
 		&c.Peer.TLS.CAFile, &c.Peer.TLS.CertFile, &c.Peer.TLS.KeyFile, &c.Gossip.KeyFile, &c.Admin.ObjectivesFile,
 		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile, &c.Auth.OIDC.SecretFile,
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,
-		&c.Edge.TLS.ACME.CAFile,
+		&c.Edge.TLS.ACME.CAFile, &c.SendHook.SecretFile,
 	}
 	for i := range c.Auth.Keys {
 		files = append(files, &c.Auth.Keys[i].SecretFile)

@@ -112,6 +112,7 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"PARLEY_AUTH_KEYS=[]":                                                                           "PARLEY_AUTH_KEYS: auth.keys: missing: want a list of keys, such as [ { id: k1,",
 		"PARLEY_AUTH_KEYS=k1":                                                                           "PARLEY_AUTH_KEYS: auth.keys: want a list of keys",
 		"PARLEY_AUTH_KEYS=[{alg: none, secret_file: a}]":                                                `PARLEY_AUTH_KEYS: auth.keys[0].alg: "none": want HS256`,
+		"PARLEY_AUTH_KEYS=[{secret_file: a, role: admin}]":                                              `PARLEY_AUTH_KEYS: auth.keys[0].role: "admin": want one of participant, service`,
 		"PARLEY_AUTH_KEYS=[{id: k}]":                                                                    "PARLEY_AUTH_KEYS: auth.keys[0].secret_file: missing: want a file of at least 32 bytes",
 		"PARLEY_AUTH_KEYS=[{id: k, secret_file: a}, {id: k, secret_file: a}]":                           `PARLEY_AUTH_KEYS: auth.keys[1].id: "k": want a unique ID for each key`,
 		"PARLEY_LINKS={":                "PARLEY_LINKS: invalid YAML: ",

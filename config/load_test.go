@@ -38,19 +38,20 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 		Homes:        Homes{Period: 7 * 24 * time.Hour},
 		TURN:         TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
 
-		Edge:   Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080", TLS: Defaults().Edge.TLS},
-		Admin:  Admin{Listen: "127.0.0.1:9080"},
-		Peer:   Peer{Listen: "127.0.0.1:7946", Advertise: "127.0.0.1:7946"},
-		Log:    Log{Voters: []string{"us-east-1"}, Shards: 4, ReplaceAfter: 30 * time.Minute, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: "text", Level: "info"},
-		Store:  Store{UnflushedBytes: 10 << 30},
-		Backup: Backup{Every: 24 * time.Hour, Keep: 30 * 24 * time.Hour},
-		Files:  Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},
-		Search: true,
+		Edge:     Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080", TLS: Defaults().Edge.TLS},
+		Admin:    Admin{Listen: "127.0.0.1:9080"},
+		Peer:     Peer{Listen: "127.0.0.1:7946", Advertise: "127.0.0.1:7946"},
+		Log:      Log{Voters: []string{"us-east-1"}, Shards: 4, ReplaceAfter: 30 * time.Minute, ElectionTimeout: 600 * time.Millisecond, Keep: 7 * 24 * time.Hour, PurgeWithin: 24 * time.Hour, FinalizeAfter: 24 * time.Hour, Format: "text", Level: "info"},
+		Store:    Store{UnflushedBytes: 10 << 30},
+		Backup:   Backup{Every: 24 * time.Hour, Keep: 30 * 24 * time.Hour},
+		Files:    Files{FileBytes: 100 << 20, UserBytes: 10 << 30, CopyBytes: 1 << 30},
+		Search:   true,
+		SendHook: SendHook{Timeout: 2 * time.Second, OnFailure: "unavailable"},
 		Auth: Auth{Keys: []Key{{ID: "k1", Alg: "HS256", SecretFile: filepath.Join(dir, "secret")}}, Leeway: 30 * time.Second, OIDC: OIDC{Scopes: []string{"profile", "email"}, UserClaim: "preferred_username", GroupsClaim: "groups", SessionLife: 168 * time.Hour},
 			Accounts: Accounts{Inviters: "everyone", SessionLife: 720 * time.Hour, AttemptsPerAddress: 20}},
 		Notifications: Notifications{Content: true, SMTP: SMTP{After: 15 * time.Minute}},
 		Users:         Users{Directory: "contacts"},
-		Limits:        Limits{FrameBytes: 262144, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerAddress: 2000, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
+		Limits:        withServiceDefaults(Limits{FrameBytes: 262144, SendsPerSecond: 50, SendBurst: 200, ConnectionsPerUser: 50, RequestsPerAddress: 2000, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond}),
 	}, c)
 	require.False(t, c.Gossip.Enabled())
 }
@@ -127,6 +128,7 @@ func TestEveryKey(t *testing.T) {
 			SMTP:    SMTP{URL: "smtps://parley@mail.example.net", SecretFile: at("mail"), From: "chat@example.net", After: time.Hour},
 			Webhook: Webhook{URL: "https://example.net/notify", SecretFile: at("hook")},
 		},
+		SendHook:   Defaults().SendHook,
 		Encryption: Encryption{KeyFile: at("encryption.keys"), LostKeys: []string{"3fa85f64"}},
 		Recover: Recover{
 			Node: "us-east-2", Backup: at("old"), AllowEmptyShards: true, LostVoters: []string{"us-east-3"},
@@ -140,7 +142,7 @@ func TestEveryKey(t *testing.T) {
 			AttemptsPerAddress: 5, RegistrationOnly: true,
 		}},
 		Users:  Users{Directory: "all"},
-		Limits: Limits{FrameBytes: 300000, SendsPerSecond: 5, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerAddress: 80, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond},
+		Limits: withServiceDefaults(Limits{FrameBytes: 300000, SendsPerSecond: 5, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerAddress: 80, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond}),
 	}
 	require.Equal(t, want, c)
 
@@ -159,7 +161,7 @@ func TestVariablesOverrideTheFile(t *testing.T) {
 		"PARLEY_EDGE_SERVICE_HOST=10.0.0.1", "PARLEY_EDGE_PORT_8080_TCP=tcp://10.0.0.1:8080", "PARLEY_VERSION=1", "OTHER=1",
 	)
 	require.NoError(t, err)
-	require.Equal(t, Limits{FrameBytes: 300000, SendsPerSecond: 1000, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerAddress: 80, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond}, c.Limits)
+	require.Equal(t, withServiceDefaults(Limits{FrameBytes: 300000, SendsPerSecond: 1000, SendBurst: 20, ConnectionsPerUser: 7, ConnectionsPerAddress: 70, RequestsPerAddress: 80, RequestsPerSecond: 500, RequestBurst: 20000, ChangesPerSecond: 20, ChangeBurst: 1000, ReconnectsPerSecond: 1000, QueueDelay: 500 * time.Millisecond}), c.Limits)
 	require.Equal(t, 5*time.Second, c.Auth.Leeway)
 	require.Equal(t, filepath.Join(dir, "edge.pem"), c.Edge.TLS.CertFile, "an empty variable is not set")
 	require.True(t, c.Peer.Insecure)
@@ -242,4 +244,12 @@ func TestDefaultQuotaGrowsWithTheLargestFile(t *testing.T) {
 	}
 	_, _, err := load(t, base+"{ user_bytes: 10 }")
 	require.ErrorContains(t, err, "files.user_bytes: 10: want at least 1048576, or 0 for no limit")
+}
+
+// withServiceDefaults returns limits with the default rates of services.
+func withServiceDefaults(l Limits) Limits {
+	l.ServiceSendsPerSecond, l.ServiceSendBurst = 2000, 10_000
+	l.ServiceRequestsPerSecond, l.ServiceRequestBurst = 10_000, 200_000
+	l.ServiceChangesPerSecond, l.ServiceChangeBurst = 5000, 50_000
+	return l
 }

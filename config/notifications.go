@@ -58,18 +58,23 @@ func (r *reader) checkNotifications(n Notifications) {
 	if n.SMTP.URL != "" {
 		r.checkSMTP(n.SMTP)
 	}
-	if w := n.Webhook; w.URL != "" {
-		u, err := url.Parse(w.URL)
-		switch {
-		case err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http":
-			r.fail("notifications.webhook.url", "want a URL such as https://example.net/notify")
-		case u.Scheme == "http" && !isLoopback(u.Hostname()) && !w.Insecure:
-			r.fail("notifications.webhook.url",
-				`remote host without TLS: want https, or set "insecure: true" to allow it`)
-		}
-		if w.SecretFile == "" {
-			r.fail("notifications.webhook.secret_file", "missing: want a file with the webhook's signing key")
-		}
+	r.checkWebhook("notifications.webhook", n.Webhook)
+}
+
+// checkWebhook checks the settings in a section that has a webhook, unless it has no URL.
+func (r *reader) checkWebhook(section string, w Webhook) {
+	if w.URL == "" {
+		return
+	}
+	u, err := url.Parse(w.URL)
+	switch {
+	case err != nil || u.Host == "" || u.User != nil || (u.Scheme != "https" && u.Scheme != "http"):
+		r.fail(section+".url", "want a URL such as https://example.net/hook")
+	case u.Scheme == "http" && !isLoopback(u.Hostname()) && !w.Insecure:
+		r.fail(section+".url", `remote host without TLS: want https, or set "insecure: true" to allow it`)
+	}
+	if w.SecretFile == "" {
+		r.fail(section+".secret_file", "missing: want a file with the webhook's signing key")
 	}
 }
 

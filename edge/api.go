@@ -31,13 +31,16 @@ func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *w
 	if scope != nil {
 		c.Holder = fmt.Sprintf("%x", sha256.Sum256([]byte(token)))
 	}
+	if identity.Role != "" { // so that a participant can't send frames on a stream that has more rights
+		c.Holder += " as " + string(identity.Role)
+	}
 	c.Admit = func(route string, p policy.Policy) *wire.Error {
 		if c.IsUnchecked && p.Access != policy.AllBots {
 			return request.Unavailable(0, "Authorization: this bot has not reached this region yet: try again")
 		}
-		limit := s.userLimits.Enter(scope.Account(identity.User), s.rules.Load().Limits.rates(), time.Now())
+		limit := s.enterLimit(identity, scope, time.Now())
 		defer s.userLimits.Release(limit)
-		return s.requests.AdmitRoute(route, p, scope, limit)
+		return s.requests.AdmitRoute(route, p, identity.Role, scope, limit)
 	}
 	return c, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/request"
+	"github.com/parley-chat/parley/edge/internal/sendhook"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
@@ -42,6 +43,13 @@ type Limits struct {
 	RequestBurst      int
 	ChangesPerSecond  int
 	ChangeBurst       int
+	// Services have these rates instead.
+	ServiceSendsPerSecond    int
+	ServiceSendBurst         int
+	ServiceRequestsPerSecond int
+	ServiceRequestBurst      int
+	ServiceChangesPerSecond  int
+	ServiceChangeBurst       int
 	// ReconnectsPerSecond is the rate at which clients sign in at this node, and at which it sends its clients away
 	// when it drains. 0 means no limit.
 	ReconnectsPerSecond int
@@ -64,10 +72,25 @@ func DefaultLimits() Limits {
 		ChangeBurst:         1000,
 		ReconnectsPerSecond: 1000,
 		QueueDelay:          500 * time.Millisecond,
+
+		ServiceSendsPerSecond:    2000,
+		ServiceSendBurst:         10_000,
+		ServiceRequestsPerSecond: 10_000,
+		ServiceRequestBurst:      200_000,
+		ServiceChangesPerSecond:  5000,
+		ServiceChangeBurst:       50_000,
 	}
 }
 
-func (l *Limits) rates() limits.Rates {
+// ratesOf returns the rate limits for the tokens of a role.
+func (l *Limits) ratesOf(role auth.Role) limits.Rates {
+	if role == auth.RoleService {
+		return limits.Rates{
+			Sends:    limits.Rate{PerSecond: l.ServiceSendsPerSecond, Burst: l.ServiceSendBurst},
+			Requests: limits.Rate{PerSecond: l.ServiceRequestsPerSecond, Burst: l.ServiceRequestBurst},
+			Changes:  limits.Rate{PerSecond: l.ServiceChangesPerSecond, Burst: l.ServiceChangeBurst},
+		}
+	}
 	return limits.Rates{
 		Sends:    limits.Rate{PerSecond: l.SendsPerSecond, Burst: l.SendBurst},
 		Requests: limits.Rate{PerSecond: l.RequestsPerSecond, Burst: l.RequestBurst},
@@ -91,7 +114,19 @@ type Rules struct {
 	// Directory says which users a search by name can find: "all", "contacts" or "none". Any other value counts as
 	// "contacts".
 	Directory string
+	// SendHook decides which messages may be sent; nil for all.
+	SendHook *SendHook
 }
+
+type (
+	// SendHook is the URL at which an app's backend accepts or rejects messages.
+	SendHook = sendhook.Hook
+	// SendHookConfig configures it.
+	SendHookConfig = sendhook.Config
+)
+
+// NewSendHook returns a hook. It fails only for an invalid secret.
+func NewSendHook(c SendHookConfig) (*SendHook, error) { return sendhook.New(c) }
 
 // CallRelay is a TURN server that issues credentials.
 type CallRelay = request.CallRelay

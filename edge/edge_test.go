@@ -75,7 +75,7 @@ func startOn(t testing.TB, l net.Listener, dialer *websocket.Dialer, change func
 	t.Helper()
 	log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", Shards: 2})
 	shards := []shard.Shard{{Client: filteredShard{log.Set[0], log.Shard(0)}}, log.Set[1]}
-	verifier, err := auth.New(auth.Config{Keys: []auth.Key{{Secret: secret}}})
+	verifier, err := auth.New(auth.Config{Keys: []auth.Key{{Secret: secret}, serviceKey, participantKey}})
 	require.NoError(t, err)
 	cfg := Config{
 		Region: region.New("us-east", shards, nil), Node: "us-east-1", Rules: Rules{Verifier: verifier, Limits: DefaultLimits()}, Logger: slog.New(slog.DiscardHandler),

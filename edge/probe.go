@@ -129,7 +129,7 @@ func (s *Server) echoProbe(ctx context.Context, conn connection.Conn, msg []byte
 // limit of one user. The voters refuse the message when they apply it, which shows that it was committed.
 func (s *Server) commitProbe(ctx context.Context, conv event.Conv) error {
 	now := time.Now()
-	limit := s.userLimits.Enter(probeSender, s.rules.Load().Limits.rates(), now)
+	limit := s.userLimits.Enter(probeSender, s.rules.Load().Limits.ratesOf(""), now)
 	defer s.userLimits.Release(limit)
 	if wait, _ := limit.Take(policy.Sends, 1, now); wait > 0 || s.overload.Refuses(policy.Events, conv) {
 		return errors.New("the node is overloaded: try again later")

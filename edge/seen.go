@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/accounts"
@@ -31,7 +32,7 @@ type sighting struct {
 	visit       *visit
 	age         time.Duration // of the connection
 	hasEnded    bool
-	isLeaving   bool // see request.Whereabouts
+	isLeaving   bool // see nearest.Whereabouts
 	isAncillary bool // likewise
 }
 
@@ -78,9 +79,10 @@ func refreshInterval(day time.Duration) time.Duration {
 	return min(stillSeenInterval, day/minStoresPerDay)
 }
 
-// noteSeenLocked notes that the user of a session is connected now, unless that is a bot.
+// noteSeenLocked notes that the user of a session is connected now, unless that is a bot. A service may act
+// for any user, from anywhere, so it doesn't count either.
 func (s *Server) noteSeenLocked(sess *session) {
-	if sess.Scope != nil {
+	if sess.Scope != nil || sess.Role == auth.RoleService {
 		return
 	}
 	if s.seen == nil {

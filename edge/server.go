@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/login"
 	"github.com/parley-chat/parley/edge/internal/nearest"
 	"github.com/parley-chat/parley/edge/internal/request"
+	"github.com/parley-chat/parley/edge/internal/sendhook"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/internal/workers"
@@ -123,26 +124,28 @@ func (s *Server) connectParts() {
 	})
 	s.login = login.New(signInNode{s}, s.region, cfg.Notifier, cfg.Metrics, s.log)
 	s.requests = &request.Node{
-		Lifetime:   s.ctx,
-		Region:     s.region,
-		Hub:        s.hub,
-		Queues:     s.queues,
-		Overload:   s.overload,
-		Verifier:   s.verifier,
-		Marks:      request.NewMarkWriter(s.region, s.log),
-		Presence:   cfg.Presence,
-		Latency:    cfg.Latency,
-		Files:      cfg.Files,
-		Notifier:   cfg.Notifier,
-		CallRelay:  cfg.CallRelay,
-		NoSearch:   cfg.NoSearch,
-		RegionURLs: s.pageURLs,
-		Directory:  func() string { return s.rules.Load().Directory },
-		OnReport:   s.login.AnnounceReport,
-		Calls:      s.metrics.calls,
-		Received:   s.metrics.received,
-		Refused:    s.metrics.refusedFrames,
-		Logger:     s.log,
+		Lifetime:    s.ctx,
+		Region:      s.region,
+		Hub:         s.hub,
+		Queues:      s.queues,
+		Overload:    s.overload,
+		Verifier:    s.verifier,
+		Marks:       request.NewMarkWriter(s.region, s.log),
+		Presence:    cfg.Presence,
+		Latency:     cfg.Latency,
+		Files:       cfg.Files,
+		Notifier:    cfg.Notifier,
+		CallRelay:   cfg.CallRelay,
+		NoSearch:    cfg.NoSearch,
+		RegionURLs:  s.pageURLs,
+		Directory:   func() string { return s.rules.Load().Directory },
+		SendHook:    func() *sendhook.Hook { return s.rules.Load().SendHook },
+		HookMetrics: sendhook.NewMetrics(cfg.Metrics),
+		OnReport:    s.login.AnnounceReport,
+		Calls:       s.metrics.calls,
+		Received:    s.metrics.received,
+		Refused:     s.metrics.refusedFrames,
+		Logger:      s.log,
 	}
 }
 

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/limits"
+	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
@@ -56,8 +58,9 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 			Node: s.requests,
 			Recipient: sendqueue.Recipient{
 				Context: ctx, User: h.identity.User, Scope: h.scope, Log: log,
-				ID: welcome.Session, WantsCalls: h.hello.Calls,
+				ID: welcome.Session, WantsCalls: h.hello.Calls && h.identity.Role != auth.RoleParticipant,
 			},
+			Role:      h.identity.Role,
 			Token:     h.validity,
 			Distances: entry.distances,
 			IsRoaming: entry.region != s.region.Name(),
@@ -85,7 +88,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 // admitSession charges a new session to the limits of its user, and returns these.
 func (s *Server) admitSession(h clientHello) (*limits.User, error) {
 	configured, now := &s.rules.Load().Limits, time.Now()
-	limit := s.userLimits.Enter(h.scope.Account(h.identity.User), configured.rates(), now)
+	limit := s.enterLimit(h.identity, h.scope, now)
 	refuse := func(message string, retryMS int64) (*limits.User, error) {
 		s.userLimits.Release(limit)
 		return nil, &wire.Error{Re: h.hello.ID, Code: wire.CodeRateLimited, Message: message, RetryMS: retryMS}
@@ -101,6 +104,15 @@ func (s *Server) admitSession(h clientHello) (*limits.User, error) {
 		return refuse("too many open connections for this user: close one", tooManyRetry.Milliseconds())
 	}
 	return limit, nil
+}
+
+// enterLimit returns the rate limit toward which a token's requests count. userLimits.Release must follow.
+func (s *Server) enterLimit(identity auth.Identity, scope *policy.Scope, now time.Time) *limits.User {
+	account := scope.Account(identity.User)
+	if identity.Role == auth.RoleService { // a backend that acts for a customer must not raise that customer's limits
+		account += " as service"
+	}
+	return s.userLimits.Enter(account, s.rules.Load().Limits.ratesOf(identity.Role), now)
 }
 
 // startEvents starts a session that receives events, and makes its user online.
@@ -141,6 +153,7 @@ func (s *Server) startRequestsOnly(sess *session, welcome *wire.Welcome, h clien
 // welcomeFrame returns the response to a hello, without the user's conversations.
 func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 	configured := &s.rules.Load().Limits
+	sends := configured.ratesOf(h.identity.Role).Sends
 	welcome := &wire.Welcome{
 		Re:          h.hello.ID,
 		User:        h.identity.User,
@@ -153,15 +166,17 @@ func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 			FrameBytes:     configured.FrameBytes,
 			TextBytes:      event.MaxText,
 			DataBytes:      event.MaxData,
-			SendsPerSecond: configured.SendsPerSecond,
-			SendBurst:      configured.SendBurst,
+			SendsPerSecond: sends.PerSecond,
+			SendBurst:      sends.Burst,
 			FileBytes:      s.cfg.Files.MaxBytes(),
 		},
 		Better:  s.place(entry.nearest),
 		PushKey: s.cfg.Notifier.PushKey(),
 		Zones:   s.region.Zones.Names(),
 	}
-	s.requests.OfferFeatures(s.ctx, welcome)
+	if h.identity.Role != auth.RoleParticipant {
+		s.requests.OfferFeatures(s.ctx, welcome)
+	}
 	return welcome
 }
 

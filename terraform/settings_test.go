@@ -69,7 +69,7 @@ func TestPlanRejectsTheSettingsThatParleyRejects(t *testing.T) {
 		`{log.level: debug}`:                    "log.level: unknown key",
 		`{log: {lvl: debug}}`:                   "log.lvl: unknown key: want one of election_timeout,",
 		`{auth: {accounts: {signup: true}}}`:    "auth.accounts.signup: unknown key",
-		`{auth: {keys: [{id: k1, secret: s}]}}`: "auth.keys.0.secret: unknown key: want one of alg, id, secret_file",
+		`{auth: {keys: [{id: k1, secret: s}]}}`: "auth.keys.0.secret: unknown key: want one of alg, id, role, secret_file",
 		`{search: "no"}`:                        "search: want true or false",
 		`{standby_after: 30}`:                   "standby_after: want a duration with a unit",
 		`{limits: {send_burst: 1.5}}`:           "limits.send_burst: want an integer",

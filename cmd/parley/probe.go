@@ -91,6 +91,7 @@ func (o *probeOptions) complete() error {
 
 // key returns the key in --secret-file or --config. Of auth.keys it takes the first, which all nodes accept: during a
 // rotation, the new key is added after the old one, and the old one is removed once all nodes have the new one.
+// It skips the keys of participants.
 func (o *probeOptions) key() (auth.Key, error) {
 	if o.configFile == "" {
 		secret, err := auth.ReadSecret(o.secretFile)
@@ -104,11 +105,12 @@ func (o *probeOptions) key() (auth.Key, error) {
 		return auth.Key{}, err
 	}
 	for _, k := range c.Auth.Keys {
-		if k.SecretFile != "" {
+		if k.SecretFile != "" && auth.Role(k.Role) != auth.RoleParticipant {
 			return auth.ReadKey(k.ID, k.SecretFile)
 		}
 	}
-	return auth.Key{}, fmt.Errorf("--config: %s: auth.keys has no secret_file: use --secret-file and --admin instead",
+	return auth.Key{}, fmt.Errorf(
+		"--config: %s: auth.keys has no key that can create conversations: use --secret-file and --admin instead",
 		o.configFile)
 }
 

@@ -30,7 +30,7 @@ func (h *handler) routes(frameRoutes []FrameRoute) []Route {
 		Repeat:   policy.Once,
 		Body:     policy.FrameBody,
 		Deadline: requestTimeout,
-	}
+	}.WithParticipants()
 	frames := policy.Policy{
 		Access:   policy.AllBots,
 		Bucket:   policy.Free,
@@ -38,7 +38,7 @@ func (h *handler) routes(frameRoutes []FrameRoute) []Route {
 		Repeat:   policy.Once,
 		Body:     maxFramesBytes,
 		Deadline: time.Minute, // a session may wait for its client to read
-	}
+	}.WithParticipants()
 	newUpload := policy.Policy{
 		Access:   policy.Writers,
 		Bucket:   policy.Changes,
@@ -47,7 +47,7 @@ func (h *handler) routes(frameRoutes []FrameRoute) []Route {
 		Repeat:   policy.Once,
 		Body:     policy.FileBody,
 		Deadline: stalledUpload,
-	}
+	}.WithParticipants()
 	upload := policy.Policy{
 		Access:   policy.Writers,
 		Bucket:   policy.Requests,
@@ -56,7 +56,7 @@ func (h *handler) routes(frameRoutes []FrameRoute) []Route {
 		Repeat:   policy.Idempotent,
 		Body:     policy.FileBody,
 		Deadline: stalledUpload,
-	}
+	}.WithParticipants()
 	download := policy.Public
 	download.Deadline = 2 * time.Minute // the file may have to come from another region first
 

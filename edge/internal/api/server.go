@@ -50,7 +50,7 @@ type Server interface {
 // Caller is the holder of a token.
 type Caller struct {
 	User string
-	// Holder names them to other nodes: a person by the user name, and a bot by a hash of its token.
+	// Holder names them to other nodes: a person by the user name and role, and a bot by a hash of its token.
 	Holder string
 	// IsUnchecked means that the token is that of a bot which only its home region knows so far.
 	IsUnchecked bool

@@ -2,7 +2,7 @@
 // node refuses it, and how large and how long it may be. A Scope is the other side of that: what a bot's token permits.
 //
 // Every frame (in package request) and every HTTP route (in packages api, signin and edge) is declared once, with its
-// Policy. No field has a default: a server with an incomplete policy does not start.
+// Policy. A server with an incomplete policy does not start.
 //
 // # Left to others
 //

@@ -16,9 +16,12 @@ type Policy struct {
 	Body int
 	// Deadline is how long the request may take, from its arrival to its response, or NoDeadline.
 	Deadline time.Duration
+	// AllowsParticipants opens the request to tokens with that role. It is the only field with a default, so that a
+	// new request is closed to them until someone decides otherwise.
+	AllowsParticipants bool
 }
 
-// Access says who may send a request. People with a valid token may send all.
+// Access says who may send a request. People with a valid token may send all, unless they are participants.
 type Access int
 
 // The values of Access.
@@ -92,6 +95,12 @@ func (p Policy) Costing(cost int) Policy {
 // For returns the policy with another access.
 func (p Policy) For(access Access) Policy {
 	p.Access = access
+	return p
+}
+
+// WithParticipants returns the policy of a request that participants may send too.
+func (p Policy) WithParticipants() Policy {
+	p.AllowsParticipants = true
 	return p
 }
 

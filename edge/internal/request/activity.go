@@ -10,7 +10,7 @@ import (
 )
 
 var activityRecords = []declaration{
-	declare(listActivity, parallel, readPolicy.Costing(ListCost)).route("GET /v1/activity"),
+	declare(listActivity, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/activity"),
 }
 
 // listActivity returns a page of the user's mentions, thread replies and reactions.

@@ -3,6 +3,7 @@ package request
 import (
 	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
@@ -33,9 +34,14 @@ const (
 )
 
 // admit decides whether a request is processed, and charges its cost if so. Every frame and every HTTP request with a
-// token passes it. scope is that of the token.
-func (n *Node) admit(q request, scope *policy.Scope, limit *limits.User, now time.Time) denial {
+// token passes it. role and scope are the token's.
+func (n *Node) admit(q request, role auth.Role, scope *policy.Scope, limit *limits.User, now time.Time) denial {
+	isParticipant := role == auth.RoleParticipant
 	switch {
+	case isParticipant && !q.AllowsParticipants:
+		return denial{reason: refusedForAccess, message: "token: participants can't use " + q.name}
+	case isParticipant && q.Access == policy.Writers && q.conv.IsEncrypted():
+		return denial{reason: refusedForAccess, message: "token: participants can't write in encrypted conversations"}
 	case !scope.Permits(q.Access):
 		return denial{reason: refusedForAccess, message: "token: not permitted to use " + q.name}
 	case !q.conv.IsZero() && !scope.HasConv(q.conv):
@@ -70,9 +76,11 @@ func (n *Node) reject(id uint64, q request, r denial) *wire.Error {
 
 // AdmitRoute returns an error if an HTTP request that does not become a frame must not be served now. Otherwise it
 // charges the request to the caller's rate limit.
-func (n *Node) AdmitRoute(pattern string, p policy.Policy, scope *policy.Scope, limit *limits.User) *wire.Error {
+func (n *Node) AdmitRoute(
+	pattern string, p policy.Policy, role auth.Role, scope *policy.Scope, limit *limits.User,
+) *wire.Error {
 	q := request{Policy: p, name: pattern}
-	if r := n.admit(q, scope, limit, time.Now()); r.reason != "" {
+	if r := n.admit(q, role, scope, limit, time.Now()); r.reason != "" {
 		return n.reject(0, q, r)
 	}
 	return nil

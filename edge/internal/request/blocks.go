@@ -10,9 +10,10 @@ import (
 )
 
 var blockRecords = []declaration{
-	declare(block, serial, changePolicy).route("PUT /v1/conversations/{conv}/block"),
-	declare(unblock, serial, changePolicy).route("DELETE /v1/conversations/{conv}/block"),
-	declare(listBlocks, parallel, readPolicy.For(policy.UnlimitedBots).Costing(ListCost)).route("GET /v1/blocks"),
+	declare(block, serial, changePolicy.WithParticipants()).route("PUT /v1/conversations/{conv}/block"),
+	declare(unblock, serial, changePolicy.WithParticipants()).route("DELETE /v1/conversations/{conv}/block"),
+	declare(listBlocks, parallel, readPolicy.For(policy.UnlimitedBots).Costing(ListCost).WithParticipants()).
+		route("GET /v1/blocks"),
 }
 
 // block blocks the other user of a direct conversation. All sessions of both users learn of it from the commit log, and

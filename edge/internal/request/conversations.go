@@ -19,8 +19,8 @@ import (
 )
 
 var conversationRecords = []declaration{
-	declare(list, parallel, readPolicy.Costing(ListCost)).route("GET /v1/conversations"),
-	declare(info, parallel, readPolicy).route("GET /v1/conversations/{conv}"),
+	declare(list, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/conversations"),
+	declare(info, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}"),
 }
 
 // info describes one conversation.

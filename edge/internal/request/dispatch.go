@@ -81,7 +81,7 @@ func (d *Dispatcher) admit(id uint64, q request, onLimited limitedAction) (isAdm
 			return false, err
 		}
 		now := time.Now()
-		r := s.admit(q, s.Scope, d.limit, now)
+		r := s.admit(q, s.Role, s.Scope, d.limit, now)
 		switch {
 		case r.reason == "":
 			return true, nil

@@ -16,7 +16,7 @@
 //   - No handler runs before its frame is admitted: the token is valid and permits it, the node is not overloaded, and
 //     the user's rate limit is charged. HTTP requests pass the same check.
 //   - A session's messages reach the commit log in their order, and so do its changes. Slow reads delay neither,
-//     unless eight requests are in progress.
+//     unless eight requests are in progress. With a send hook, only the messages of one conversation keep their order.
 //
 // # Left to others
 //
@@ -26,5 +26,5 @@
 // # Ownership
 //
 // Inline handlers run on the goroutine that reads from the client, and the others concurrently. Handlers see no lock
-// of another package. listCursor.mu and MarkWriter.mu are taken alone, and never held during I/O.
+// of another package. listCursor.mu, hookedSends.mu and MarkWriter.mu are taken alone, and never held during I/O.
 package request

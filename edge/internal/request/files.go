@@ -14,7 +14,7 @@ import (
 
 // The route of this frame responds with a signed URL, so package api declares it with those of uploads and downloads.
 var fileRecords = []declaration{
-	declare(openFile, parallel, readPolicy),
+	declare(openFile, parallel, readPolicy.WithParticipants()),
 }
 
 // fileTimeout bounds how long the file storage may delay a session's messages.

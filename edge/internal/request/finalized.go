@@ -14,19 +14,28 @@ const versionTimeout = 500 * time.Millisecond
 
 // checkFinalized returns refused unless all regions have finalized the upgrade to a version of entries.
 func (n *Node) checkFinalized(ctx context.Context, user string, version uint32, refused error) error {
-	if n.finalized.Load() < version {
-		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
-		if err != nil {
-			return err
-		}
-		if bootstrap.GetInUse() < version {
-			return refused
-		}
-		n.finalized.Store(bootstrap.GetInUse())
+	if err := n.checkFinalizedHere(ctx, user, version, refused); err != nil {
+		return err
 	}
 	if n.Region.Peers.CheckVersions(version) != nil {
 		return refused
 	}
+	return nil
+}
+
+// checkFinalizedHere is checkFinalized for this region alone.
+func (n *Node) checkFinalizedHere(ctx context.Context, user string, version uint32, refused error) error {
+	if n.finalized.Load() >= version {
+		return nil
+	}
+	bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
+	if err != nil {
+		return err
+	}
+	if bootstrap.GetInUse() < version {
+		return refused
+	}
+	n.finalized.Store(bootstrap.GetInUse())
 	return nil
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 var historyRecords = []declaration{
-	declare(getHistory, parallel, readPolicy).route("GET /v1/conversations/{conv}/messages"),
+	declare(getHistory, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}/messages"),
 }
 
 // getHistory returns a page of a conversation or of a thread, or one message.

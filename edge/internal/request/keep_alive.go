@@ -11,8 +11,8 @@ import (
 )
 
 var keepAliveRecords = []declaration{
-	declare(ping, inline, heartbeatPolicy),
-	declare(renewToken, serial, controlPolicy),
+	declare(ping, inline, heartbeatPolicy.WithParticipants()),
+	declare(renewToken, serial, controlPolicy.WithParticipants()),
 }
 
 // ping tells the client that its connection works. The frame also has the user's status, the client's distances to
@@ -26,7 +26,7 @@ func ping(_ context.Context, s *Session, f *wire.Ping) (wire.ServerFrame, error)
 	return &wire.Pong{Re: f.ID, Now: time.Now().UnixMilli()}, nil
 }
 
-// renewToken replaces the session's token with a new one of the same user.
+// renewToken replaces the session's token with a new one of the same user and role.
 func renewToken(ctx context.Context, s *Session, f *wire.Hello) (wire.ServerFrame, error) {
 	identity, scope, err := s.Verifier.Verify(ctx, f.Token)
 	if err == nil && scope != nil && scope.IsUnchecked {
@@ -34,6 +34,10 @@ func renewToken(ctx context.Context, s *Session, f *wire.Hello) (wire.ServerFram
 	}
 	if err == nil && identity.User != s.User {
 		return nil, refusal(state.Forbidden, "token: belongs to another user: open a separate connection")
+	}
+	if err == nil && identity.Role != s.Role { // the session's rights and limits are fixed
+		s.Queue.GoAway(&wire.Goaway{Reason: "the new token has another role"})
+		return nil, nil
 	}
 	if err == nil {
 		err = s.Token.Renew(ctx, identity)

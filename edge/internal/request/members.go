@@ -11,7 +11,7 @@ import (
 )
 
 var memberRecords = []declaration{
-	declare(listMembers, parallel, readPolicy).route("GET /v1/conversations/{conv}/members"),
+	declare(listMembers, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}/members"),
 	declare(addMembers, serial, roomEventPolicy).
 		extraCost(func(f *wire.Add) int { return len(f.Users) }).
 		route("POST /v1/conversations/{conv}/members"),

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -17,21 +18,29 @@ import (
 )
 
 var messageRecords = []declaration{
-	declare(send, inline, sendPolicy).
+	declare(send, inline, sendPolicy.WithParticipants()).
 		keyedRoute("POST /v1/conversations/{conv}/messages", `{"kind":"message"}`).
 		keyedRoute("PATCH /v1/conversations/{conv}/messages/{origin}/{seq}", `{"kind":"edit"}`).
 		keyedRoute("DELETE /v1/conversations/{conv}/messages/{origin}/{seq}", `{"kind":"delete"}`).
 		keyedRoute("POST /v1/conversations/{conv}/messages/{origin}/{seq}/reactions", `{"kind":"reaction"}`),
 }
 
+var errNoParticipants = refusal(wire.CodeUnsupported,
+	"token: participants can't send until an operator finalizes the upgrade of this region")
+
 // send passes a message to the commit log, which keeps a session's messages and their responses in order.
 func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, error) {
 	receivedAt, start := s.Latency.Now(), time.Now()
+	if s.isParticipant() { // a leader with an earlier binary would ignore AsMember
+		if err := s.checkFinalizedHere(ctx, s.User, state.VersionParticipants, errNoParticipants); err != nil {
+			return refuseMessage(s, f, receivedAt, err), nil
+		}
+	}
 	attached, forwarded, err := describeContent(s, f)
 	if err != nil {
 		return refuseMessage(s, f, receivedAt, err), nil
 	}
-	command := &logpb.Command{PostEvent: &logpb.Event{
+	x := &logpb.Event{
 		Conv:         f.Conv[:],
 		From:         s.User,
 		Key:          f.Key,
@@ -46,9 +55,21 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 		InThread:     f.InThread,
 		Files:        attached,
 		Forwarded:    forwarded,
-	}}
+		AsMember:     s.isParticipant(), // they may have inherited the room
+	}
+	if hook := s.SendHook(); (hook != nil && s.Role != auth.RoleService) || s.hooked.count.Load() > 0 {
+		s.startHooked(hook, &hookedSend{frame: f, event: x, receivedAt: receivedAt})
+	} else {
+		commitMessage(ctx, s, f, x, receivedAt, start)
+	}
+	return nil, nil // the response follows
+}
+
+// commitMessage passes the event of a frame to the commit log, and responds once that has decided. The time since start
+// counts toward the node's load.
+func commitMessage(ctx context.Context, s *Session, f *wire.Send, x *logpb.Event, receivedAt, start time.Time) {
 	pending := s.Overload.AddSend(f.Conv, len(f.Text)+len(f.Data))
-	err = s.Region.ShardOf(f.Conv).Append(ctx, command, func(r state.Result, err error) {
+	err := s.Region.ShardOf(f.Conv).Append(ctx, &logpb.Command{PostEvent: x}, func(r state.Result, err error) {
 		pending.Done()
 		s.Overload.AddResponseTime(time.Since(start))
 		if err == nil && r.Refusal != nil {
@@ -63,9 +84,8 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 	})
 	if err != nil {
 		pending.Done()
-		return refuseMessage(s, f, receivedAt, err), nil
+		s.Queue.Send(refuseMessage(s, f, receivedAt, err))
 	}
-	return nil, nil // the response follows
 }
 
 // acknowledge sends the response to an accepted message.

@@ -194,6 +194,13 @@ func (s *Session) isKnownHere(ctx context.Context, user string) (bool, error) {
 	return home != "", err
 }
 
+// isContact reports whether a user shares a conversation with the session's user.
+func (s *Session) isContact(_ context.Context, user string) (bool, error) {
+	contacts, err := s.Watches.Contacts([]string{user})
+	_, isContact := contacts[user]
+	return isContact, err
+}
+
 // checkActive refuses to add a deactivated user to a room. A user whose profile cannot be read passes: adding them
 // grants nothing.
 func (s *Session) checkActive(ctx context.Context, members []event.Member) error {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
@@ -15,10 +16,10 @@ import (
 )
 
 var notificationRecords = []declaration{
-	declare(changeSettings, serial, changePolicy.Costing(5)).route("PATCH /v1/notifications"),
-	declare(addPushSubscription, serial, changePolicy.Costing(5)).
+	declare(changeSettings, serial, changePolicy.Costing(5).WithParticipants()).route("PATCH /v1/notifications"),
+	declare(addPushSubscription, serial, changePolicy.Costing(5).WithParticipants()).
 		route("POST /v1/notifications/subscriptions"),
-	declare(removePushSubscription, serial, changePolicy.Costing(5)).
+	declare(removePushSubscription, serial, changePolicy.Costing(5).WithParticipants()).
 		route("DELETE /v1/notifications/subscriptions"),
 }
 
@@ -77,6 +78,9 @@ func changeSettings(ctx context.Context, s *Session, f *wire.Notify) (wire.Serve
 		}
 	}
 	if f.Email != nil {
+		if s.Role == auth.RoleParticipant && *f.Email != "" { // the address would get messages after the token expires
+			return nil, refusal(state.Forbidden, "email: a participant can't set an address: use the service key")
+		}
 		if s.Notifier == nil {
 			return nil, refusal(wire.CodeUnsupported,
 				"email: notifications are not enabled: an operator can set notifications")

@@ -12,7 +12,8 @@ import (
 var pinRecords = []declaration{
 	declare(pin, serial, roomEventPolicy).route("PUT /v1/conversations/{conv}/pins/{origin}/{seq}"),
 	declare(unpin, serial, roomEventPolicy).route("DELETE /v1/conversations/{conv}/pins/{origin}/{seq}"),
-	declare(listPins, parallel, readPolicy.Costing(ListCost)).route("GET /v1/conversations/{conv}/pins"),
+	declare(listPins, parallel, readPolicy.Costing(ListCost).WithParticipants()).
+		route("GET /v1/conversations/{conv}/pins"),
 }
 
 func pin(ctx context.Context, s *Session, f *wire.Pin) (wire.ServerFrame, error) {

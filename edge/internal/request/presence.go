@@ -9,10 +9,10 @@ import (
 )
 
 var presenceRecords = []declaration{
-	declare(watch, afterChanges, statusPolicy).
+	declare(watch, afterChanges, statusPolicy.WithParticipants()).
 		extraCost(func(f *wire.Watch) int { return len(f.Users) - 1 }).
 		route("GET /v1/presence"),
-	declare(unwatch, afterChanges, noticePolicy),
+	declare(unwatch, afterChanges, noticePolicy.WithParticipants()),
 }
 
 // watch makes the client receive the status of users who share a conversation with the session's user. Some appear
@@ -23,8 +23,10 @@ func watch(ctx context.Context, s *Session, f *wire.Watch) (wire.ServerFrame, er
 			if _, isContact := contacts[user]; isContact {
 				continue
 			}
-			if _, err := s.Region.Homes.ResolveMembers(ctx, []string{user}, event.RoleMember); err != nil {
-				return err // the user is not registered
+			if !s.isParticipant() {
+				if _, err := s.Region.Homes.ResolveMembers(ctx, []string{user}, event.RoleMember); err != nil {
+					return err // the user is not registered
+				}
 			}
 			return refusal(state.Forbidden, "users: you do not share a conversation with %s", user)
 		}

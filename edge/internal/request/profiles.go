@@ -20,7 +20,7 @@ import (
 
 var profileRecords = []declaration{
 	declare(setProfile, serial, changePolicy.For(policy.AllBots).Costing(5)).route("PATCH /v1/profile"),
-	declare(getProfiles, parallel, readPolicy).
+	declare(getProfiles, parallel, readPolicy.WithParticipants()).
 		extraCost(func(f *wire.GetProfiles) int { return len(f.Users) / 10 }).
 		route("GET /v1/users"),
 	declare(findUsers, parallel, readPolicy.For(policy.UnlimitedBots).Costing(searchCost)).
@@ -125,7 +125,8 @@ func DescribeProfile(x *logpb.Profile) wire.Profile {
 	return p
 }
 
-// getProfiles responds with the profile of each user in the request, in its order.
+// getProfiles responds with the profile of each user in the request, in its order. To a participant, anyone with
+// whom they share no conversation looks like a user who doesn't exist.
 func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.ServerFrame, error) {
 	found, err := s.Region.Directory.Profiles(ctx, f.Users)
 	if err != nil {
@@ -147,6 +148,19 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 		}
 	}
 	markBots(ctx, s, response.Users)
+	if !s.isParticipant() {
+		return response, nil
+	}
+	response.CanSetStatus = false
+	contacts, err := s.Watches.Contacts(f.Users)
+	if err != nil {
+		return nil, err
+	}
+	for i, user := range f.Users {
+		if _, isContact := contacts[user]; !isContact {
+			response.Users[i] = wire.Profile{User: user}
+		}
+	}
 	return response, nil
 }
 

@@ -17,7 +17,9 @@ import (
 )
 
 var readMarkRecords = []declaration{
-	declare(markRead, inline, noticePolicy).ifLimited(waitForTurn).route("PUT /v1/conversations/{conv}/read"),
+	declare(markRead, inline, noticePolicy.WithParticipants()).
+		ifLimited(waitForTurn).
+		route("PUT /v1/conversations/{conv}/read"),
 }
 
 const (

@@ -76,6 +76,23 @@ func TestBotAccessOfFrames(t *testing.T) {
 	require.ElementsMatch(t, permitted(nil), slices.Concat(permitted(&policy.Scope{}), forPeople))
 }
 
+// A change here changes what an app's customers can do.
+func TestFramesOfParticipants(t *testing.T) {
+	t.Parallel()
+	var permitted []string
+	for name, r := range records {
+		if r.AllowsParticipants {
+			permitted = append(permitted, name)
+		}
+	}
+	require.ElementsMatch(t, []string{
+		wire.TypeHello, wire.TypePing, wire.TypeSend, wire.TypeTyping, wire.TypeMark, wire.TypeReport,
+		wire.TypeList, wire.TypeInfo, wire.TypeHistory, wire.TypeMembers, wire.TypePins, wire.TypeFile, wire.TypeSearch,
+		wire.TypeThread, wire.TypeThreads, wire.TypeActivity, wire.TypeWatch, wire.TypeUnwatch, wire.TypeUsers,
+		wire.TypeBlock, wire.TypeUnblock, wire.TypeBlocks, wire.TypeNotify, wire.TypePush, wire.TypeUnpush,
+	}, permitted)
+}
+
 // Whatever changes something counts toward the rate of changes, and what reads does not.
 func TestChangesHaveTheirOwnBucket(t *testing.T) {
 	t.Parallel()
@@ -101,6 +118,6 @@ func BenchmarkAdmit(b *testing.B) {
 	f, limit, now := &wire.Send{Conv: event.NewRoom()}, &limits.User{}, time.Now()
 	b.ReportAllocs()
 	for b.Loop() {
-		n.admit(records[f.Type()].request(nil, f), nil, limit, now)
+		n.admit(records[f.Type()].request(nil, f), "", nil, limit, now)
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 var searchRecords = []declaration{
-	declare(searchMessages, parallel, readPolicy.Costing(searchCost)).route("GET /v1/search"),
+	declare(searchMessages, parallel, readPolicy.Costing(searchCost).WithParticipants()).route("GET /v1/search"),
 }
 
 // maxSpans bounds the matching parts of a message's text in a response.
@@ -89,6 +89,9 @@ func (s *Session) resolveQuery(ctx context.Context, f *wire.Search) (string, err
 	}
 	// The directory doesn't hide contacts from a search: the user sees their names on the messages.
 	names := &nameResolver{Session: s, directory: DirectoryContacts, hasDisplayNames: true, exists: s.isKnownHere}
+	if s.isParticipant() {
+		names.exists = s.isContact
+	}
 	resolve := func(name string) (string, error) {
 		user, err := names.resolve(ctx, name)
 		if errors.Is(err, shard.ErrLost) { // the other shards can answer for the name as it was typed

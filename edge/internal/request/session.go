@@ -9,9 +9,11 @@ import (
 
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/cluster/presence"
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/nearest"
+	"github.com/parley-chat/parley/edge/internal/sendhook"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
@@ -45,6 +47,9 @@ type Node struct {
 	RegionURLs func() []wire.Place
 	// Directory returns DirectoryAll, DirectoryContacts or DirectoryNone.
 	Directory func() string
+	// SendHook returns the hook that decides about messages, or nil.
+	SendHook    func() *sendhook.Hook
+	HookMetrics *sendhook.Metrics
 	// OnReport is called with the author of a message that a user has reported. It must not block.
 	OnReport func(author string)
 	// Calls counts the recorded starts and ends of calls, by state.
@@ -56,6 +61,8 @@ type Node struct {
 	finalized     atomic.Uint32 // a version of entries that this region is known to have finalized
 	recordWatches recordWatches
 	ringing       atomic.Int32 // the calls in awaitAnswer
+	hookedCount   atomic.Int32 // the messages of all sessions that wait for the send hook
+	hookWarnedAt  atomic.Int64 // when its failure was last logged, in Unix seconds
 }
 
 // Session is the sender of a request: who they are, and the parts of their session.
@@ -63,6 +70,7 @@ type Session struct {
 	*Node
 	sendqueue.Recipient
 
+	Role    auth.Role // of all its tokens
 	Token   *tokens.Validity
 	Queue   *sendqueue.Queue
 	Status  *presence.Session
@@ -78,9 +86,14 @@ type Session struct {
 	Whereabouts nearest.Whereabouts
 
 	order   ordering
+	hooked  hookedSends
 	listing listCursor
 	typing  typingTimes // owned by the goroutine that reads from the client
 }
+
+// isParticipant reports whether the user is an app's customer, who must learn nothing about other users and
+// conversations than their own.
+func (s *Session) isParticipant() bool { return s.Role == auth.RoleParticipant }
 
 // checkKnownMember refuses a conversation if the hub does not know the user as a member. It needs no query, but the hub
 // may learn of a removal late, and knows nothing about sessions without a Subscriber. Reads from the commit log must

@@ -17,11 +17,11 @@ import (
 )
 
 var threadRecords = []declaration{
-	declare(updateThread, parallel, readPolicy).
+	declare(updateThread, parallel, readPolicy.WithParticipants()).
 		changesIf(marksThread).
 		fixedRoute("GET /v1/conversations/{conv}/threads/{origin}/{seq}", `{"follow":null,"upto":null}`).
 		route("PUT /v1/conversations/{conv}/threads/{origin}/{seq}"),
-	declare(listThreads, parallel, readPolicy.Costing(ListCost)).route("GET /v1/threads"),
+	declare(listThreads, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/threads"),
 }
 
 // olderThreadTimeout is how long a response waits for the region that has the beginning of a thread.

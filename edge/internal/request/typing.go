@@ -13,7 +13,7 @@ import (
 )
 
 var typingRecords = []declaration{
-	declare(typing, inline, statusPolicy.For(policy.Writers)).
+	declare(typing, inline, statusPolicy.For(policy.Writers).WithParticipants()).
 		ifLimited(dropFrame).
 		route("POST /v1/conversations/{conv}/typing"),
 }

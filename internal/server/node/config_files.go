@@ -38,8 +38,9 @@ type configFiles struct {
 	backupTarget  backup.Target // nil without scheduled backups
 	fileStorage   files.Bucket  // nil if the region accepts no files
 	exportTargets []export.Target
-	notifications notify.Config // Push, Mail, Webhook and HidesContent
-	turnSecret    string        // "" without turn.secret_file
+	notifications notify.Config  // Push, Mail, Webhook and HidesContent
+	sendHook      *edge.SendHook // nil without send_hook.url
+	turnSecret    string         // "" without turn.secret_file
 	objectives    *config.Objectives
 	probeRoots    *x509.CertPool // nil for the system's
 
@@ -84,6 +85,8 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	f.exportTargets, err = readExportTargets(c)
 	errs = append(errs, err)
 	f.notifications, err = readNotifications(c.Notifications)
+	errs = append(errs, err)
+	f.sendHook, err = readSendHook(c)
 	errs = append(errs, err)
 	f.turnSecret, err = readTURNSecret(c.TURN.SecretFile)
 	errs = append(errs, settingError("turn.secret_file", err))

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/web"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/region/homes"
 )
 
@@ -65,7 +67,8 @@ func edgePart(n *Node) part {
 			n.setRules(rulesOf(r.next, r.loaded))
 			r.inUse.Auth, r.inUse.Limits, r.inUse.Users = r.next.Auth, r.next.Limits, r.next.Users
 			r.inUse.Edge.Origins = r.next.Edge.Origins
-			r.claim("auth.", "limits.", "users.", "edge.origins")
+			r.inUse.SendHook = r.next.SendHook
+			r.claim("auth.", "limits.", "users.", "edge.origins", "send_hook.")
 		},
 	}
 }
@@ -80,7 +83,30 @@ func rulesOf(c *config.Config, f *configFiles) edge.Rules {
 		Limits:    edge.Limits(c.Limits),
 		Origins:   c.Edge.Origins,
 		Directory: c.Users.Directory,
+		SendHook:  f.sendHook,
 	}
+}
+
+// readSendHook returns the hook in send_hook, or nil.
+func readSendHook(c *config.Config) (*edge.SendHook, error) {
+	if c.SendHook.URL == "" {
+		return nil, nil
+	}
+	secret, err := textfile.ReadSecret(c.SendHook.SecretFile)
+	if err != nil {
+		return nil, settingError("send_hook.secret_file", err)
+	}
+	hook, err := edge.NewSendHook(edge.SendHookConfig{
+		URL:              c.SendHook.URL,
+		Secret:           secret,
+		Timeout:          c.SendHook.Timeout,
+		AcceptsOnFailure: c.SendHook.OnFailure == config.HookAccept,
+		Place:            c.SendHookPlace(),
+	})
+	if err != nil {
+		return nil, fmt.Errorf("send_hook.%w", err) // the error names secret_file
+	}
+	return hook, nil
 }
 
 // clientHandler returns the handler for the edge listener, with the web client.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report"
@@ -68,16 +69,19 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 	keys := make([]auth.Key, len(c.Keys))
 	for i, k := range c.Keys {
 		keys[i], err = auth.ReadKey(k.ID, k.SecretFile)
+		keys[i].Role = auth.Role(k.Role)
 		errs = append(errs, settingError(fmt.Sprintf("auth.keys[%d].secret_file", i), err))
 	}
 	f.keys = keys
+	// Users who sign in to Parley itself have no role.
+	ownKeys := slices.DeleteFunc(slices.Clone(keys), func(k auth.Key) bool { return k.Role != "" })
 	keysErr := errors.Join(errs...)
 	if keysErr == nil {
 		f.verifier, err = auth.New(auth.Config{Keys: keys, Leeway: c.Leeway, MaxLife: c.MaxLife})
 		keysErr = settingError("auth.keys", err)
 	}
 	if keysErr == nil && c.Accounts.Enabled {
-		f.accounts, err = accountsOf(c, keys)
+		f.accounts, err = accountsOf(c, ownKeys)
 		keysErr = settingError("auth.accounts", err)
 	}
 	if !c.OIDC.Enabled() {
@@ -90,7 +94,7 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 	if err := errors.Join(keysErr, settingError("auth.oidc.secret_file", err)); err != nil {
 		return err
 	}
-	f.issuer, err = signin.New(issuerConfig(c, secret, keys, log))
+	f.issuer, err = signin.New(issuerConfig(c, secret, ownKeys, log))
 	return settingError("auth.oidc", err)
 }
 

@@ -129,6 +129,10 @@ func (w *writer) disks() []nodeAlert {
 	ofLeader := func(by, metric string) string {
 		return fmt.Sprintf("max by (region, %s) (last_over_time(%s[%s]))", by, metric, w.time(2*time.Minute))
 	}
+	hookRequests := func(selector string) string {
+		const format = "sum by (region) (rate(parley_send_hook_requests_total%s[%s]))"
+		return fmt.Sprintf(format, selector, w.time(baseWindow))
+	}
 	behind := fmt.Sprint(" > ", 600/max(1, w.Shorten))
 	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) (parley_backup_interval_seconds)"
 	return []nodeAlert{
@@ -161,6 +165,10 @@ func (w *writer) disks() []nodeAlert {
 		{"ParleySignInDown", page, "max by (region) (parley_sign_in_service_up) == 0", 5 * time.Minute,
 			"Sign-in is unavailable in {{ $labels.region }}",
 			"The provider in auth.oidc is not responding. Users who are already signed in are not affected."},
+		{"ParleySendHookFailing", ticket, hookRequests(`{result="failed"}`) + " > 0.05 * " + hookRequests(""),
+			5 * time.Minute,
+			"The send hook of {{ $labels.region }} is failing",
+			"Depending on send_hook.on_failure, messages are either delayed or sent unchecked."},
 		{"ParleyPurgeOverdue", ticket, "parley_purge_pending_seconds > parley_purge_within_seconds", 5 * time.Minute,
 			"Deleted content has remained on the disk of {{ $labels.node }} for {{ $value | humanizeDuration }}",
 			"This exceeds log.purge_within. Run parley status to see why."},

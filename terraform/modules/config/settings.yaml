@@ -144,6 +144,13 @@ notifications.webhook: section
 notifications.webhook.url: text
 notifications.webhook.secret_file: text
 notifications.webhook.insecure: boolean
+send_hook: section
+send_hook.url: text
+send_hook.secret_file: text
+send_hook.insecure: boolean
+send_hook.timeout: duration
+send_hook.on_failure: text
+send_hook.zone: text
 turn: section
 turn.only: boolean
 turn.listen: text
@@ -168,6 +175,7 @@ auth.keys.*: section
 auth.keys.*.id: text
 auth.keys.*.alg: text
 auth.keys.*.secret_file: text
+auth.keys.*.role: text
 auth.leeway: duration
 auth.max_life: duration
 auth.sign_in_url: text
@@ -209,5 +217,11 @@ limits.requests_per_second: integer
 limits.request_burst: integer
 limits.changes_per_second: integer
 limits.change_burst: integer
+limits.service_sends_per_second: integer
+limits.service_send_burst: integer
+limits.service_requests_per_second: integer
+limits.service_request_burst: integer
+limits.service_changes_per_second: integer
+limits.service_change_burst: integer
 limits.reconnects_per_second: integer
 limits.queue_delay: duration

@@ -276,6 +276,15 @@ groups:
           description: Chat is not affected. The commit log retains the events until the export target recovers.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyexportbehind"
           summary: The export from {{ $labels.region }} to {{ $labels.target }} is {{ $value | humanizeDuration }} behind
+      - alert: ParleySendHookFailing
+        expr: sum by (region) (rate(parley_send_hook_requests_total{result="failed"}[5m])) > 0.05 * sum by (region) (rate(parley_send_hook_requests_total[5m]))
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          description: Depending on send_hook.on_failure, messages are either delayed or sent unchecked.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleysendhookfailing"
+          summary: The send hook of {{ $labels.region }} is failing
       - alert: ParleyPurgeOverdue
         expr: parley_purge_pending_seconds > parley_purge_within_seconds
         for: 5m

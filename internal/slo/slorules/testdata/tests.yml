@@ -192,6 +192,18 @@ tests:
         eval_time: 20m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleySignInDown", alertstate="firing", severity="page", region="us-east"}', value: 1 } ]
 
+  - name: the send hook fails for half of one region's messages, and rarely in another
+    interval: 1m
+    input_series:
+      - { series: 'parley_send_hook_requests_total{region="us-east", result="accepted"}', values: '0+50x30' }
+      - { series: 'parley_send_hook_requests_total{region="us-east", result="failed"}', values: '0+50x30' }
+      - { series: 'parley_send_hook_requests_total{region="eu-west", result="accepted"}', values: '0+99x30' }
+      - { series: 'parley_send_hook_requests_total{region="eu-west", result="failed"}', values: '0+1x30' }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples: [ { labels: 'ALERTS{alertname="ParleySendHookFailing", alertstate="firing", severity="ticket", region="us-east"}', value: 1 } ]
+
   - name: one node purges in time, and another one does not
     interval: 1m
     input_series:
