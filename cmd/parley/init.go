@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/internal/server/setup"
 	"github.com/parley-chat/parley/internal/transport"
 )
@@ -49,6 +50,10 @@ is always set up, and a relay for calls with --relay.
 Users sign in with a passkey or a password, unless --url is a plain http URL on another machine.
 Creating an account needs every region. With --registration-only it needs only a majority of them,
 but tokens and single sign-on can't create users.
+
+With --app, Parley is the chat of your own app instead. Its backend gets two keys: one for its own
+tokens, and one for its customers, who can take part only in the conversations that it adds them to.
+There are no built-in accounts and no user directory.
 
 To add a node or a region, run init again with the same --out. New nodes get the shared settings and
 secrets of the existing ones. Addresses that already have a node are skipped, and existing files are
@@ -87,6 +92,7 @@ never changed.`,
 	f.StringArrayVar(&q.URLs, "url", nil,
 		"public `URL` of a new region; for several regions, repeat the flag as REGION=URL")
 	f.BoolVar(&q.Packaged, "packaged", false, "set up for the package's systemd service, with data in /var/lib/parley")
+	f.BoolVar(&q.App, "app", false, "set up for an app's backend and its customers, without built-in accounts")
 	f.BoolVar(&q.ACME, "acme", false, "get the certificate for --url from Let's Encrypt, in a region of one node")
 	f.StringVar(&q.Contact, "contact", "", "`EMAIL` address at which Let's Encrypt and push services reach you")
 	f.StringSliceVar(&q.Relays, "relay", nil, "relay calls at this public `IP` address; one for each node, with commas")
@@ -219,7 +225,11 @@ func initSteps(parley string, r *setup.Result) string {
 		s.run("Check the status of "+first.Node+where, onNode+" status"+adminFlag(first))
 	}
 	s.addURLs(r.Nodes)
+	service, participant := first.SecretFileOf(auth.RoleService), first.SecretFileOf(auth.RoleParticipant)
 	switch {
+	case service != "" && participant != "":
+		s.run("Give these secrets to your backend, and follow docs/integrate/add-chat.md",
+			shellPath(service)+"  # signs its own tokens", shellPath(participant)+"  # signs its customers' tokens")
 	case !first.Auth.Accounts.Enabled:
 		s.run("Print a link that signs you in as alice, and open it",
 			fmt.Sprintf(`echo "%s/#token=$(%s token --secret-file %s --user alice)"`,

@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"golang.org/x/net/publicsuffix"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/auth"
 )
 
 // publicHost returns the host in the URL of a node's region, with localhost for a loopback address. It reports whether
@@ -47,6 +50,45 @@ func (n *Node) passkeyDomain(others []*Node) string {
 		_, domain, _ = strings.Cut(domain, ".")
 	}
 	return domain
+}
+
+// planSignIn decides how users sign in to a deployment's first node, which all later ones follow.
+func (d *deployment) planSignIn(n *Node) {
+	if d.App {
+		// The service key is the first, because tools that need any key take that one.
+		n.Auth.Keys = []config.Key{
+			{ID: "service", SecretFile: "service.secret", Role: string(auth.RoleService)},
+			{ID: "participant", SecretFile: "participant.secret", Role: string(auth.RoleParticipant)},
+		}
+		return
+	}
+	n.Auth.Keys = []config.Key{{ID: "k1", SecretFile: "secret"}}
+	_, n.Auth.Accounts.Enabled = n.publicHost()
+	n.Auth.Accounts.PasskeyDomain = n.passkeyDomain(d.nodes)
+	n.Auth.Accounts.RegistrationOnly = d.RegistrationOnly
+}
+
+// SecretFileOf returns the file with the secret that signs the tokens of a role, or "".
+func (n *Node) SecretFileOf(role auth.Role) string {
+	for _, k := range n.Auth.Keys {
+		if auth.Role(k.Role) == role {
+			return n.Path(k.SecretFile)
+		}
+	}
+	return ""
+}
+
+// checkApp returns an error if --app can't take effect.
+func (d *deployment) checkApp() error {
+	switch first := d.nodes[0]; {
+	case !d.App:
+	case d.RegistrationOnly:
+		return invalidf("--app: the backend creates all users: want it without --registration-only")
+	case first.SecretFileOf(auth.RoleParticipant) == "":
+		return invalidf("--app: %s was created without it: want another --out, "+
+			"or a key for each role in auth.keys on all existing nodes", first.Node)
+	}
+	return nil
 }
 
 // checkRegistrationOnly returns an error if --registration-only can't take effect. All nodes follow the first one.

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/auth"
 )
 
 func TestAccountsFitTheURLsOfTheRegions(t *testing.T) {
@@ -53,4 +55,27 @@ func TestAllNodesAreRegistrationOnlyOrNone(t *testing.T) {
 	require.False(t, run(t, without, "a=127.0.0.1").Nodes[0].Auth.Accounts.RegistrationOnly)
 	_ = fail(t, without, "--registration-only b=127.0.0.2", "a-1 was created without it")
 	_ = fail(t, t.TempDir(), "--registration-only --url=http://chat.example.net a=10.1.0.1", "want an https URL")
+}
+
+func TestAppHasAKeyForEachRoleAndNoOtherWayIn(t *testing.T) {
+	dir, secrets := t.TempDir(), make(map[string]auth.Role)
+	for _, line := range []string{"--app a=127.0.0.1,127.0.0.2", "b=127.0.0.3"} {
+		for _, n := range run(t, dir, line).Nodes {
+			require.False(t, n.Auth.Accounts.Enabled, n.Node)
+			require.Equal(t, "none", n.Users.Directory, n.Node)
+			require.False(t, n.Homes.FollowUsers, n.Node)
+			require.Len(t, n.Auth.Keys, 2, n.Node)
+			for _, role := range []auth.Role{auth.RoleService, auth.RoleParticipant} {
+				secret, err := auth.ReadSecret(n.SecretFileOf(role))
+				require.NoError(t, err)
+				secrets[string(secret)] = role
+			}
+		}
+	}
+	require.Len(t, secrets, 2, "each role has its own secret, the same on all nodes")
+
+	team := t.TempDir()
+	run(t, team, "a=127.0.0.1")
+	_ = fail(t, team, "--app b=127.0.0.2", "a-1 was created without it")
+	_ = fail(t, t.TempDir(), "--app --registration-only", "want it without --registration-only")
 }

@@ -30,6 +30,8 @@ type Request struct {
 	AvailabilityZones []string
 	// RegistrationOnly is auth.accounts.registration_only for a new deployment.
 	RegistrationOnly bool
+	// App sets a new deployment up as the chat of an app, with a key for each role and no built-in accounts.
+	App bool
 	// ACME has the node of each new region get its certificate for clients from Let's Encrypt.
 	ACME bool
 	// Contact is the operator's email address, for the certificate authority and for push services. It may be "".
@@ -89,7 +91,7 @@ func Run(q Request) (*Result, error) {
 				n.Node, packagedDataDir, n.File())
 		}
 	}
-	if err := cmp.Or(d.checkRegistrationOnly(), d.addFeatures(requested)); err != nil {
+	if err := cmp.Or(d.checkApp(), d.checkRegistrationOnly(), d.addFeatures(requested)); err != nil {
 		return nil, err
 	}
 	if err := d.write(); err != nil {
@@ -228,10 +230,9 @@ func (d *deployment) connect(n *Node) {
 		n.Log.Shards = d.shards()
 	}
 	if n.Model == nil {
-		_, n.Auth.Accounts.Enabled = n.publicHost()
-		n.Auth.Accounts.PasskeyDomain = n.passkeyDomain(d.nodes)
-		n.Auth.Accounts.RegistrationOnly = d.RegistrationOnly
-		n.Homes.FollowUsers = true // later nodes inherit it, so an existing installation keeps its choice
+		d.planSignIn(n)
+		// Later nodes inherit this, so an existing installation keeps its choice. An app chooses its users' homes.
+		n.Homes.FollowUsers = !d.App
 		n.Edge.Compression = true
 	} else {
 		n.Edge.Compression = n.Model.Edge.Compression

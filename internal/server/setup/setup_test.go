@@ -32,6 +32,8 @@ func request(dir, line string) Request {
 			q.AvailabilityZones = append(q.AvailabilityZones, value)
 		case "--registration-only":
 			q.RegistrationOnly = true
+		case "--app":
+			q.App = true
 		case "--acme":
 			q.ACME = true
 		case "--contact":

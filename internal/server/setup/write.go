@@ -23,7 +23,7 @@ var (
 		"region", "node", "data_dir", "availability_zone", "edge", "admin", "metrics", "peer", "gossip", "links",
 	}
 	// globalSections are the same in all regions. A new region copies only these.
-	globalSections = []string{"auth", "users", "zones", "limits", "homes"}
+	globalSections = []string{"auth", "users", "zones", "limits", "homes", "send_hook"}
 	// ownSettings are expected to differ between the nodes of a region.
 	ownSettings = []string{
 		"node", "edge.listen", "edge.advertise", "edge.insecure", "admin.listen", "peer.listen", "peer.advertise",
@@ -78,9 +78,11 @@ func (d *deployment) writeNode(n *Node, ca *certs.Authority) (err error) {
 		err = errors.Join(
 			draft.load(render("config", n.Config)),
 			draft.copyFile("ca.pem", filepath.Join(d.Dir, "ca.pem")),
-			draft.writeFile("secret", newKey()),
 			draft.writePushKey(),
 		)
+		for _, k := range n.Auth.Keys {
+			err = errors.Join(err, draft.writeFile(k.SecretFile, newKey()))
+		}
 	} else {
 		err = draft.follow(n, ca)
 	}
