@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -82,6 +83,7 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 	f.IntVar(&cfg.Shards, "shards", 1, "shards per region; applies only to new data")
 	f.StringToStringVar(&cfg.Standby, "standby", nil, "regions and their standbys, such as us-east=eu-west")
 	f.StringSliceVar(&cfg.Origins, "origins", nil, "origins of web apps that may connect, such as http://localhost:5173")
+	f.StringVar(&cfg.SendHook, "send-hook", "", "`URL` at which your backend accepts or rejects each message")
 	f.StringVar(&cfg.Database, "store", "", "`URL` of a history database, such as postgres://parley@127.0.0.1/parley")
 	f.DurationVar(&cfg.Keep, "keep", 7*24*time.Hour, "with --store: how long the commit log keeps message content")
 	f.DurationVar(&cfg.HomesPeriod, "homes-period", config.Defaults().Homes.Period,
@@ -123,7 +125,11 @@ func checkDevFlags(cfg *dev.Config) error {
 			return usagef("--origins %q: want a URL without a path, such as http://localhost:5173", origin)
 		}
 	}
+	hook, err := url.Parse(cfg.SendHook)
+	isHookValid := err == nil && hook.Host != "" && (hook.Scheme == "http" || hook.Scheme == "https")
 	switch regions := len(cfg.Regions); {
+	case cfg.SendHook != "" && !isHookValid:
+		return usagef("--send-hook %q: want a URL such as http://127.0.0.1:5173/api/hook", cfg.SendHook)
 	case regions == 0 || regions > dev.MaxRegions:
 		return usagef("--regions: %d regions: want 1 to %d", regions, dev.MaxRegions)
 	case cfg.Nodes != 1 && cfg.Nodes != 3 && cfg.Nodes != 5:
@@ -179,5 +185,10 @@ func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 		fmt.Fprintf(&text, "Create the first administrator\n  %s\n\n", d.SetupURL)
 	}
 	fmt.Fprintf(&text, "Live SLO report\n  %s\n\n", d.ReportLink())
+	fmt.Fprintf(&text, "Secrets for an app's backend and its customers\n  %s\n  %s\n\n",
+		d.ServiceSecretFile, d.ParticipantSecretFile)
+	if d.SendHookSecretFile != "" {
+		fmt.Fprintf(&text, "Secret that signs the send hook's requests\n  %s\n\n", d.SendHookSecretFile)
+	}
 	return printf(cmd, "%sThe secret that signs the tokens is in %s\nCtrl-C stops it.\n", &text, d.SecretFile)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/store"
 )
 
-// prepareData creates the data directory, the secret and the database tables, unless they exist.
+// prepareData creates the data directory, the secrets and the database tables, unless they exist.
 func (d *Deployment) prepareData(ctx context.Context) (err error) {
 	if d.cfg.Data == "" {
 		d.dir, err = os.MkdirTemp("", "parley-dev-")
@@ -31,6 +31,18 @@ func (d *Deployment) prepareData(ctx context.Context) (err error) {
 	d.SecretFile = filepath.Join(d.dir, "secret")
 	if d.secret, err = ReadOrCreateSecret(d.SecretFile); err != nil {
 		return err
+	}
+	d.ServiceSecretFile = filepath.Join(d.dir, "service.secret")
+	d.ParticipantSecretFile = filepath.Join(d.dir, "participant.secret")
+	secrets := []string{d.ServiceSecretFile, d.ParticipantSecretFile}
+	if d.cfg.SendHook != "" {
+		d.SendHookSecretFile = filepath.Join(d.dir, "hook.secret")
+		secrets = append(secrets, d.SendHookSecretFile) // hexadecimal digits are also valid base64
+	}
+	for _, file := range secrets {
+		if _, err := ReadOrCreateSecret(file); err != nil {
+			return err
+		}
 	}
 	if d.cfg.Nodes, err = nodesPerRegion(d.dir, d.cfg.Nodes); err != nil {
 		return err

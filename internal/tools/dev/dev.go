@@ -57,6 +57,7 @@ type Config struct {
 	Data            string            // the directory for the data; "" for a temporary one
 	Standby         map[string]string // by region
 	Origins         []string          // as edge.origins
+	SendHook        string            // as send_hook.url
 	Database        string            // URL; "" for none
 	Keep            time.Duration     // as log.keep
 	HomesPeriod     time.Duration     // as homes.period; 0 for its default
@@ -72,6 +73,11 @@ type Config struct {
 type Info struct {
 	Regions    []*Region `json:"regions"`
 	SecretFile string    `json:"secret_file"` // has the secret that signs tokens
+	// These have the secrets that sign the tokens of an app's backend, and of its customers.
+	ServiceSecretFile     string `json:"service_secret_file"`
+	ParticipantSecretFile string `json:"participant_secret_file"`
+	// SendHookSecretFile has the key that signs the requests to the send hook, if there is one.
+	SendHookSecretFile string `json:"send_hook_secret_file,omitempty"`
 	// SetupURL is a link that creates the first administrator, unless there is one or an upgrade is under way.
 	SetupURL string `json:"setup_url,omitempty"`
 }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/region/files"
 )
@@ -43,7 +44,12 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.Standby = d.cfg.Standby[r.Name]
 	c.Edge.Origins = d.cfg.Origins
 	c.Admin.ObjectivesFile = d.cfg.ObjectivesFile
-	c.Auth.Keys = []config.Key{{SecretFile: d.SecretFile}}
+	c.Auth.Keys = []config.Key{
+		{SecretFile: d.SecretFile},
+		{SecretFile: d.ServiceSecretFile, Role: string(auth.RoleService)},
+		{SecretFile: d.ParticipantSecretFile, Role: string(auth.RoleParticipant)},
+	}
+	c.SendHook.URL, c.SendHook.SecretFile, c.SendHook.Zone = d.cfg.SendHook, d.SendHookSecretFile, r.Name
 	c.Auth.Leeway = 0 // one machine has one clock
 	c.Auth.Accounts.Enabled, c.Auth.Accounts.PasskeyDomain = true, "localhost"
 	c.Log.Shards, c.Log.Keep = d.cfg.Shards, d.cfg.Keep
