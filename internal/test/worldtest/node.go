@@ -168,7 +168,10 @@ func (n *Node) config() *config.Config {
 	c.Region, c.Node, c.DataDir = r.Name, n.Name, n.dir()
 	c.Edge.Listen, c.Admin.Listen, c.Peer.Listen = n.address(edgePort), n.address(adminPort), n.address(peerPort)
 	c.Standby, c.Zones = w.cfg.Standbys[r.Name], w.cfg.Zones
-	c.Auth.Keys = []config.Key{{SecretFile: w.secretFile()}}
+	c.Auth.Keys = []config.Key{
+		{SecretFile: w.secretFile()},
+		{SecretFile: w.participantSecretFile(), Role: string(w.ParticipantKey.Role)},
+	}
 	c.Log.Shards, c.Log.FinalizeAfter, c.Log.ReserveBytes = w.cfg.Shards, 0, 1
 	c.Store.URL, c.Store.Zone = w.cfg.Database, r.Name
 	c.Files.To, c.Files.Zone = filepath.Join(r.Dir(), "files"), r.Name

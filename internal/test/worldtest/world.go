@@ -38,7 +38,7 @@ type Config struct {
 	Delay   time.Duration // between two regions, one way
 	// SegmentBytes is the size of the files of Raft's log. The default is small, because they are preallocated.
 	SegmentBytes int
-	// Standbys has the standby of each region that has one.
+	// Standbys has the standby of each region that has one. A node reads it whenever it starts.
 	Standbys map[string]string
 	// Zones has the regions of each zone.
 	Zones map[string][]string
@@ -61,8 +61,8 @@ type World struct {
 	WAN *wan.WAN
 	// HTTP reaches the client and admin listeners of all nodes.
 	HTTP *http.Client
-	// Key signs tokens.
-	Key auth.Key
+	// Key signs the tokens of ordinary users, and ParticipantKey those of an app's customers.
+	Key, ParticipantKey auth.Key
 
 	t       testing.TB
 	cfg     Config
@@ -110,9 +110,11 @@ func New(t testing.TB, cfg Config) *World {
 		network: transporttest.NewMemory(),
 		packets: transporttest.NewGossip(),
 	}
+	w.ParticipantKey = auth.Key{Secret: bytes.Repeat([]byte("p"), 32), Role: auth.RoleParticipant}
 	w.WAN = wan.New(w.network, delays, wan.Config{Logger: cfg.Logger})
 	w.HTTP = &http.Client{Transport: &http.Transport{DialContext: w.Dial, DisableKeepAlives: true}}
 	require.NoError(t, os.WriteFile(w.secretFile(), w.Key.Secret, 0o600))
+	require.NoError(t, os.WriteFile(w.participantSecretFile(), w.ParticipantKey.Secret, 0o600))
 	if cfg.Database != "" {
 		_, err := store.Migrate(t.Context(), cfg.Database, store.Regions{Names: cfg.Regions})
 		require.NoError(t, err)
@@ -138,6 +140,8 @@ func loggerFromEnvironment(t testing.TB) *slog.Logger {
 
 func (w *World) secretFile() string { return filepath.Join(w.dir, "secret") }
 
+func (w *World) participantSecretFile() string { return filepath.Join(w.dir, "participant.secret") }
+
 func (w *World) nodes() (all []*Node) {
 	for _, r := range w.Regions {
 		all = append(all, r.Nodes...)
@@ -157,9 +161,21 @@ func (w *World) close() {
 // Region returns the region with a name.
 func (w *World) Region(name string) *Region {
 	w.t.Helper()
-	i := slices.Index(w.cfg.Regions, name)
+	i := slices.IndexFunc(w.Regions, func(r *Region) bool { return r.Name == name })
 	require.NotEqual(w.t, -1, i, "region %q: want one of %v", name, w.cfg.Regions)
 	return w.Regions[i]
+}
+
+// Remove follows the manual's step after parley admin remove-region: it deletes a region with its disks and files, and
+// restarts the others without their links to it.
+func (w *World) Remove(removed *Region) {
+	w.t.Helper()
+	removed.Crash()
+	require.NoError(w.t, os.RemoveAll(removed.Dir()))
+	w.Regions = slices.DeleteFunc(slices.Clone(w.Regions), func(r *Region) bool { return r == removed })
+	for _, r := range w.Regions {
+		r.Restart()
+	}
 }
 
 // Dial connects to a listener of any node, as a client or an operator next to it does.
