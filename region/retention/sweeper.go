@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -129,7 +130,8 @@ func (w *sweep) copyInstallation(ctx context.Context) (hasPolicy bool, err error
 
 // advanceClock tells the shard how much time has passed, and warns once if its retention clock stays behind.
 func (w *sweep) advanceClock(ctx context.Context, elapsed time.Duration) error {
-	result, err := w.shards[w.number].Execute(ctx, &logpb.Command{AdvanceRetention: max(1, elapsed.Milliseconds())})
+	millis := knob.RetentionSpeed.Times(max(1, elapsed.Milliseconds()))
+	result, err := w.shards[w.number].Execute(ctx, &logpb.Command{AdvanceRetention: millis})
 	if err != nil {
 		return err
 	}

@@ -73,15 +73,24 @@ var adminVerbs = []verb{
 		if err := c.asAdministrator("/reports", object{}, &open); err != nil || len(open.Reports) == 0 {
 			return errors.Join(errNotSent, err)
 		}
-		return c.asAdministrator("/reports/resolve", object{"report": open.Reports[0].ID, "outcome": "dismissed"}, nil)
+		first := open.Reports[0]
+		for _, f := range c.declared(isReported, first.Reporter) {
+			if c.convs[f.room].id.String() == first.Room && c.posts[f.item].id.String() == first.Message {
+				c.in(f.room)
+				c.sets(no, f)
+			}
+		}
+		return c.asAdministrator("/reports/resolve", object{"report": first.ID, "outcome": "dismissed"}, nil)
 	}},
 	{"retention", topicModeration, 1, byAdministrator, args(argRoom, argOnOff), func(c *call) error {
-		body := onOff(c.arg(1), object{"days": 30, "confirm": true}, object{"inherit": true, "confirm": true})
+		body := onOff(c.arg(1), object{"days": keptDays, "confirm": true}, object{"inherit": true, "confirm": true})
 		body["room"] = c.moderates()
+		c.sets(fmt.Sprint(onOff(c.arg(1), keptDays, 0)), fact{kind: retentionDays, room: c.room})
 		return c.asAdministrator("/retention/set", body, nil)
 	}},
 	{"default-room", topicModeration, 1, byAdministrator, args(argRoom, argOnOff), func(c *call) error {
 		room := c.moderates()
+		c.sets(valueOf(c.arg(1) == "on"), fact{kind: isDefault, room: c.room})
 		return c.asAdministrator("/default-rooms/set", object{"room": room, "default": c.arg(1) == "on"}, nil)
 	}},
 	{"name-team", topicModeration, 1, byAdministrator, args(argWord), func(c *call) error {
@@ -91,6 +100,7 @@ var adminVerbs = []verb{
 	}},
 	{"arrive", topicModeration, 1, byNewcomer, nil, func(c *call) error {
 		c.users = append(c.users, User{Name: c.actor(), Home: c.step.Region})
+		c.setsIf(len(c.faults.evacuated) == 0, c.step.Region, homeOf(c.actor()))
 		return c.asUser(func(*client.Client) error { return nil })
 	}},
 }
@@ -174,8 +184,9 @@ func (r *run) finishErasures() {
 
 // isGone reports whether a post's content must be gone, and whether it may be.
 func (r *run) isGone(p *post) (must, may bool) {
-	for _, d := range p.deletions {
-		must, may = must || d.isSafe(), may || d.outcome != refused
+	must, may = r.hasExpired(p), p.expiry.isPossible
+	for _, d := range r.setting(postEmpty, p.fact(postState, "")) {
+		must, may = must || d.isSafe(), true
 	}
 	for _, d := range r.erasures {
 		if d.step.Args[0] == p.step.Actor {

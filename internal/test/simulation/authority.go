@@ -10,11 +10,12 @@ type fact struct {
 	kind factKind
 	room string // "" unless it is about a conversation
 	name string // of a user or a device; "" unless it is about one
+	item string // the name of a message, call, record or foothold; "" unless it is about one
 }
 
 // String returns the fact for a report, such as "member tea ann".
 func (f fact) String() string {
-	return strings.Join(strings.Fields(string(f.kind)+" "+f.room+" "+f.name), " ")
+	return strings.Join(strings.Fields(string(f.kind)+" "+f.room+" "+f.name+" "+f.item), " ")
 }
 
 type factKind string
@@ -48,6 +49,11 @@ func (k factKind) holdsAtFirst() bool { return k == isUnbanned || k == isActive 
 
 func (k factKind) isRight() bool {
 	return k.holdsAtFirst() || slices.Contains([]factKind{isMember, isOwner, isPublic, isAdministrator, isSignedIn}, k)
+}
+
+// isFlag reports whether a fact is no until a step sets it.
+func (k factKind) isFlag() bool {
+	return slices.Contains([]factKind{isPinned, isSaved, isFavorite, isReported, hasRead, hasBlocked, hasBot}, k)
 }
 
 // effect is a value that a decision gives a fact.
@@ -228,7 +234,8 @@ func (a *authority) expect(f fact, knows knowledge) (verdict, bool) {
 	}
 	initial := valueOf(f.kind.holdsAtFirst())
 	isUntouched := !slices.ContainsFunc(valid, func(x attempt) bool { return x.value != initial })
-	return verdict{value: initial, despite: despite}, f.kind.isRight() && isUntouched && !mayBeInherited
+	hasInitial := f.kind.isRight() || f.kind.isFlag()
+	return verdict{value: initial, despite: despite}, hasInitial && isUntouched && !mayBeInherited
 }
 
 // prevails returns the verdict for an attempt if it certainly wins over all that disagree with it.

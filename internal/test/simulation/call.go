@@ -48,6 +48,15 @@ func (c *call) maySet(value string, facts ...fact) {
 	}
 }
 
+// setsIf is sets if a condition holds, and otherwise maySet.
+func (c *call) setsIf(isCertain bool, value string, facts ...fact) {
+	if isCertain {
+		c.sets(value, facts...)
+	} else {
+		c.maySet(value, facts...)
+	}
+}
+
 // requires declares that the step is void if one of these rights is withdrawn concurrently.
 func (c *call) requires(rights ...fact) {
 	for _, f := range rights {

@@ -58,6 +58,7 @@ func credentials(user string) fact { return fact{kind: hasCredentials, name: use
 // signsOutAll declares that the step ends a user's sessions.
 func (c *call) signsOutAll(user string) {
 	c.sets(no, credentials(user))
+	c.keepsToken(user)
 	for name, d := range c.devices {
 		if d.user == user {
 			c.sets(no, signedIn(name))

@@ -8,23 +8,25 @@
 //
 // A scenario has three to five regions with their users, owners and administrators, and requests of every kind that
 // changes state. Between the requests come faults: cut and narrow links, isolation in the middle of a request, crashes,
-// wrong clocks, standby takeovers, moves of users, and the loss or rollback of a region's disks. A run checks these
-// promises:
+// wrong clocks, standby takeovers, moves of users, the loss or rollback of a region's disks, a week of downtime, and
+// the removal of a region. A run checks these promises:
 //
 //   - regions-agree: All users and operators see the same members, settings, history and accounts.
 //   - exactly-once: An acknowledged message exists once, with its file, unless only a destroyed disk had it.
+//   - summaries-match: Unread counts, thread lists, activity and search agree with the history that the user reads.
+//   - stores-are-right: What each region stores obeys the invariants under "Regions" in the architecture page.
 //   - in-order: No client has received an event twice, out of order or after a gap.
 //   - decisions-stand: An acknowledged change stands until a change that has seen it replaces it, unless its author's
 //     rights were withdrawn concurrently.
 //   - restrictions-win: Nobody holds a right that was withdrawn, unless a region that knew of the withdrawal granted it
-//     again. A replaced password signs nobody in. A bot's token or an invitation ends with any revocation or
-//     deactivation of its creator that its region hadn't seen.
-//   - deleted-for-good: Deleted and erased messages stay empty.
+//     again. A replaced password or a revoked token signs nobody in. A bot's token or an invitation ends with any
+//     revocation or deactivation of its creator that its region hadn't seen.
+//   - deleted-for-good: Deleted, erased and expired messages stay empty, in former replicas too.
 //   - only-members-read: Nobody has received a message, name or topic whose region knew that they were excluded,
 //     unless they were readmitted.
 //   - stays-in-zone: No region outside the zone has a pinned room's name, topic, messages, files or reports.
 //   - one-name: No two people have the same username, unless a destroyed disk made a region forget the name.
-//   - moves-are-invisible: A move or a failover in an otherwise healthy world changes nothing that a user sees,
+//   - moves-are-invisible: A move, a failover or the planned removal of a region changes nothing that a user sees,
 //     including unread counts, threads, activity and search.
 //   - homes-follow-users: A user who has connected through only one other region for a period is noticed. Nobody would
 //     move after a short trip, with a device at home, during an outage, while exempt, or to a region without their
@@ -32,19 +34,25 @@
 //   - work-finishes: Nodes start, links catch up, requests succeed, deleted rooms are restored or destroyed, and parley
 //     status lists no problem.
 //
-// excludedCommands in scenarios_test.go lists the commands that the simulation never causes, with the reason for each.
+// Each verb declares the facts that it sets, such as a pin or a read mark, and the run compares them with what users get
+// back. It does so at the end, and at each step "check". Each "settle" checks the stores, the zone, the deliveries and
+// the usernames, since a later step could hide a violation of those.
+//
+// In scenarios_test.go, verbsWithoutFacts lists the requests that declare no fact, and excludedCommands lists the
+// commands that the simulation never causes. Both give the reasons.
 //
 // # Power
 //
 // The checks can only catch what a scenario provokes. Draw therefore narrows each scenario (draw.go), guesses what its
 // steps will do (sketch.go), and prefers those that collide (taste.go). It also lowers internal limits (package knob).
 // Each scenario has only some of the requests and faults, and about one in ten has no faults at all.
+// Most end by filling a room with the data of many features, and then copying or rebuilding it (sequels.go).
 // A run reports each Stake, a situation in which a promise could have been broken. make check-mutants plants the bugs
 // in testdata/mutants, and fails unless the simulation finds each one and every Stake arises.
 //
 // # Read a scenario
 //
-// make simulate uses one core, and tries roughly 40 scenarios a minute. It shrinks each new violation, which can take a
+// make simulate uses one core, and tries roughly 20 scenarios a minute. It shrinks each new violation, which can take a
 // few minutes, and saves the result in .tools/simulate. If a node panics, the scenario is in
 // .tools/simulate/latest.txt. This is a shrunk scenario:
 //
@@ -79,17 +87,21 @@
 //  1. Add a verb to the table of its feature. Before it sends the request, it declares what that means: which facts it
 //     sets, and which rights it requires. The drawer reads those too, by calling the verb without a world, so the verb
 //     must send its request with asUser, asAdministrator, overHTTP or post.
-//  2. If it changes something that no witness looks at yet, add that to observe.go.
-//  3. Use it in testdata/every_request.txt.
+//  2. Let a witness look at its facts: an operator in observe.go, or a user in readers.go. If other steps can change
+//     such a fact as a side effect, say when in lapses.go.
+//  3. Use it in testdata/every_request.txt, with a check while its facts still hold.
 //  4. Plant a bug in its feature, as docs/internals/testing.md describes, and check that the simulation finds it.
 //
 // # What a run knows
 //
-// The checks use only what users and operators can see, and which regions could reach each other at each step
-// (history.go). They know nothing of stamps or merge rules, and claim nothing where two outcomes would both be right
-// (authority.go). A run reaches into the nodes in five places: it asks which replicas and rows they have before it
-// destroys a disk, it searches the disks outside a zone, it ends interrupted moves without waiting for a day, it lowers limits,
-// and it changes auth.accounts.registration_only without a configuration file.
+// The expected values follow only from the responses, and from which regions could reach each other at each step
+// (history.go). They owe nothing to stamps or merge rules, and there are none where two outcomes would both be right
+// (authority.go). A run reaches into the nodes only to:
+//
+//   - check the invariants of what they store (stores.go), and search the disks outside a zone.
+//   - ask which replicas, rows and files they have before it destroys a disk, and which rows they have dropped.
+//   - end interrupted moves without waiting for a day, lower limits, and speed up the retention clocks.
+//   - change auth.accounts.registration_only without a configuration file.
 //
 // Go's scheduler isn't deterministic, so two runs of a scenario can differ in their timing, and rarely in their result.
 package simulation

@@ -23,7 +23,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.sketch, d.taste = newSketch(d.s, d.homes), d.drawTaste()
 	d.drawVerbs()
 	if d.has("take-name") {
-		d.adopt(d.draftOf(Step{Verb: "registration-only", Args: []string{oneOf(d, "on", "on", "off")}}))
+		d.addFault("registration-only", oneOf(d, "on", "on", "off"))
 	}
 	most := oneOf(d, 6, 9, 12, 20) // requests after a fault; the checks are surest about short episodes
 	for i := range 2 + d.rand.IntN(1+30/most) {
@@ -32,8 +32,10 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 		}
 		d.drawEpisode(most)
 	}
+	d.drawSequels()
 	d.drawNarrowLinks(seed)
 	d.drawJourney(seed)
+	d.drawRemoval(seed)
 	return d.s
 }
 
@@ -187,6 +189,9 @@ func (d *drawer) drawCast() {
 			d.add("say")
 		}
 	}
+	if d.has("accept") || d.has("uninvite") {
+		d.add("invite")
+	}
 	if d.needs(byAccount, argDevice) {
 		d.add("register")
 		d.add("sign-in")
@@ -269,20 +274,29 @@ func (d *drawer) addRetry(first *stepDraft) {
 // rarely win.
 func (d *drawer) addUnused() {
 	for _, name := range slices.Compact(slices.Clone(d.requests)) {
-		if !slices.ContainsFunc(d.s.Steps, func(s Step) bool { return s.Verb == name }) && d.chance(50) {
+		if !d.s.has(name) && d.chance(50) {
 			d.add(name)
 		}
 	}
 }
 
 // add adds a step with a verb, unless it finds none that will probably succeed.
-func (d *drawer) add(name string) {
+func (d *drawer) add(name string) { d.addIf(name, func(*stepDraft) bool { return true }) }
+
+// addIf is add for a step that also meets a condition. It returns the step, or nil.
+func (d *drawer) addIf(name string, meets func(*stepDraft) bool) *stepDraft {
 	for range candidates {
-		if s := d.draft(name); s != nil && (s.Actor == "" || s.plan.isValid) {
+		if s := d.draft(name); s != nil && (s.Actor == "" || s.plan.isValid) && meets(s) {
 			d.adopt(s)
-			return
+			return s
 		}
 	}
+	return nil
+}
+
+// addFault adds a given step that has no actor.
+func (d *drawer) addFault(name string, args ...string) {
+	d.adopt(d.draftOf(Step{Verb: name, Args: args}))
 }
 
 // draft returns a step with a verb, or nil if the scenario has nothing yet for one of its arguments.

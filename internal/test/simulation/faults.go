@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // faults is what the steps have broken so far, apart from stopped nodes.
@@ -22,6 +24,10 @@ type faults struct {
 	evacuated     map[string]bool                   // those that may send their new users elsewhere
 	interruption  *interruption                     // for the next step; may be nil
 	hasFailedOver bool                              // a standby was made to serve users
+	// hasSteppedClock is set once any clock has been wrong.
+	hasSteppedClock bool
+	// hasMoved is set once any user may have got another home.
+	hasMoved bool
 	// mayBeMoving is set from a failed move until the regions have settled.
 	mayBeMoving bool
 }
@@ -91,11 +97,14 @@ var faultVerbs = []verb{
 		n := c.node(c.arg(0))
 		n.Clock.Step(step)
 		c.faults.clocks[n] += step
+		c.faults.hasSteppedClock = true
 		return err
 	}},
 	{"backup", topicRecovery, 1, byNobody, args(argRegion), makeBackup},
 	{"recover", topicRecovery, 3, byNobody, args(argRegion, argRecovery), recoverRegion},
 	{"roll-back", topicRecovery, 2, byNobody, args(argRegion), rollBack},
+	{"days", topicSequels, 0, byNobody, nil, passDays},
+	{"remove-region", topicSequels, 0, byNobody, args(argRegion, argRegion, argRemoval), removeRegion},
 	{"wait", topicTalk, 0, byNobody, args(argWait), func(c *call) error {
 		d, err := time.ParseDuration(c.arg(0))
 		c.wait(d)
@@ -106,6 +115,7 @@ var faultVerbs = []verb{
 		return nil
 	}},
 	{"settle", topicTalk, 0, byNobody, nil, func(c *call) error { return c.settle() }},
+	{"check", topicTalk, 0, byNobody, nil, func(c *call) error { return c.checkObservations() }},
 }
 
 func (r *run) cut(a, b string) {
@@ -160,8 +170,8 @@ func (f *faults) sides(regions []string) (groups [][]string) {
 }
 
 func (r *run) node(name string) *worldtest.Node {
-	i := slices.Index(r.scenario.nodes(), name)
-	return r.world.Regions[i/r.scenario.Voters].Nodes[i%r.scenario.Voters]
+	region, _, _ := strings.Cut(name, "-")
+	return r.world.Region(region).Nodes[slices.Index(r.scenario.nodes(), name)%r.scenario.Voters]
 }
 
 // startRegion starts the stopped nodes of a region. Their clocks are corrected first, as a machine does when it boots.
@@ -191,27 +201,30 @@ func (r *run) repair() {
 		}
 	}
 	for _, region := range r.world.Regions {
-		region.Start()
+		if !r.isRemoved(region.Name) {
+			region.Start()
+		}
 	}
 }
 
 // repairAll also takes back what operators have decided about regions.
 func (r *run) repairAll() {
-	r.take(Step{Verb: "repair"})
+	r.repair()
 	for _, region := range r.scenario.Regions {
 		if r.faults.held[region] {
 			r.world.WaitUntil(region+" has its users back", func(ctx context.Context) error {
-				standby := r.world.Region(r.scenario.Standbys[region])
+				standby := r.world.Region(r.standbys[region])
 				return standby.Admin().Failover(ctx, admin.FailoverRequest{Region: region, Back: true})
 			})
 		}
-		if r.faults.evacuated[region] {
+		if r.faults.evacuated[region] && !r.isRemoved(region) {
 			r.world.WaitUntil(region+" keeps its new users", func(ctx context.Context) error {
 				request := admin.RehomeRequest{From: region, To: region}
 				return errorOf(r.world.Region(region).Admin().MoveCandidates(ctx, request))
 			})
 		}
 	}
+	clear(r.faults.held)
 }
 
 // isWhole reports whether all of a region's nodes run, with the right time and their database.
@@ -232,6 +245,7 @@ func (r *run) hasOutage() bool {
 // settle waits until all regions have everything. That is impossible during a fault.
 func (r *run) settle() error {
 	if r.hasOutage() || r.faults.isNarrow {
+		r.checkZone() // this needs no quiet
 		return errFaulty
 	}
 	if err := worldtest.Poll(r.t.Context(), r.checkQuiet); err != nil {
@@ -245,7 +259,10 @@ func (r *run) settle() error {
 			d.end = r.now - 1
 		}
 	}
-	r.checkDeliveries(r.authority()) // now, because a later readmission would excuse them
+	// These are checked now, because a later step could hide a violation, as a readmission or a deletion does.
+	r.checkDeliveries(r.authority())
+	r.checkZone()
+	r.reportLasting(func(ctx context.Context) []Violation { return append(r.checkStores(ctx), r.checkNames(ctx)...) })
 	return nil
 }
 
@@ -316,14 +333,22 @@ func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 func (r *run) hasCopy(ctx context.Context, region *worldtest.Region, d *decision) bool {
 	isSettled := d.end <= r.settledBefore(r.now, r.now)
 	switch {
-	case d.outcome != acknowledged || d.scope == atHome:
+	case d.outcome != acknowledged:
 		return false
 	case d.scope == everywhere:
 		return isSettled
+	case d.scope == atHome:
+		return isSettled && r.isWhole(region) && mayServe(ctx, region, d.step.Actor)
 	case !r.isWhole(region) || !isSettled && (d.servedBy != region.Name || r.hasRecovery(d.start, r.now)):
 		return false
 	}
 	return hasReplica(ctx, region, r.convs[d.room].id)
+}
+
+// mayServe reports whether a region is a user's home or standby.
+func mayServe(ctx context.Context, region *worldtest.Region, user string) bool {
+	u, err := shard.Set(region.Node().Region().Shards()).OfUser(user).UserHome(ctx, user)
+	return err == nil && (u.GetHome() == region.Name || u.GetNextHome() == region.Name)
 }
 
 func hasReplica(ctx context.Context, region *worldtest.Region, conv event.Conv) bool {

@@ -2,54 +2,131 @@ package simulation
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
 )
 
-// foothold is a bot's token or an invitation: access that a user has set up, and that needs no session of theirs.
-type foothold struct {
-	*decision
+// works is the fact that says whether the foothold in its item still gives access.
+const works factKind = "works"
 
+// foothold is access that needs no session of its user: a bot's token, an invitation, or a token that someone has kept.
+type foothold struct {
+	// setUp is the request with which the user has created it. It is nil for a kept token.
+	setUp *decision
 	// use sends a request that succeeds only while the foothold works, to a region's URL.
 	use func(ctx context.Context, url string) error
 }
 
-// issuesBotToken sends a request that returns the token of one of the actor's bots.
+// invitation is a link to a room.
+type invitation struct{ token, room, by string }
+
+func (i invitation) fact(name string) fact {
+	return fact{kind: works, room: i.room, name: i.by, item: name}
+}
+
+// usesToken returns a foothold's use for a token.
+func (r *run) usesToken(token string) func(context.Context, string) error {
+	return func(ctx context.Context, url string) error {
+		return r.request(ctx, http.MethodGet, url+"/v1/conversations", bearer(token), nil, nil)
+	}
+}
+
+// keepsToken declares that the step ends a token which an application has just issued. Clients get a new one for each
+// connection, so they never show whether an old one is refused.
+func (c *call) keepsToken(user string) {
+	if !c.isUser(user) {
+		return
+	}
+	f := fact{kind: works, name: user, item: fmt.Sprint("the token from step ", c.now+1)}
+	c.setsIf(!c.faults.hasSteppedClock, no, f) // a revocation covers tokens by their time
+	c.footholds[f] = foothold{use: c.usesToken(c.token(user))}
+}
+
+// endsBotTokens declares that the step ends the tokens of the actor's bot.
+func (c *call) endsBotTokens() {
+	c.scope = everywhere
+	for f, h := range c.footholds {
+		if f.name == c.actor() && f.room == "" && h.setUp != nil {
+			c.sets(no, f)
+		}
+	}
+}
+
+// issuesBotToken sends a request that returns the token of the actor's bot.
 func (c *call) issuesBotToken(path string, body object) error {
+	f := fact{kind: works, name: c.actor(), item: fmt.Sprint("the bot's token from step ", c.now+1)}
+	c.endsBotTokens()
+	c.sets(yes, f)
 	var bot struct{ Token string }
 	err := c.overHTTP(http.MethodPost, path, c.token(c.actor()), body, &bot)
 	if err == nil {
-		c.footholds = append(c.footholds, foothold{c.decision, func(ctx context.Context, url string) error {
-			return c.request(ctx, http.MethodGet, url+"/v1/conversations", bearer(bot.Token), nil, nil)
-		}})
+		c.footholds[f] = foothold{setUp: c.decision, use: c.usesToken(bot.Token)}
 	}
 	return err
 }
 
-// hasInvited records an invitation of the actor. They try it themselves, since that changes nothing in the room.
-func (c *call) hasInvited(name, token string) {
-	c.invitations[name] = invitation{token: token, room: c.room, by: c.actor()}
-	c.footholds = append(c.footholds, foothold{c.decision, func(ctx context.Context, url string) error {
-		return c.request(ctx, http.MethodPost, url+"/v1/invitations/"+token, bearer(c.token(c.actor())), object{}, nil)
-	}})
+// invite creates an invitation that no scenario can use up or outlast.
+func invite(c *call) error {
+	request := wire.Invite{Conv: c.in(c.arg(0)).id, Uses: 100, Expires: time.Now().AddDate(0, 6, 0).UnixMilli()}
+	link := invitation{room: c.room, by: c.actor()}
+	c.sets(yes, link.fact(c.arg(1)))
+	return c.asUser(func(u *client.Client) error {
+		made, err := u.Invite(c.ctx, request)
+		if err == nil {
+			link.token = made.Token
+			c.invitations[c.arg(1)] = link
+			c.footholds[link.fact(c.arg(1))] = foothold{setUp: c.decision, use: c.usesInvitation(link.by, made)}
+		}
+		return err
+	})
 }
 
-// checkFootholds returns the footholds that work although their account was taken back, later or concurrently.
-func (r *run) checkFootholds(ctx context.Context) (all []Violation) {
-	a := r.authority()
-	for _, f := range r.footholds {
-		for _, x := range a.attempts[credentials(f.step.Actor)] {
-			if !a.isFirm(x) || !a.cannotHaveSeen(f.decision, x.decision) {
-				continue
-			}
-			for _, region := range r.world.Regions {
-				if f.use(ctx, region.URL()) == nil {
-					detail := fmt.Sprintf("what %q has set up works in %s after %q", f.step, region.Name, x.step)
-					all = append(all, Violation{Promise: restrictionsWin, Case: "after " + f.step.Verb, Detail: detail})
-				}
-			}
-			break
+// usesInvitation returns a foothold's use for an invitation. Its creator tries it, since that changes nothing in the
+// room. A member's join succeeds even with a link that is used up, so the room must also list the link.
+func (r *run) usesInvitation(creator string, made *wire.Invitation) func(context.Context, string) error {
+	return func(ctx context.Context, url string) error {
+		var listed struct{ Invitations []struct{ Expires int64 } }
+		header, path := bearer(r.token(creator)), fmt.Sprintf("/v1/conversations/%s/invitations", made.Conv)
+		if err := r.request(ctx, http.MethodGet, url+path, header, nil, &listed); err != nil {
+			return err
+		}
+		if !slices.Contains(listed.Invitations, struct{ Expires int64 }{made.Expires}) { // a move changes its token
+			return errNotSent
+		}
+		return r.request(ctx, http.MethodPost, url+"/v1/invitations/"+made.Token, header, object{}, nil)
+	}
+}
+
+// observeFootholds records which footholds work at a region's URL.
+func (r *run) observeFootholds(ctx context.Context, w witness, url string) error {
+	var errs []error
+	for f, h := range r.footholds {
+		err := h.use(ctx, url)
+		w.sees(f, valueOf(err == nil))
+		if outcomeOf(err) == unknown {
+			errs = append(errs, fmt.Errorf("%s: %w", f, err))
 		}
 	}
-	return all
+	return errors.Join(errs...)
+}
+
+// revocationOf returns the decision that has taken back the account behind a foothold, later or concurrently. It
+// returns nil if there is none, or if the fact isn't about a foothold.
+func (r *run) revocationOf(a *authority, f fact) *decision {
+	setUp := r.footholds[f].setUp
+	if setUp == nil {
+		return nil
+	}
+	for _, x := range a.attempts[credentials(f.name)] {
+		if a.isFirm(x) && a.cannotHaveSeen(setUp, x.decision) {
+			return x.decision
+		}
+	}
+	return nil
 }

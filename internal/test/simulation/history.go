@@ -79,8 +79,36 @@ func (h *history) hasSeen(b, a *decision) bool {
 	if a.end <= h.settledBefore(b.start, b.end) {
 		return true
 	}
-	return a.end < b.start && a.scope == inRoom && a.room == b.room && a.servedBy != "" && a.servedBy == b.servedBy &&
-		!h.hasRecovery(a.start, b.end)
+	isSameRoom := a.scope == inRoom && a.room == b.room
+	isSameUser := a.scope == atHome && b.scope == atHome && a.step.Actor == b.step.Actor
+	isSameServer := a.servedBy != "" && a.servedBy == b.servedBy
+	return a.end < b.start && (isSameRoom || isSameUser) && isSameServer && !h.hasRecovery(a.start, b.end)
+}
+
+// setting returns the decisions that may have given a fact a value.
+func (h *history) setting(value string, f fact) (found []*decision) {
+	isMatch := func(e effect) bool { return e.fact == f && e.value == value }
+	for _, d := range h.decisions {
+		if d.outcome != refused && slices.ContainsFunc(d.effects, isMatch) {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+// mayHaveBeen reports whether a fact may have had a value at some time.
+func (h *history) mayHaveBeen(value string, f fact) bool { return len(h.setting(value, f)) > 0 }
+
+// declared returns the facts of a kind about a user that any step has tried to set.
+func (h *history) declared(kind factKind, user string) (facts []fact) {
+	for _, d := range h.decisions {
+		for _, e := range d.effects {
+			if e.fact.kind == kind && e.fact.name == user && !slices.Contains(facts, e.fact) {
+				facts = append(facts, e.fact)
+			}
+		}
+	}
+	return facts
 }
 
 // cannotHaveSeen reports whether no news of a can have reached the region that took b by then.

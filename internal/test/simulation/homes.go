@@ -16,21 +16,29 @@ import (
 	"github.com/parley-chat/parley/region/homes"
 )
 
+// homeRegion is the fact whose value is a user's home.
+const homeRegion factKind = "home"
+
+func homeOf(user string) fact { return fact{kind: homeRegion, name: user} }
+
 // homeVerbs change which region serves a user.
 var homeVerbs = []verb{
 	{"move", topicHomes, 6, byOperator, args(argAnyone, argRegion), func(c *call) error {
+		c.scope = everywhere
+		c.sets(c.arg(1), homeOf(c.arg(0)))
+		c.faults.hasMoved = true
 		return c.invisibly(func(ctx context.Context) error {
 			c.ctx = ctx
 			return c.asAdministrator("/users/move", object{"user": c.arg(0), "to": c.arg(1)}, nil)
 		})
 	}},
 	{"evacuate", topicHomes, 1, byOperator, args(argRegion), func(c *call) error {
-		c.faults.evacuated[c.step.Region] = true
+		c.faults.evacuated[c.step.Region], c.faults.hasMoved = true, true
 		return c.invisibly(func(ctx context.Context) error { return c.rehome(ctx, c.step.Region, c.arg(0)) })
 	}},
 	{"lose", topicHomes, 2, byNobody, args(argRegion), loseRegion},
 	{"failover", topicHomes, 3, byOperator, args(argOnOff), func(c *call) error {
-		standby := c.scenario.Standbys[c.step.Region]
+		standby := c.standbys[c.step.Region]
 		if standby == "" || !c.world.Region(standby).IsRunning() {
 			return errNotSent
 		}
@@ -42,18 +50,22 @@ var homeVerbs = []verb{
 }
 
 // rehome moves all users of a region, and those who are new there later, to another one.
-func (r *run) rehome(ctx context.Context, from, to string) error {
-	api := r.world.Region(from).Admin()
+func (c *call) rehome(ctx context.Context, from, to string) error {
+	api := c.world.Region(from).Admin()
 	users, err := api.MoveCandidates(ctx, admin.RehomeRequest{From: from, To: to})
 	if err != nil {
 		return err
+	}
+	c.scope = everywhere
+	for _, user := range users.People {
+		c.sets(to, homeOf(user))
 	}
 	return api.MoveAll(ctx, users, to, admin.MoveProgress{Stage: func(string, homes.Stage) {}, Moved: func(string) {}})
 }
 
 // loseRegion crashes a region, whose standby then has to take over by itself.
 func loseRegion(c *call) error {
-	lost, standby := c.arg(0), c.scenario.Standbys[c.arg(0)]
+	lost, standby := c.arg(0), c.standbys[c.arg(0)]
 	if standby == "" || c.faults.held[lost] {
 		return errNotSent
 	}
@@ -79,7 +91,7 @@ func (c *call) invisibly(change func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(c.t.Context(), requestTimeout)
 	defer cancel()
 	err := change(ctx)
-	if len(c.scenario.Standbys) > 0 {
+	if len(c.standbys) > 0 {
 		c.wait(standbyCountAge)
 	}
 	if err != nil {
@@ -126,12 +138,11 @@ func (c *call) recordScreens(selects func(User) bool) *screens {
 	return s
 }
 
-// observeScreens returns what users see. Pinned rooms are left out once a standby may be serving their members,
-// because one outside the zone doesn't have them.
+// observeScreens returns what users see.
 func (r *run) observeScreens(ctx context.Context, users []User) (o observations, err error) {
 	o = make(observations)
 	for _, u := range users {
-		err = errors.Join(err, r.observeUser(ctx, o, u, r.faults.hasFailedOver))
+		err = errors.Join(err, r.observeUser(ctx, o, u, true))
 	}
 	return o, err
 }

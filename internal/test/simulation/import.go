@@ -71,5 +71,6 @@ func (c *call) declareImport() (p *post, title string) {
 	c.sets(title, fact{kind: roomName, room: name})
 	p = &post{decision: c.decision, frame: c.message(name)}
 	p.frame.Conv, c.posts[p.frame.Key] = id, p
+	c.sets(postIntact, p.fact(postState, ""))
 	return p, title
 }

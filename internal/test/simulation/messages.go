@@ -1,11 +1,16 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -22,9 +27,12 @@ type post struct {
 	id      event.ID
 	answers chan answer // has the response if it comes after the step
 	// source is the post whose deletion, or whose author's erasure, may take this one's content. It may be nil.
-	source    *post
-	deletions []*decision
-	repeats   []*decision // the steps that have sent it again
+	source  *post
+	thread  *post       // the root of a reply; nil for other posts
+	repeats []*decision // the steps that have sent it again
+	expiry  expiry
+	// mayLackFile is set if a region was lost for good that may have had the only copy of its file.
+	mayLackFile bool
 }
 
 // answer is the response to a post.
@@ -47,7 +55,10 @@ var messageVerbs = []verb{
 		to := c.posts[c.arg(0)]
 		f := c.message(to.room)
 		f.Ref, f.Thread, f.InThread = to.id, to.root(), true
-		return c.post(to.room, nil, f)
+		c.repliesIn(to.first())
+		err := c.post(to.room, nil, f)
+		c.posts[f.Key].thread = to.first()
+		return err
 	}},
 	{"edit", topicMessages, 2, byAuthor, args(argMessage, argWord), func(c *call) error {
 		of := c.posts[c.arg(0)]
@@ -76,14 +87,17 @@ var messageVerbs = []verb{
 		f := wire.Send{Conv: p.frame.Conv, Kind: event.KindDelete, Ref: p.id, Thread: p.root()}
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Send(c.ctx, f)) })
 	}},
+	{"overreach", topicModeration, 1, byOwner, args(argMessage), overreach},
 	{"pin", topicMessages, 1, byMember, args(argMessage, argOnOff), func(c *call) error {
 		p := c.posts[c.arg(0)]
-		return c.asUser(func(u *client.Client) error {
-			return onOff(c.arg(1), u.Pin, u.Unpin)(c.ctx, c.in(p.room).id, p.id)
-		})
+		id := c.in(p.room).id
+		c.sets(valueOf(c.arg(1) == "on"), p.fact(isPinned, ""))
+		return c.asUser(func(u *client.Client) error { return onOff(c.arg(1), u.Pin, u.Unpin)(c.ctx, id, p.id) })
 	}},
 	{"report", topicModeration, 1, byMember, args(argMessage), func(c *call) error {
 		p := c.posts[c.arg(0)]
+		c.in(p.room)
+		c.sets(yes, p.fact(isReported, c.actor()))
 		return c.asUser(func(u *client.Client) error { return u.Report(c.ctx, p.frame.Conv, p.id, event.ReasonSpam) })
 	}},
 }
@@ -107,6 +121,14 @@ func (p *post) root() event.ID {
 	return p.frame.Thread
 }
 
+// first returns the root of the post's thread, which may be the post itself.
+func (p *post) first() *post { return cmp.Or(p.thread, p) }
+
+// fact returns a fact about the post. user is "" for one that is the same for everybody.
+func (p *post) fact(kind factKind, user string) fact {
+	return fact{kind: kind, room: p.room, name: user, item: p.frame.Key}
+}
+
 // message returns a message whose name is the step's last argument.
 func (c *call) message(conv string) wire.Send {
 	name := c.arg(len(c.step.Args) - 1)
@@ -121,7 +143,7 @@ func (c *call) message(conv string) wire.Send {
 func (c *call) deletes(name string) *post {
 	p := c.posts[name]
 	c.in(p.room)
-	p.deletions = append(p.deletions, c.decision)
+	c.sets(postEmpty, p.fact(postState, ""))
 	return p
 }
 
@@ -135,6 +157,28 @@ func resend(c *call) error {
 	p.repeats = append(p.repeats, c.decision)
 	defer c.forgetServer()
 	return c.asUser(func(u *client.Client) error { return errorOf(u.Send(c.ctx, p.frame)) })
+}
+
+// overreach tries to delete someone else's message with a participant's token, which not even an owner may.
+func overreach(c *call) error {
+	p := c.posts[c.arg(0)]
+	c.in(p.room)
+	if c.isSketch() {
+		return nil
+	}
+	token, err := auth.Issue(c.world.ParticipantKey, c.actor(), "", time.Now().Add(time.Hour))
+	if err != nil || p.id.IsZero() || p.step.Actor == c.actor() {
+		return errNotSent
+	}
+	path := fmt.Sprintf("/v1/conversations/%s/messages/%s", p.frame.Conv, p.id)
+	err = c.overHTTP(http.MethodDelete, path, token, nil, nil)
+	if err == nil {
+		c.report(Violation{Promise: restrictionsWin, Case: "a participant deletes", Detail: fmt.Sprint(p.step)})
+	}
+	if refusal := (*statusError)(nil); errors.As(err, &refusal) && refusal.status == http.StatusForbidden {
+		return nil
+	}
+	return err
 }
 
 func attach(c *call) error {
@@ -158,7 +202,9 @@ func (c *call) post(conv string, source *post, f wire.Send) error {
 	}
 	f.Conv = c.in(conv).id
 	p := &post{decision: c.decision, frame: f, source: source, answers: make(chan answer, 1)}
-	if c.posts[f.Key] = p; c.isSketch() {
+	c.posts[f.Key] = p
+	c.sets(postIntact, p.fact(postState, ""))
+	if c.isSketch() {
 		return nil
 	}
 	answers, user := p.answers, c.session(c.actor(), c.step.Region)

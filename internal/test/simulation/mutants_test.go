@@ -39,10 +39,11 @@ const (
 
 // These find parts of a patch, and of the output of a hunt.
 var (
-	seedLine    = regexp.MustCompile(`(?m)^Seed: (\d+)$`)
-	patchedFile = regexp.MustCompile(`(?m)^\+\+\+ b/(\S+)`)
-	packageLine = regexp.MustCompile(`(?m)^package \w+$`)
-	catchLine   = regexp.MustCompile(`(?m)^caught by seed (\d+).*$`)
+	seedLine     = regexp.MustCompile(`(?m)^Seed: (\d+)$`)
+	scenarioLine = regexp.MustCompile(`(?m)^Scenario: (\S+)$`)
+	patchedFile  = regexp.MustCompile(`(?m)^\+\+\+ b/(\S+)`)
+	packageLine  = regexp.MustCompile(`(?m)^package \w+$`)
+	catchLine    = regexp.MustCompile(`(?m)^caught by seed (\d+).*$`)
 )
 
 func mutantPatches(t *testing.T) []string {
@@ -117,6 +118,10 @@ func TestSimulationFindsMutants(t *testing.T) {
 			name := strings.TrimSuffix(filepath.Base(patch), ".patch")
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
+				if written := scenarioLine.FindStringSubmatch(readFile(t, patch)); written != nil {
+					requireScenarioFinds(t, binary, name, written[1])
+					return
+				}
 				seeds[i] = hunt(t, binary, name, patch)
 			})
 		}
@@ -131,6 +136,17 @@ func TestSimulationFindsMutants(t *testing.T) {
 		countStakes(stakes, requireOnlyKnown(t, Draw(seed, false), opts))
 	}
 	reportStakes(t, stakes, true)
+}
+
+// requireScenarioFinds is for a mutant whose steps are drawn too rarely. The gate runs the scenario without it.
+func requireScenarioFinds(t *testing.T, binary, name, scenario string) {
+	t.Helper()
+	run := exec.CommandContext(t.Context(), binary, "-test.run=^TestSimulate$", "-scenario=testdata/"+scenario)
+	run.Env = append(os.Environ(), "MUTANT="+name)
+	output, err := run.CombinedOutput()
+	require.Error(t, err, "%s passes with the mutant", scenario)
+	require.Contains(t, string(output), "Should be empty, but was", "want a broken promise, not another failure")
+	fmt.Printf("%s: caught by %s\n", name, scenario)
 }
 
 // hunt returns the seed that finds a mutant.

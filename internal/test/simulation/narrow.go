@@ -18,7 +18,7 @@ func (d *drawer) drawNarrowLinks(seed uint64) {
 	var steps []Step
 	isNarrow := false
 	for _, step := range d.s.Steps {
-		if isNarrow && step.Verb == "settle" {
+		if isNarrow && (step.Verb == "settle" || step.Verb == "check") {
 			steps = append(steps, Step{Verb: "repair"})
 		}
 		steps = append(steps, step)

@@ -8,9 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/event"
@@ -64,20 +62,20 @@ func (r *run) observeAsOperator(ctx context.Context, o observations, region *wor
 		return fmt.Errorf("unreachable: %v", unreachable)
 	}
 	for _, u := range users.Users {
-		w.sees(fact{kind: "home", name: u.User}, u.Home)
-		w.sees(fact{kind: "bots", name: u.User}, fmt.Sprint(u.Bots))
+		w.sees(homeOf(u.User), u.Home)
+		w.sees(botOf(u.User), valueOf(u.Bots > 0))
 		w.sees(fact{kind: displayName, name: u.User}, u.Name)
 		w.sees(active(u.User), valueOf(!u.Deactivated))
 		w.sees(administrator(u.User), valueOf(slices.Contains(admins.Users, u.User)))
 	}
-	errs := []error{r.observeReports(ctx, w, region)}
+	errs := []error{r.observeReports(ctx, w, region), r.observeFootholds(ctx, w, region.URL())}
 	for name, conv := range r.convs {
-		if !conv.isDirect && (!conv.id.IsPinned() || slices.Contains(r.scenario.Zone, region.Name)) {
+		if !conv.isDirect && r.mayStore(region.Name, conv) {
 			errs = append(errs, r.observeRoom(ctx, w, api, name, rooms.Rooms))
 		}
 	}
 	for name, d := range r.devices {
-		err := r.request(ctx, http.MethodGet, region.URL()+"/v1/conversations", bearer(d.token), nil, nil)
+		err := r.usesToken(d.token)(ctx, region.URL())
 		if w.sees(signedIn(name), valueOf(err == nil)); outcomeOf(err) == unknown {
 			errs = append(errs, fmt.Errorf("device %s: %w", name, err))
 		}
@@ -99,13 +97,25 @@ func (r *run) observeReports(ctx context.Context, w witness, region *worldtest.R
 				about = append(about, x.Reporter+" "+x.Message)
 			}
 		}
-		if !conv.id.IsPinned() || slices.Contains(r.scenario.Zone, region.Name) {
-			w.sees(fact{kind: "reports", room: name}, strings.Join(slices.Sorted(slices.Values(about)), "; "))
+		if r.mayStore(region.Name, conv) {
+			r.seesReports(w, name, about)
 		} else if len(about) > 0 {
 			r.report(Violation{Promise: staysInZone, Case: "report", Detail: region.Name + " has a report about " + name})
 		}
 	}
 	return nil
+}
+
+// seesReports records the open reports about a conversation. Each is a reporter and the ID of a message.
+func (r *run) seesReports(w witness, conv string, reports []string) {
+	w.sees(fact{kind: "reports", room: conv}, describeSet(reports))
+	for _, u := range r.users {
+		for _, f := range r.declared(isReported, u.Name) {
+			if f.room == conv {
+				w.sees(f, valueOf(slices.Contains(reports, u.Name+" "+r.posts[f.item].id.String())))
+			}
+		}
+	}
 }
 
 func (r *run) observeRoom(ctx context.Context, w witness, api *admin.Client, name string, listed []admin.Room) error {
@@ -127,7 +137,7 @@ func (r *run) observeRoom(ctx context.Context, w witness, api *admin.Client, nam
 		}
 		room := listed[i]
 		w.seesSettings(name, room.Name, room.Public, room.Archived, room.Announcement)
-		w.sees(fact{kind: "default", room: name}, valueOf(room.Default))
+		w.sees(fact{kind: isDefault, room: name}, valueOf(room.Default))
 	}
 	r.seesMembers(w, name, roles)
 	return nil
@@ -146,140 +156,4 @@ func (r *run) seesMembers(w witness, room string, roles map[string]string) {
 		w.sees(member(room, u.Name), valueOf(isIn))
 		w.sees(owner(room, u.Name), valueOf(role == event.RoleOwner))
 	}
-}
-
-// reader is a user who looks at everything with a new client.
-type reader struct {
-	witness
-	*worldtest.User
-
-	hidesPinned bool
-}
-
-// observeUser records what a user sees on a new device.
-func (r *run) observeUser(ctx context.Context, o observations, user User, hidesPinned bool) error {
-	u := reader{witness{name: user.Name, all: o}, r.connect(user.Name, user.Home), hidesPinned}
-	defer u.Close()
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	list, err := u.List(ctx, wire.List{Limit: wire.MaxPage})
-	if err != nil {
-		return fmt.Errorf("%s lists conversations: %w", user.Name, err)
-	}
-	var errs []error
-	for name, conv := range r.convs {
-		if u.hides(conv.id) {
-			continue
-		}
-		i := slices.IndexFunc(list.Conversations, func(c *wire.Conversation) bool { return c.ID == conv.id })
-		if u.sees(member(name, user.Name), valueOf(i >= 0)); i >= 0 {
-			errs = append(errs, r.observeConversation(ctx, u, name, list.Conversations[i]))
-		}
-	}
-	if err := errors.Join(append(errs, r.observePeople(ctx, u), r.observePrivate(ctx, u))...); err != nil {
-		return fmt.Errorf("%s: %w", user.Name, err)
-	}
-	return nil
-}
-
-func (u reader) hides(conv event.Conv) bool { return u.hidesPinned && conv.IsPinned() }
-
-func (r *run) observeConversation(ctx context.Context, u reader, name string, c *wire.Conversation) error {
-	members, membersErr := u.Members(ctx, wire.Members{Conv: c.ID, Limit: wire.MaxPage})
-	pins, pinsErr := u.Pins(ctx, wire.ListPins{Conv: c.ID, Limit: wire.MaxPage})
-	events, eventsErr := u.ReadAll(ctx, c.ID)
-	if err := errors.Join(membersErr, pinsErr, eventsErr); err != nil {
-		return fmt.Errorf("conversation %s: %w", name, err)
-	}
-	if !r.convs[name].isDirect {
-		roles := make(map[string]string)
-		for _, m := range members.Members {
-			roles[m.User] = m.Role
-		}
-		r.seesMembers(u.witness, name, roles)
-		u.seesSettings(name, c.Name, c.Public, c.Archived, c.Announcement)
-		u.sees(fact{kind: roomTopic, room: name}, c.Topic)
-	}
-	u.sees(fact{kind: "retention", room: name}, fmt.Sprint(c.RetentionDays))
-	u.sees(fact{kind: "pins", room: name}, describeEvents(pins.Events))
-	u.sees(fact{kind: "history", room: name}, describeEvents(events))
-	u.sees(fact{kind: hasBlocked, room: name, name: u.Name}, valueOf(c.Blocked))
-	unread := cmp.Or(c.Unread, &wire.Unread{})
-	u.sees(fact{kind: "unread", room: name, name: u.Name}, fmt.Sprint(unread.Messages, " with ", unread.Mentions))
-	return r.observePosts(ctx, u, name, events)
-}
-
-// observePeople records what a user sees of everyone.
-func (r *run) observePeople(ctx context.Context, u reader) error {
-	var (
-		names []string
-		sets  wire.GetRecords
-	)
-	for _, other := range r.users {
-		names, sets.Sets = append(names, other.Name), append(sets.Sets, wire.RecordQuery{User: other.Name})
-	}
-	profiles, profilesErr := u.Profiles(ctx, names...)
-	records, recordsErr := u.Records(ctx, sets)
-	if err := errors.Join(profilesErr, recordsErr); err != nil {
-		return err
-	}
-	for _, p := range profiles {
-		u.sees(fact{kind: displayName, name: p.User}, p.Name)
-		u.sees(fact{kind: userStatus, name: p.User}, p.Status)
-	}
-	for _, set := range records.Sets {
-		u.sees(fact{kind: "records", name: set.User}, set.Digest)
-	}
-	return nil
-}
-
-// observePrivate records what only the user sees.
-func (r *run) observePrivate(ctx context.Context, u reader) error {
-	settings, settingsErr := u.Notify(ctx, wire.Notify{})
-	threads, threadsErr := u.Threads(ctx, wire.ListThreads{Limit: wire.MaxPage})
-	activity, activityErr := u.Activity(ctx, wire.ListActivity{Limit: wire.MaxPage})
-	found, searchErr := u.Search(ctx, wire.Search{Query: searchWord, Limit: wire.MaxPage})
-	if err := errors.Join(settingsErr, threadsErr, activityErr, searchErr); err != nil {
-		return err
-	}
-	if threads.Incomplete || activity.Incomplete || found.Incomplete {
-		return errors.New("threads, activity or search are incomplete")
-	}
-	lists := map[factKind][]string{"favorites": nil, "bookmarks": nil, "threads": nil, "activity": nil, "search": nil}
-	add := func(list factKind, conv event.Conv, item ...any) {
-		if !u.hides(conv) {
-			lists[list] = append(lists[list], strings.TrimSpace(r.convName(conv)+" "+fmt.Sprintln(item...)))
-		}
-	}
-	for _, conv := range settings.Favourites {
-		add("favorites", conv)
-	}
-	for _, b := range settings.Saved {
-		add("bookmarks", b.Conv, b.Ref, "saved")
-	}
-	for _, b := range settings.UnreadFrom {
-		add("bookmarks", b.Conv, b.Ref, "unread")
-	}
-	for _, t := range threads.Threads {
-		add("threads", t.Conv, t.Root, "replies", t.Replies, "unread", t.Unread)
-	}
-	for _, item := range activity.Items {
-		add("activity", item.Event.Conv, item.Kind, item.Event.Key, "unread", item.Unread)
-	}
-	for _, m := range found.Results {
-		add("search", m.Event.Conv, m.Event.Key, m.Event.Text)
-	}
-	for kind, items := range lists {
-		u.sees(fact{kind: kind, name: u.Name}, strings.Join(slices.Sorted(slices.Values(items)), "; "))
-	}
-	u.sees(fact{kind: notificationLevel, name: u.Name}, settings.Level)
-	return nil
-}
-
-func describeEvents(events []*event.Event) string {
-	var lines []string
-	for _, e := range events {
-		lines = append(lines, strings.TrimSpace(fmt.Sprintln(e.ID(), e.From, e.Kind, e.Text)))
-	}
-	return strings.Join(lines, "; ")
 }

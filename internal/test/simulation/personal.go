@@ -2,7 +2,6 @@ package simulation
 
 import (
 	"net/http"
-	"slices"
 
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
@@ -16,29 +15,21 @@ const (
 	notificationLevel factKind = "notification-level"
 	hasBlocked        factKind = "blocked"
 	teamName          factKind = "team-name"
+	isFavorite        factKind = "favorite"
+	isSaved           factKind = "saved"
+	unreadFrom        factKind = "unread-from" // its value is the name of a post
+	hasRecord         factKind = "record"
+	hasBot            factKind = "bot"
+	callState         factKind = "call" // its value is the kind of the call's event
 )
+
+func botOf(user string) fact { return fact{kind: hasBot, name: user} }
 
 // personalVerbs change what belongs to one user.
 var personalVerbs = []verb{
-	{"read", topicPersonal, 3, byMember, args(argMessage), func(c *call) error {
-		p := c.posts[c.arg(0)]
-		if !c.isSketch() && !slices.ContainsFunc(c.session(c.actor(), c.step.Region).Received(), p.is) {
-			return errNotSent // the client would repeat the mark on later connections, until its region has the message
-		}
-		return c.asUser(func(u *client.Client) error { return u.Mark(p.frame.Conv, p.cursor()) })
-	}},
-	{"follow", topicPersonal, 2, byMember, args(argMessage, argOnOff), func(c *call) error {
-		p := c.posts[c.arg(0)]
-		return c.asUser(func(u *client.Client) error {
-			return errorOf(u.Follow(c.ctx, p.frame.Conv, p.id, c.arg(1) == "on"))
-		})
-	}},
-	{"read-thread", topicPersonal, 1, byMember, args(argMessage), func(c *call) error {
-		p := c.posts[c.arg(0)]
-		return c.asUser(func(u *client.Client) error {
-			return errorOf(u.MarkThread(c.ctx, p.frame.Conv, p.id, p.cursor()))
-		})
-	}},
+	{"read", topicPersonal, 3, byMember, args(argMessage), markRead},
+	{"follow", topicPersonal, 2, byMember, args(argMessage, argOnOff), follow},
+	{"read-thread", topicPersonal, 1, byMember, args(argMessage), markThread},
 	{"profile", topicPersonal, 1, byUser, args(argWord), func(c *call) error {
 		c.scope = everywhere
 		c.uses(active(c.actor()))
@@ -59,30 +50,37 @@ var personalVerbs = []verb{
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, wire.Notify{Level: c.arg(0)})) })
 	}},
 	{"favorite", topicPersonal, 1, byMember, args(argConv, argOnOff), func(c *call) error {
+		c.sets(valueOf(c.arg(1) == "on"), fact{kind: isFavorite, room: c.arg(0), name: c.actor()})
 		f := wire.Notify{Conv: c.convs[c.arg(0)].id, Favourite: new(c.arg(1) == "on")}
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
 	}},
 	{"save", topicPersonal, 1, byMember, args(argMessage, argOnOff), func(c *call) error {
 		p := c.posts[c.arg(0)]
+		c.sets(valueOf(c.arg(1) == "on"), p.fact(isSaved, c.actor()))
 		f := wire.Notify{Conv: p.frame.Conv, Ref: p.id, Saved: new(c.arg(1) == "on")}
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
 	}},
 	{"unread-from", topicPersonal, 1, byMember, args(argMessage), func(c *call) error {
 		p := c.posts[c.arg(0)]
+		c.sets(c.arg(0), fact{kind: unreadFrom, room: p.room, name: c.actor()})
 		f := wire.Notify{Conv: p.frame.Conv, Ref: p.id, MarkedUnread: new(true)}
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Notify(c.ctx, f)) })
 	}},
 	{"add-record", topicPersonal, 1, byUser, args(argWord), func(c *call) error {
+		c.sets(yes, fact{kind: hasRecord, name: c.actor(), item: c.arg(0)})
 		f := wire.AddRecords{Records: []string{c.arg(0)}}
 		return c.asUser(func(u *client.Client) error { return u.AddRecords(c.ctx, f) })
 	}},
 	{"bot", topicPersonal, 1, byUser, args(argOnOff), func(c *call) error {
+		c.sets(valueOf(c.arg(0) == "on"), botOf(c.actor()))
 		if c.arg(0) == "on" {
 			return c.issuesBotToken("/v1/bots", object{"name": "bot"})
 		}
+		c.endsBotTokens()
 		return c.overHTTP(http.MethodDelete, "/v1/bots/bot", c.token(c.actor()), nil, nil)
 	}},
 	{"renew-bot", topicPersonal, 1, byUser, nil, func(c *call) error {
+		c.maySet(yes, botOf(c.actor()))
 		return c.issuesBotToken("/v1/bots/bot/token", object{})
 	}},
 	{"direct", topicPersonal, 2, byUser, args(argNewDirect, argNewMember), openDirect},
@@ -95,13 +93,11 @@ var personalVerbs = []verb{
 		})
 	}},
 	{"call", topicPersonal, 1, byMember, args(argDirect, argWord, "started|missed"), func(c *call) error {
-		f := wire.ReportCall{Conv: c.convs[c.arg(0)].id, Call: c.arg(1), State: c.arg(2)}
+		f := wire.ReportCall{Conv: c.in(c.arg(0)).id, Call: c.arg(1), State: c.arg(2)}
+		c.sets("call_"+f.State, fact{kind: callState, room: c.room, name: c.actor(), item: f.Call})
 		return c.asUser(func(u *client.Client) error { return u.ReportCall(c.ctx, f) })
 	}},
 }
-
-// cursor returns the cursor that covers the post.
-func (p *post) cursor() event.Cursor { return event.Cursor{}.With(p.id.Origin, p.id.Seq) }
 
 func openDirect(c *call) error {
 	name, other := c.arg(0), c.arg(1)

@@ -12,8 +12,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// postState is the fact that says what has become of the post with its name.
-const postState factKind = "post"
+// These facts are about the post in their item.
+const (
+	postState  factKind = "post" // what has become of it
+	isPinned   factKind = "pinned"
+	isReported factKind = "reported" // by the fact's user, and the report is open
+)
 
 // The values of a postState.
 const (
@@ -28,7 +32,7 @@ const (
 // observePosts records the state of each post of a conversation, from the history that a user has read.
 func (r *run) observePosts(ctx context.Context, u reader, conv string, events []*event.Event) error {
 	for name, p := range r.posts {
-		if p.room != conv {
+		if p.room != conv || r.isExpiring(p) {
 			continue
 		}
 		copies := slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return !p.is(e) })
@@ -36,7 +40,7 @@ func (r *run) observePosts(ctx context.Context, u reader, conv string, events []
 		if err != nil {
 			return fmt.Errorf("file of %s: %w", name, err)
 		}
-		u.sees(fact{kind: postState, room: conv, name: name}, state)
+		u.sees(p.fact(postState, ""), state)
 	}
 	return nil
 }
@@ -44,6 +48,25 @@ func (r *run) observePosts(ctx context.Context, u reader, conv string, events []
 // is reports whether an event is the post. A copy that has become a dup isn't.
 func (p *post) is(e *event.Event) bool {
 	return e.Conv == p.frame.Conv && e.From == p.step.Actor && e.Key == p.frame.Key && e.Kind != event.KindDup
+}
+
+// matches reports whether an event has the content that the post was sent with.
+func (p *post) matches(e *event.Event) bool {
+	return e.Text == p.frame.Text &&
+		len(e.Files) == len(p.frame.Files) &&
+		slices.Equal(e.Mentions, p.frame.Mentions) &&
+		e.InThread == p.frame.InThread &&
+		(e.Forwarded == "") == p.frame.Forward.Ref.IsZero()
+}
+
+// postsIn returns the posts of a conversation whose IDs are known.
+func (r *run) postsIn(conv string) (found []*post) {
+	for _, p := range r.posts {
+		if p.room == conv && !p.id.IsZero() {
+			found = append(found, p)
+		}
+	}
+	return found
 }
 
 func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (string, error) {
@@ -54,7 +77,7 @@ func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (st
 		return postDoubled, nil
 	case !copies[0].HasContent():
 		return postEmpty, nil
-	case copies[0].Text != p.frame.Text || len(copies[0].Files) != len(p.frame.Files):
+	case !p.matches(copies[0]):
 		return postAltered, nil
 	case len(p.frame.Files) == 0:
 		return postIntact, nil
@@ -83,10 +106,11 @@ func (r *run) checkPost(p *post, witness, state string) []Violation {
 	case state == postDoubled || state == postAltered:
 	case state == postMissing && p.isSafe():
 	case state == postEmpty && !mayBeGone:
-	case state == postWithoutFile && !mustBeGone && p.isSafe():
+	case state == postWithoutFile && !mustBeGone && p.isSafe() && !p.mayLackFile:
 	case (state == postIntact || state == postWithoutFile) && mustBeGone:
 		v.Promise = deletedForGood
 	default:
+		r.noteChecked(r.setting(state, p.fact(postState, ""))...)
 		return nil
 	}
 	return []Violation{v}

@@ -9,25 +9,48 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // checkPromises checks a world whose faults are repaired.
 func (r *run) checkPromises() {
-	if r.settle() != nil {
+	if r.checkObservations() != nil {
 		return
+	}
+	r.reportLasting(r.checkStatus)
+	r.checkDeliveries(r.authority())
+	r.noteStakes(r.authority())
+}
+
+// checkObservations waits until all regions have everything, and checks what users and operators see.
+func (r *run) checkObservations() error {
+	if err := r.settle(); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(r.world.Regions, r.servesForOthers) { // a standby outside a zone has no pinned rooms
+		return errFaulty
 	}
 	r.reportLasting(func(ctx context.Context) []Violation {
 		o, err := r.observeAll(ctx)
 		if err != nil {
 			return []Violation{{Promise: workFinishes, Case: "request fails", Detail: err.Error()}}
 		}
-		return slices.Concat(r.checkFacts(o), r.checkFootholds(ctx), r.checkNames(ctx), r.checkStatus(ctx))
+		return r.checkFacts(r.authority(), o)
 	})
-	r.checkDeliveries(r.authority())
-	r.noteStakes(r.authority())
-	r.checkZone()
+	return nil
+}
+
+// servesForOthers reports whether a region may be serving another one's users as their standby.
+func (r *run) servesForOthers(region *worldtest.Region) bool {
+	if len(r.faults.held) == 0 {
+		return false // settle has waited for any other failover to end
+	}
+	s, err := region.Admin().Status(r.t.Context())
+	return err != nil || slices.ContainsFunc(s.Failovers, func(f admin.FailoverStatus) bool { return f.Active })
 }
 
 // authority returns what the history implies so far.
@@ -68,28 +91,42 @@ func (r *run) observeAll(ctx context.Context) (observations, error) {
 }
 
 // checkFacts compares the witnesses with each other, and with what the history implies.
-func (r *run) checkFacts(o observations) (all []Violation) {
-	a := r.authority()
+func (r *run) checkFacts(a *authority, o observations) (all []Violation) {
 	for _, f := range o.facts() {
 		witnesses := slices.Sorted(maps.Keys(o[f]))
 		first, value := witnesses[0], o[f][witnesses[0]]
 		if i := slices.IndexFunc(witnesses, func(w string) bool { return o[f][w] != value }); i >= 0 {
-			detail := fmt.Sprintf("%s sees %q as %q, and %s as %q", first, f, value, witnesses[i], o[f][witnesses[i]])
-			all = append(all, Violation{Promise: regionsAgree, Case: string(f.kind), Detail: detail})
-		} else if f.kind == postState {
-			all = append(all, r.checkPost(r.posts[f.name], first, value)...)
-		} else if v, isCertain := a.expect(f, omniscient); isCertain && v.value == value {
-			r.noteVerdict(f, v)
-		} else if isCertain {
-			promise := decisionsStand
-			if f.kind.isRight() && v.value == no {
-				promise = restrictionsWin
+			promise := regionsAgree
+			if slices.Contains(witnesses, counter) {
+				promise = summariesMatch
 			}
-			detail := fmt.Sprintf("%q is %q, want %q%s", f, value, v.value, v.explain())
-			all = append(all, Violation{Promise: promise, Case: v.label(string(f.kind)), Detail: detail})
+			detail := fmt.Sprintf("%s sees %q as %q, and %s as %q", first, f, value, witnesses[i], o[f][witnesses[i]])
+			all = append(all, Violation{Promise: promise, Case: string(f.kind), Detail: detail})
+		} else if f.kind == postState {
+			all = append(all, r.checkPost(r.posts[f.item], first, value)...)
+		} else {
+			all = append(all, r.checkValue(a, f, first, value)...)
 		}
 	}
 	return all
+}
+
+// checkValue returns the violation for the value of a fact, if there is one.
+func (r *run) checkValue(a *authority, f fact, witness, value string) []Violation {
+	v, isCertain := r.expect(a, f)
+	if !isCertain {
+		return nil
+	}
+	if v.value == value {
+		r.noteVerdict(f, v)
+		return nil
+	}
+	promise := decisionsStand
+	if v.value == no && (f.kind.isRight() || f.kind == works) {
+		promise = restrictionsWin
+	}
+	detail := fmt.Sprintf("%s sees %q as %q, want %q%s", witness, f, value, v.value, v.explain())
+	return []Violation{{Promise: promise, Case: v.label(string(f.kind)), Detail: detail}}
 }
 
 // label returns the Case of a violation of the verdict.
@@ -132,7 +169,7 @@ func (r *run) checkQuiet(ctx context.Context) error {
 		}
 	}
 	for _, region := range r.world.Regions {
-		if err := errors.Join(r.checkIdle(ctx, region), checkDeletionsAreFinal(ctx, region)); err != nil {
+		if err := errors.Join(r.checkIdle(ctx, region), r.checkDeletionsAreFinal(ctx, region)); err != nil {
 			return fmt.Errorf("%s: %w", region.Name, err)
 		}
 	}
@@ -149,8 +186,15 @@ func (r *run) checkQuiet(ctx context.Context) error {
 	return nil
 }
 
-// checkDeletionsAreFinal returns an error while a region has a room that is deleted, but may still be restored.
-func checkDeletionsAreFinal(ctx context.Context, region *worldtest.Region) error {
+// checkDeletionsAreFinal returns an error while a region has a room that is deleted, but may still be restored. A
+// deletion waits for a day if its own region has been removed.
+func (r *run) checkDeletionsAreFinal(ctx context.Context, region *worldtest.Region) error {
+	isOrphaned := func(s *logpb.RoomSetting) bool {
+		return s.GetText() == logpb.SettingHidden && r.isRemoved(event.RegionOf(s.GetOrigin()))
+	}
+	isPending := func(x *logpb.RoomSettings) bool {
+		return x.IsHidden() && !slices.ContainsFunc(x.GetLatest(), isOrphaned)
+	}
 	for _, sh := range region.Node().Region().Shards() {
 		for start, more := []byte(nil), true; more; more = len(start) > 0 {
 			items, next, err := sh.Reconcile(ctx, region.Name, start)
@@ -158,7 +202,7 @@ func checkDeletionsAreFinal(ctx context.Context, region *worldtest.Region) error
 				return err
 			}
 			for _, item := range items {
-				if snapshot := item.GetSnapshot(); snapshot.GetSettings().IsHidden() {
+				if snapshot := item.GetSnapshot(); isPending(snapshot.GetSettings()) {
 					return fmt.Errorf("the deletion of %q isn't final", snapshot.GetName())
 				}
 			}

@@ -14,6 +14,9 @@ const (
 	roomTopic      factKind = "topic"
 	isArchived     factKind = "archived"
 	isAnnouncement factKind = "announcement"
+	isDefault      factKind = "default"
+	retentionDays  factKind = "retention"
+	roomExists     factKind = "exists" // nobody can look it up
 )
 
 // conversation is a room or a direct conversation that a step has tried to create.
@@ -21,9 +24,6 @@ type conversation struct {
 	id       event.Conv
 	isDirect bool
 }
-
-// invitation is a link to a room.
-type invitation struct{ token, room, by string }
 
 // convName returns the name of the conversation with an ID, or "".
 func (r *run) convName(id event.Conv) string {
@@ -38,6 +38,7 @@ func (r *run) convName(id event.Conv) string {
 func member(room, user string) fact   { return fact{kind: isMember, room: room, name: user} }
 func owner(room, user string) fact    { return fact{kind: isOwner, room: room, name: user} }
 func unbanned(room, user string) fact { return fact{kind: isUnbanned, room: room, name: user} }
+func exists(room string) fact         { return fact{kind: roomExists, room: room} }
 func public(room string) fact         { return fact{kind: isPublic, room: room} }
 
 var roomVerbs = []verb{
@@ -70,24 +71,21 @@ var roomVerbs = []verb{
 		c.sets(yes, unbanned(c.room, c.arg(1)))
 		return c.asUser(func(u *client.Client) error { return u.Unban(c.ctx, id, c.arg(1)) })
 	}},
-	{"invite", topicMembers, 1, byMember, args(argRoom, argNewInvitation), func(c *call) error {
-		return c.asUser(func(u *client.Client) error {
-			made, err := u.Invite(c.ctx, wire.Invite{Conv: c.in(c.arg(0)).id})
-			if err == nil {
-				c.hasInvited(c.arg(1), made.Token)
-			}
-			return err
-		})
-	}},
+	{"invite", topicMembers, 1, byMember, args(argRoom, argNewInvitation), invite},
 	{"uninvite", topicMembers, 1, byOwner, args(argInvitation), func(c *call) error {
 		link := c.invitations[c.arg(0)]
-		return c.asUser(func(u *client.Client) error { return u.Uninvite(c.ctx, c.in(link.room).id, link.token) })
+		id := c.in(link.room).id
+		c.sets(no, link.fact(c.arg(0)))
+		defer c.forgetServer() // the inviter's home decides
+		return c.asUser(func(u *client.Client) error { return u.Uninvite(c.ctx, id, link.token) })
 	}},
 	{"accept", topicMembers, 2, byUser, args(argInvitation), func(c *call) error {
 		link := c.invitations[c.arg(0)]
 		c.in(link.room)
 		c.requires(active(link.by), member(link.room, link.by))
-		c.admits(c.actor())
+		c.uses(active(c.actor()), unbanned(c.room, c.actor()))
+		mayBeMember := c.mayHaveBeen(yes, member(c.room, c.actor())) // who confirms nothing by following a link
+		c.setsIf(!mayBeMember, yes, member(c.room, c.actor()))
 		defer c.forgetServer() // the inviter's home decides
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Join(c.ctx, link.token)) })
 	}},
@@ -187,6 +185,7 @@ func (c *call) givesRole(user, role string) {
 }
 
 func (c *call) deletesRoom() {
+	c.maySet(no, exists(c.room))
 	for _, u := range c.everyone() {
 		c.excludes(u)
 	}

@@ -3,7 +3,9 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -42,6 +44,8 @@ type Result struct {
 	Log []string
 	// Acknowledged has the verbs that have succeeded.
 	Acknowledged map[string]bool
+	// Checked has the verbs whose facts were compared with what users get back.
+	Checked map[string]bool
 	// Commands has the names of the commands that reached a commit log.
 	Commands map[string]bool
 	// Comparisons counts the moves and failovers whose users were compared before and after.
@@ -57,6 +61,12 @@ func Run(t *testing.T, s *Scenario, opts Options) Result {
 	for name, value := range s.Limits {
 		knob.All[name].Turn(value)
 		defer knob.All[name].Turn(0)
+	}
+	knob.RecentKeys.Turn(2)
+	defer knob.RecentKeys.Turn(0)
+	if s.has("days") {
+		knob.RetentionSpeed.Turn(retentionSpeed)
+		defer knob.RetentionSpeed.Turn(0)
 	}
 	var r *run
 	if s.HasDatabase {
@@ -86,12 +96,16 @@ type run struct {
 	convs       map[string]*conversation
 	posts       map[string]*post
 	invitations map[string]invitation
-	footholds   []foothold
+	footholds   map[fact]foothold
 	devices     map[string]device
 	passwords   map[string]string // by user
 	sessions    map[User]*worldtest.User
+	standbys    map[string]string // as in the scenario, until a region is removed
+	removed     []string          // regions
+	unprepared  []string          // users whom the successor of a lost region wasn't ready to serve
 	faults      faults
 	erasures    []*decision
+	marks       []sentMark
 
 	passwordChanges    map[string]*decision // the first of each user
 	holders            []holder
@@ -99,7 +113,8 @@ type run struct {
 
 	mu       sync.Mutex
 	result   Result
-	accepted int // counts the commands that aren't periodic
+	accepted int           // counts the commands that aren't periodic
+	morning  chan struct{} // closed when the clients may connect again; nil unless days have begun to pass
 }
 
 // newRun returns a run without a world.
@@ -110,6 +125,8 @@ func newRun(s *Scenario, opts Options) *run {
 		convs:           make(map[string]*conversation),
 		posts:           make(map[string]*post),
 		invitations:     make(map[string]invitation),
+		footholds:       make(map[fact]foothold),
+		standbys:        maps.Clone(s.Standbys),
 		devices:         make(map[string]device),
 		passwords:       make(map[string]string),
 		passwordChanges: make(map[string]*decision),
@@ -117,6 +134,7 @@ func newRun(s *Scenario, opts Options) *run {
 		faults:          newFaults(),
 		result: Result{
 			Acknowledged: make(map[string]bool),
+			Checked:      make(map[string]bool),
 			Commands:     make(map[string]bool),
 			Stakes:       make(map[Stake]bool),
 		},
@@ -142,6 +160,7 @@ func play(t *testing.T, s *Scenario, opts Options) (r *run) {
 	for _, step := range s.Steps {
 		r.take(step)
 	}
+	r.take(Step{Verb: "repair"})
 	r.repairAll()
 	r.finishErasures()
 	r.checkPromises()
@@ -155,12 +174,12 @@ func (r *run) worldConfig(t *testing.T) worldtest.Config {
 		Regions:        s.Regions,
 		Voters:         s.Voters,
 		Delay:          s.Delay,
-		Standbys:       s.Standbys,
+		Standbys:       r.standbys,
 		ObserveCommand: r.observeCommand,
 		Configure: func(c *config.Config) {
 			c.Auth.Accounts.Enabled, c.Auth.Accounts.SignUp, c.Auth.Accounts.AttemptsPerAddress = true, true, 0
 			c.Auth.Accounts.RegistrationOnly = r.isRegistrationOnly
-			if s.hasJourney() {
+			if s.has("travel") {
 				c.Homes.Period = state.DaysPerPeriod * travelDay
 			}
 			c.Log.Keep = time.Second // so that the log trims what the database has
@@ -177,6 +196,9 @@ func (r *run) worldConfig(t *testing.T) worldtest.Config {
 
 // take takes a step, unless it names something that no earlier step has brought about.
 func (r *run) take(step Step) {
+	if step.Verb != "read" {
+		r.awaitMarks()
+	}
 	v, d := findVerb(step.Verb), &decision{step: step, start: r.now}
 	finishInterruption, err := r.beginInterruption(v), errNotSent
 	if r.knowsNames(v, step) {
@@ -213,10 +235,22 @@ func (r *run) log(d *decision, err error) {
 	}
 }
 
+// noteChecked records that facts which some decisions have set were as expected.
+func (r *run) noteChecked(decisions ...*decision) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, d := range decisions {
+		r.result.Checked[d.step.Verb] = true
+	}
+}
+
 func (r *run) wait(d time.Duration) { retry.Sleep(r.t.Context(), d) }
 
 // knowsNames reports whether everything that a step refers to exists, and nothing that it introduces does.
 func (r *run) knowsNames(v *verb, step Step) bool {
+	if r.isRemoved(step.Region) {
+		return false
+	}
 	isKnown := true
 	switch v.by {
 	case byNobody, byOperator, byStranger:
@@ -235,6 +269,9 @@ func (r *run) knowsNames(v *verb, step Step) bool {
 
 func (r *run) knowsName(kind argument, name string) bool {
 	switch conv := r.convs[name]; kind {
+	case argRegion, argNode:
+		region, _, _ := strings.Cut(name, "-")
+		return !r.isRemoved(region)
 	case argRoom, argDirect:
 		return conv != nil && conv.isDirect == (kind == argDirect)
 	case argConv:
@@ -292,6 +329,7 @@ func (r *run) connect(user, region string) *worldtest.User {
 	return r.world.Connect(user, client.Config{
 		URLs: r.world.Region(region).URLs(),
 		Token: func(context.Context) (string, error) {
+			r.waitForMorning()
 			attempts++ // a client ends if it gets a refused token again
 			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts%2))
 		},

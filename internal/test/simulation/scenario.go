@@ -197,6 +197,11 @@ func (s *Scenario) checkRegions(names ...string) error {
 	return nil
 }
 
+// has reports whether the scenario has a step with a verb.
+func (s *Scenario) has(verb string) bool {
+	return slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Verb == verb })
+}
+
 // nodes returns the names of all nodes.
 func (s *Scenario) nodes() (all []string) {
 	for _, region := range s.Regions {

@@ -73,8 +73,7 @@ var excludedCommands = map[string]string{
 	"trim_content": "needs a database, so only make simulate DATABASE=1 causes it",
 	"backlog_full": "needs a database that is down, or a full disk",
 
-	"empty_room":    "needs a deleted room with over 1,000 events",
-	"expire_events": "needs a day, which no clock can shorten",
+	"empty_room": "needs a deleted room with over 1,000 events",
 
 	"claim_account":   "needs an OpenID provider",
 	"set_binding":     "needs an OpenID provider",
@@ -85,10 +84,41 @@ var excludedCommands = map[string]string{
 	"keep_records":    "needs records in the format of end-to-end encryption, which the simulation leaves out",
 	"set_placement":   "needs log.replicas, and more voters than a region has here",
 
-	"remove_region":  "changes the links of all regions, which internal/test/scenarios tests",
-	"take_over_user": "follows the removal of a region",
-
 	"upgrade": "needs a commit log of an earlier release, which make check-upgrade tests",
+}
+
+// verbsWithoutFacts are the requests that declare no fact, with the reasons.
+var verbsWithoutFacts = map[string]string{
+	"resend":         "must change nothing, which the fact of its message shows",
+	"overreach":      "likewise",
+	"disconnect":     "must change nothing that outlasts the next connection",
+	"failover":       "must change nothing that a user sees, so their screens are compared",
+	"first-password": "only tries a password, and checks the outcome itself",
+	"take-name":      "can have any outcome but two holders of a name, which checkNames looks for",
+	"travel":         "checks for itself whether its user would move",
+}
+
+// requireFacts fails the test unless each request has set a fact that a check has then found, or has a reason not to.
+func requireFacts(t *testing.T, result Result) {
+	t.Helper()
+	assert.Subset(t, verbNames(), slices.Collect(maps.Keys(verbsWithoutFacts)))
+	for _, v := range verbs {
+		if _, isExcused := verbsWithoutFacts[v.name]; v.by != byNobody {
+			assert.NotEqual(t, isExcused, result.Checked[v.name], "want the verb %s either to set a fact that is still "+
+				"there at a check in %s, or listed in verbsWithoutFacts", v.name, everyRequest)
+		}
+	}
+}
+
+func TestEveryInvariantOfRegionsHasACheck(t *testing.T) {
+	page := readFile(t, filepath.Join(moduleRoot, "docs", "internals", "architecture.md"))
+	_, section, _ := strings.Cut(page, "**Regions**\n\n")
+	section, _, _ = strings.Cut(section, "\n\n")
+	lines := strings.Split(section, "\n")
+	require.Len(t, invariants, len(lines))
+	for i, line := range lines {
+		assert.True(t, strings.HasPrefix(line, "- "+invariants[i].beginning), "want a check for %q", line)
+	}
 }
 
 func TestEveryCommandIsDrawnOrExcluded(t *testing.T) {
@@ -96,6 +126,7 @@ func TestEveryCommandIsDrawnOrExcluded(t *testing.T) {
 	for _, name := range verbNames() {
 		assert.True(t, result.Acknowledged[name], "%s has no successful step with the verb %s", everyRequest, name)
 	}
+	requireFacts(t, result)
 	assert.Equal(t, 5, result.Comparisons, "each move and failover is compared")
 	assert.True(t, result.Stakes[stakePinned], "the search of the disks can find a room")
 	all := commandNames(nil)

@@ -64,12 +64,13 @@ func search(t *testing.T, known []string) map[string]*failure {
 	first, began := cmp.Or(*firstSeed, 1+rand.Uint64N(1e9)), time.Now()
 	fmt.Println("first seed:", first)
 	failures, seen, seed := make(map[string]*failure), slices.Clone(known), first
-	stakes := make(map[Stake]int)
+	stakes, succeeded := make(map[Stake]int), make(map[string]bool)
 	for ; seed == first || time.Since(began) < *duration; seed++ {
 		s := Draw(seed, *withDatabase)
 		writeScenario(t, "latest", s) // a panic in a node ends the process
 		result := Run(t, s, Options{Known: seen})
 		countStakes(stakes, result)
+		maps.Copy(succeeded, result.Acknowledged)
 		for _, v := range result.Violations {
 			if !slices.Contains(seen, v.Signature()) {
 				fmt.Printf("seed %d, after %v: %v\n", seed, time.Since(began).Round(time.Second), v)
@@ -82,14 +83,25 @@ func search(t *testing.T, known []string) map[string]*failure {
 	}
 	fmt.Printf("%d histories, %.1f per minute\n", seed-first, float64(seed-first)/time.Since(began).Minutes())
 	reportStakes(t, stakes, seed-first >= enoughHistories)
+	if untested := untestedVerbs(succeeded); seed-first >= enoughHistories && len(untested) > 0 {
+		t.Errorf("no step with these verbs has succeeded, so they are untested: %s", strings.Join(untested, ", "))
+	}
 	for _, signature := range slices.Sorted(maps.Keys(failures)) {
 		fmt.Printf("%6d × %s\n", failures[signature].count, signature)
 	}
 	return failures
 }
 
-// enoughHistories is how many histories a search needs before it may expect all stakes.
+// enoughHistories is how many histories a search needs before it may expect all stakes and all verbs.
 const enoughHistories = 300
+
+// untestedVerbs returns the verbs that have never succeeded, apart from those that a search with a database leaves out.
+func untestedVerbs(succeeded map[string]bool) []string {
+	return slices.DeleteFunc(verbNames(), func(name string) bool {
+		needsVirtualTime := name == "days" || name == "narrow"
+		return succeeded[name] || (needsVirtualTime && *withDatabase)
+	})
+}
 
 func countStakes(counts map[Stake]int, result Result) {
 	for stake := range result.Stakes {

@@ -31,6 +31,7 @@ type plan struct {
 	region        string // that decides it
 	index         int    // in plans
 	isValid       bool   // its region believes that its actor may take it
+	retracts      bool   // it ends or deletes something
 	isProvocation bool   // see provokes
 	isContesting  bool   // it withdraws a right that a concurrent step needs
 	isContested   bool   // a concurrent step withdraws a right that it needs
@@ -68,6 +69,9 @@ func (s *sketch) try(step Step) *plan {
 	if v.canBeSketched() && v.run(c) != nil {
 		return p
 	}
+	isAboutItem := func(e effect) bool { return e.fact.item != "" }
+	p.retracts = slices.ContainsFunc(p.effects, effect.isRetraction)
+	p.effects = slices.DeleteFunc(p.effects, isAboutItem) // such steps collide through their arguments: see weighRival
 	if i := slices.Index(v.args, argNewInvitation); i >= 0 {
 		r.invitations[step.Args[i]] = invitation{token: "any", room: p.room, by: step.Actor}
 	}

@@ -41,6 +41,13 @@ var (
 	stakeMoved            = newStake(movesAreInvisible, "users were compared before and after")
 	stakeTraveled         = newStake(homesFollowUsers, "a user connected through another region while all were healthy")
 	stakeRolledBack       = newStake(regionsAgree, "a disk was rolled back to before what others had read")
+	stakeCompacted        = newStake(regionsAgree, "a region dropped rows that another one hadn't read")
+	stakeExpired          = newStake(deletedForGood, "a message expired")
+	stakeFormerReplica    = newStake(deletedForGood, "a former replica had a deleted message")
+	stakeStandby          = newStake(storesAreRight, "only a standby's user needed a replica")
+	stakeRemoved          = newStake(movesAreInvisible, "a region was removed")
+	stakeInterrupted      = newStake(movesAreInvisible, "a removal was interrupted")
+	stakeLost             = newStake(workFinishes, "a lost region was removed")
 	stakeRecovered        = newStake(workFinishes, "a region lost its disks")
 )
 
@@ -51,6 +58,12 @@ func (r *run) noteIf(hasArisen bool, s Stake) {
 	if hasArisen {
 		r.result.Stakes[s] = true
 	}
+}
+
+func (r *run) hasArisen(s Stake) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.result.Stakes[s]
 }
 
 // noteStakes records the stakes that follow from the history. The checks record the others.
@@ -94,6 +107,9 @@ func (h *history) wereApart(a, b *decision) bool {
 
 // noteVerdict records the stakes of a fact whose value is certain.
 func (r *run) noteVerdict(f fact, v verdict) {
+	if v.because != nil {
+		r.noteChecked(v.because)
+	}
 	isWithheld := f.kind.isRight() && v.value == no
 	r.noteIf(v.despite == concurrentRace, stakeRace)
 	r.noteIf(v.despite == voidDecision && isWithheld, stakeVoidGrant)

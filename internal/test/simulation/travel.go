@@ -28,11 +28,6 @@ var travelVerbs = []verb{
 	{"travel", topicTravel, 0, byNewcomer, args(argRegion, argJourney), travel},
 }
 
-// hasJourney reports whether a scenario needs short days.
-func (s *Scenario) hasJourney() bool {
-	return slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Verb == "travel" })
-}
-
 // drawJourney ends some scenarios with a journey, at times during an outage. It has its own random numbers.
 func (d *drawer) drawJourney(seed uint64) {
 	d.rand = rand.New(rand.NewPCG(seed, 2)) //nolint:gosec // as in Draw
@@ -194,7 +189,7 @@ func (j *journey) follow(hasSettled bool) (hasMoved bool, _ error) {
 	j.noteIf(j.isCalm, stakeTraveled)
 	isDown := func(region *worldtest.Region) bool { return !region.IsRunning() }
 	leavesZone := slices.Contains(j.scenario.Zone, j.home) && !slices.Contains(j.scenario.Zone, j.via)
-	losesStandby := j.scenario.Standbys[j.home] != "" && j.scenario.Standbys[j.via] == ""
+	losesStandby := j.standbys[j.home] != "" && j.standbys[j.via] == ""
 	switch {
 	case r == nil && hasSettled && j.isCalm:
 		j.breaks("isn't noticed")

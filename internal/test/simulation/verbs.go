@@ -42,6 +42,7 @@ const (
 	topicClocks    topic = "clocks"
 	topicRecovery  topic = "recovery"
 	topicBandwidth topic = "bandwidth" // see drawNarrowLinks
+	topicSequels   topic = "sequels"   // see drawSequels and drawRemoval
 )
 
 // verbs has all verbs.
@@ -143,6 +144,7 @@ const (
 	argRole          argument = "owner|member"
 	argOnOff         argument = "on|off"
 	argRecovery      argument = "with-backup|without-backup|without-database"
+	argRemoval       argument = "planned|interrupted|lost"
 )
 
 // usage returns the last word of the kind.

@@ -17,6 +17,10 @@ const (
 	regionsAgree Promise = "regions-agree"
 	// exactlyOnce: an acknowledged message is there once, with its content, unless only a destroyed disk had it.
 	exactlyOnce Promise = "exactly-once"
+	// summariesMatch: unread counts, thread lists, activity and search agree with the history.
+	summariesMatch Promise = "summaries-match"
+	// storesAreRight: what each region stores obeys the invariants of the architecture page.
+	storesAreRight Promise = "stores-are-right"
 	// inOrder: a client receives each event once, in order and without gaps.
 	inOrder Promise = "in-order"
 	// decisionsStand: an acknowledged change stands until one that has seen it replaces it, unless it is void.

@@ -9,6 +9,11 @@ import (
 	"slices"
 )
 
+// mayStore reports whether a region may store a conversation.
+func (r *run) mayStore(region string, conv *conversation) bool {
+	return !conv.id.IsPinned() || slices.Contains(r.scenario.Zone, region)
+}
+
 // checkZone searches the regions' disks for the names, topics, messages and files of pinned rooms. Whatever a node
 // stores is first written to Raft's log or to file storage, and neither is compressed.
 func (r *run) checkZone() {
@@ -19,6 +24,9 @@ func (r *run) checkZone() {
 		return
 	}
 	for _, region := range r.world.Regions {
+		if slices.Contains(r.scenario.Zone, region.Name) && r.hasArisen(stakePinned) {
+			continue // it is searched only to show that the search works
+		}
 		_ = filepath.WalkDir(region.Dir(), func(path string, _ fs.DirEntry, _ error) error {
 			content, _ := os.ReadFile(path) // it may be a directory, or the node may have removed it
 			for _, d := range pinned {
