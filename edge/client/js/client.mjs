@@ -3,6 +3,7 @@
 
 import { Connection, RequestError } from './connection.mjs';
 import { Delivery } from './delivery.mjs';
+import { Files } from './files.mjs';
 import { Listeners } from './listeners.mjs';
 import { Requests } from './requests.mjs';
 import { SessionState } from './session_state.mjs';
@@ -14,6 +15,7 @@ const LATER = new Set(['rate_limited', 'unavailable']);
 const system = {
   get WebSocket() { return globalThis.WebSocket; }, // a polyfill may be installed after this module is loaded
   get DecompressionStream() { return globalThis.DecompressionStream; },
+  get window() { return globalThis.addEventListener ? globalThis : undefined; }, // or a worker's scope
   fetch: (...args) => fetch(...args),
   now: () => performance.now(),
   setTimeout: (f, ms) => setTimeout(f, ms),
@@ -21,21 +23,29 @@ const system = {
   random: Math.random,
 };
 
-// originOf returns the HTTP origin of the option `url`. It throws if no connection could ever be made.
-function originOf(url) {
+// originOf returns the HTTP origin of a URL in an option. It throws if no connection could ever be made.
+function originOf(url, option) {
   try {
     const { origin } = new URL(url);
     if (/^(http|ws)s?:/.test(origin)) return origin.replace(/^ws/, 'http');
   } catch {
     // The error below says what is right.
   }
-  throw new TypeError(`url: ${JSON.stringify(url)}: want an http or https URL, such as https://chat.example.net`);
+  throw new TypeError(`${option}: ${JSON.stringify(url)}: want an http or https URL, such as https://chat.example.net`);
+}
+
+// addLastMessage sets the `last_message` that a welcome omits because it is the same as `last`.
+function addLastMessage(conversation) {
+  const { last } = conversation;
+  const hasContent = last?.text || last?.data || last?.files || last?.mentions;
+  if (hasContent && last.kind === 'message' && !last.in_thread) conversation.last_message ??= last;
 }
 
 export class Client {
   #listeners = new Listeners();
   #pauses = new Map(); // timer -> function that ends the pause
   #delivery;
+  #files;
   #session = new SessionState();
   #waiting = []; // {resolve, reject}: called with the next welcome, or when the client ends
   #sends = new Map(); // conversation -> promise of the last message
@@ -45,13 +55,16 @@ export class Client {
     if (resume && cursors) throw new TypeError('resume, cursors: want only one of them');
     if (resume && typeof resume.cursors !== 'object') throw new TypeError('resume: want a result of resumeState()');
     if (!token || !['string', 'function'].includes(typeof token)) throw new TypeError('token: want a string, or a function that returns one');
+    const [first, ...fallbacks] = [url].flat();
     this.env = env;
     // Private fields cannot be reached through a Proxy, such as Vue's ref.
     for (const name of Object.getOwnPropertyNames(Client.prototype)) if (name !== 'constructor') this[name] = this[name].bind(this);
     let hasStarted = false;
     this.#delivery = new Delivery(resume ?? { cursors }, (name, frame) => this.#pass(name, frame));
     this.connection = new Connection({
-      url: originOf(url),
+      url: originOf(first, 'url'),
+      fallbacks: fallbacks.map((other) => originOf(other, 'url')),
+      remembered: [resume?.regions ?? []].flat().map((other) => originOf(other, 'resume.regions')),
       token,
       device,
       calls,
@@ -67,6 +80,7 @@ export class Client {
         signedOut: (message) => this.#end(new RequestError({ code: 'unauthenticated', message })),
       },
     });
+    this.#files = new Files(this, (ms) => this.#pause({ retry_ms: ms }));
     // A client that is closed at once, as in React's strict mode, opens no connection.
     queueMicrotask(() => {
       if (!this.#ended) this.connection.open();
@@ -116,7 +130,8 @@ export class Client {
 
   // resumeState returns what was delivered, for the `resume` of a later client. In a listener, it includes the present event.
   resumeState() {
-    return this.#delivery.state();
+    const regions = this.connection.places.regionURLs;
+    return { ...this.#delivery.state(), ...(regions.length > 0 && { regions }) };
   }
 
   // cursors returns what was delivered, by conversation, for the `cursors` of a later client.
@@ -167,6 +182,16 @@ export class Client {
     return sent;
   }
 
+  // upload resolves with the ID of a file, for the `files` of a message.
+  upload(file, options) {
+    return this.#files.upload(file, options);
+  }
+
+  // fileURL resolves with a temporary URL of a file in a conversation.
+  fileURL(conv, id, options) {
+    return this.#files.url(conv, id, options);
+  }
+
   async #sendOnce(frame, start) {
     for (;;) {
       await this.connected();
@@ -194,6 +219,7 @@ export class Client {
   }
 
   #welcome(welcome) {
+    for (const conversation of welcome.conversations) addLastMessage(conversation);
     const requests = new Requests(this.connection, (ms) => this.#pause({ retry_ms: ms }));
     this.#delivery.welcome(welcome, requests);
     this.#session.restore(this.connection, requests);
@@ -203,6 +229,7 @@ export class Client {
 
   #frame(frame) {
     this.#delivery.frame(frame);
+    if (frame.t === 'mark') for (const other of frame.others ?? []) this.#pass('mark', { t: 'mark', conv: frame.conv, ...other });
     if (frame.t !== 'event') this.#pass(frame.t, frame);
   }
 

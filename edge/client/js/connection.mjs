@@ -45,6 +45,8 @@ const SOCKET_AFTER = 60_000; // after this time on an event stream, a WebSocket 
 const SOCKET_SELDOM = 1_800_000;
 const IDLE_EVERY = 50; // ms between checks whether all requests are answered
 
+const NETWORK_EVENTS = ['online', 'offline'];
+
 const TOKEN_CLOSE = 4001;
 const REVOKED_CLOSE = 4005;
 const SIGN_IN_CODES = new Set(['unauthenticated', 'forbidden']);
@@ -67,14 +69,14 @@ export class RequestError extends Error {
 export class Connection {
   // on: { state(), welcome(frame), frame(frame), answer?(frame), signedOut(message), tokenError?(error) }. token is a string, or a
   // function that returns one for each connection. cursors(bytes) returns the cursors of hello that fit, and away()
-  // whether the user is inactive.
-  constructor({ url, token, device = '', calls = false, cursors, away = () => false, on, env }) {
+  // whether the user is inactive. fallbacks and remembered are those of Places.
+  constructor({ url, fallbacks, remembered, token, device = '', calls = false, cursors, away = () => false, on, env }) {
     Object.assign(this, { device, calls, cursors, away, on, env });
     this.getToken = typeof token === 'function' ? token : null;
     this.token = this.getToken ? '' : token; // of the latest connection
     this.tokenCall = null; // the call of getToken that the next connection waits for
     this.asks = new Map(); // AbortController of an unanswered HTTP request -> its timer
-    this.places = new Places(url);
+    this.places = new Places(url, fallbacks, remembered);
     this.clock = new ServerClock();
     this.waits = new Waits(() => env.now());
     this.isReporting = false; // a ping with waits is unanswered
@@ -111,7 +113,11 @@ export class Connection {
     return 'Connection';
   }
 
+  /** @param {{type: string}} event the browser's `online` or `offline` */
+  #onNetwork = ({ type }) => this.network(type === 'online');
+
   open() {
+    for (const type of NETWORK_EVENTS) this.env.window?.addEventListener(type, this.#onNetwork); // only once
     this.#drop('reconnecting');
     if (this.getToken) this.#renewToken();
     else this.#dial();
@@ -218,6 +224,7 @@ export class Connection {
   close() {
     this.#drop('signed out');
     this.state = 'closed';
+    for (const type of NETWORK_EVENTS) this.env.window?.removeEventListener(type, this.#onNetwork);
     this.due.clear();
     for (const [limit, timer] of this.asks) {
       this.env.clearTimeout(timer);
@@ -378,8 +385,10 @@ export class Connection {
     this.#schedule('stable', STABLE_AFTER, () => {
       if (!this.places.away) this.homeEvery = HOME_EVERY;
     });
-    if (this.places.away) this.#scheduleHome();
-    else if (welcome.better) this.locate().then(() => this.#findNearer()); // other clients of this network have measured a nearer region
+    if (this.places.away) {
+      this.#scheduleHome();
+      if (this.places.count === 0) this.locate(); // the own host has never answered
+    } else if (welcome.better) this.locate().then(() => this.#findNearer()); // other clients of this network have measured a nearer region
     else {
       this.locate();
       this.#schedule('nearer', MEASURE_AFTER, () => this.#findNearer());

@@ -1,249 +1,64 @@
-// Type definitions for the client. docs/reference/protocol.md lists the fields of each frame. You can send and receive
-// new frame types without upgrading the client.
+// Type definitions for the client. The types of frames are generated from the protocol, in frames.d.ts.
 
-/** A protocol frame. `t` is its type. */
+import type * as Frames from './frames.js';
+
+export type { Frames };
+
+/** Any frame. Give a frame this type to send one that is newer than this client. */
 export interface Frame {
   t: string;
   [field: string]: any;
 }
 
-/** A message, or another change to a conversation. */
-export interface Event {
-  conv: string;
-  origin: string;
-  seq: number;
-  ts: number;
-  n: number;
-  epoch?: number;
-  from: string;
-  key: string;
-  /** `message`, `edit`, `delete`, `reaction`, `join`, `leave`, or another kind. Later versions may add more. */
-  kind: string;
-  text?: string;
-  data?: string;
-  ref?: string;
-  /** The root of the event's thread, unless that is `ref`. */
-  thread?: string;
-  /** The reply stays in its thread: the room doesn't show it. */
-  in_thread?: true;
-  mentions?: string[];
-  files?: { id: string; name: string; type: string; size: number }[];
-  /** The author of the original, if the message was forwarded. */
-  forwarded?: string;
-  /** History from another service, with its original time. Treat it as read. */
-  imported?: true;
-}
+/** A frame whose type the compiler doesn't know. It excludes literals, so that a misspelled `t` is an error. */
+type UnknownFrame<T extends string> = Frame & { t: T } & (string extends T ? unknown : never);
 
-export interface Message {
-  conv: string;
-  text?: string;
-  kind?: 'message' | 'edit' | 'delete' | 'reaction';
-  ref?: string;
-  /** Keeps a reply in its thread. */
-  in_thread?: boolean;
-  /** Base64 */
-  data?: string;
-  mentions?: string[];
+/** The fields of a frame besides its type and request ID. */
+type Fields<F> = Omit<F, 't' | 're'>;
+
+/** A message, or another change to a conversation. */
+export type Event = Fields<Frames.EventFrame>;
+
+/** What `send` takes. */
+export interface Message extends Omit<Frames.SendRequest, 't' | 'key'> {
   /** Idempotency key. Defaults to a random value. */
   key?: string;
   [field: string]: any;
 }
 
-export interface Sent {
-  conv: string;
-  origin: string;
-  seq: number;
-  ts: number;
-  n: number;
-  epoch?: number;
-  dup?: true;
-}
-
-/** The beginning of a message. */
-export interface Preview {
-  id: string;
-  from: string;
-  ts: number;
-  text?: string;
-}
-
-/** Whether this user follows a thread, and how far they have read it. */
-export interface ThreadMark {
-  conv: string;
-  root: string;
-  following?: true;
-  read?: string;
-}
-
-export interface Thread extends ThreadMark {
-  replies?: number;
-  /** Up to five users who replied, the latest first. */
-  participants?: string[];
-  /** The root. Absent in a page of events. */
-  first?: Preview;
-  last_reply?: Preview;
-  /** The unread replies, if this user follows the thread. */
-  unread?: number;
-  mentions?: number;
-  /** There are more unread replies than were counted. */
-  more?: true;
-}
-
-export interface Threads {
-  threads: Thread[];
-  /** Absent on the last page. */
-  next?: string;
-  /** Threads may be missing, because a part of the region is unavailable. */
-  incomplete?: true;
-}
-
-/** The request that creates a room, or finds a direct conversation. */
-export interface Create {
-  t: 'create';
-  /** A `group` is a direct conversation with 2 to 8 others. Its members are fixed, and determine its ID. */
-  kind: 'room' | 'dm' | 'group';
-  name?: string;
-  members?: string[];
-  /** A person has typed `members`, so they may be display names too. */
-  display_names?: boolean;
-  /** A request with the same key returns the same room. */
-  key?: string;
-  /** Pins a room to one of the `zones` in `welcome`, permanently: only the regions of that zone store it. */
-  zone?: string;
-  public?: boolean;
-  announcement?: boolean;
-}
-
-/** The settings of a room. */
-export interface Settings {
-  /** Anyone can find and join the room. */
-  public?: boolean;
-  /** Only owners can post. */
-  announcement?: boolean;
-  /** The room is read-only. */
-  archived?: boolean;
-}
-
-/** The request for a page of the user's mentions, thread replies and reactions, the latest first. */
-export interface ListActivity {
-  t: 'activity';
-  kind?: ActivityItem['kind'];
-  unread?: boolean;
-  /** `next` of the previous page. */
-  after?: string;
-  limit?: number;
-}
-
-export interface Activity {
-  items: ActivityItem[];
-  /** Absent on the last page. Any page can be short or empty. */
-  next?: string;
-  /** Items may be missing. */
-  incomplete?: true;
-}
-
-export interface ActivityItem {
-  kind: 'mention' | 'reply' | 'reaction';
-  ts: number;
-  /** The mention, the thread's latest reply from another user, or the reaction. */
+export type Activity = Omit<Fields<Frames.ActivityFrame>, 'items'> & { items: ActivityItem[] };
+export type ActivityItem = Omit<Frames.ActivityItem, 'kind' | 'event' | 'parent'> & {
+  kind: NonNullable<ListActivity['kind']>;
   event: Event;
-  /** The message that was reacted to, or the first message of the thread. */
   parent?: Event;
-  /** The number of unread replies, or 1 for an unread mention or reaction. */
-  unread?: number;
-}
+};
+export type Conversation = Omit<Frames.ConversationFrame, keyof Settings> & Settings & Frame;
+export type Create = Frames.CreateRequest;
+export type ICE = Fields<Frames.ICEFrame>;
+export type ListActivity = Frames.ActivityRequest;
+export type ListRooms = Frames.RoomsRequest;
+export type Preview = Frames.Preview;
+export type ReportCall = Frames.CallRequest;
+export type Room = Frames.Room;
+export type Rooms = Omit<Fields<Frames.RoomsFrame>, 'incomplete'> & { incomplete?: boolean };
+export type Sent = Fields<Frames.SentFrame>;
+export type Settings = Omit<Frames.ConfigureRequest, 't' | 'conv'>;
+export type Signal = Frames.SignalRequest;
+export type SignalNotice = Frames.SignalFrame;
+export type Thread = Fields<Frames.ThreadFrame>;
+export type ThreadMark = Fields<Frames.ThreadMarkFrame>;
+export type Threads = Fields<Frames.ThreadsFrame>;
+export type Welcome = Frames.WelcomeFrame & Frame;
 
-/** The request for a page of the public rooms of all regions, sorted by name. */
-export interface ListRooms {
-  t: 'rooms';
-  /** Words that must all occur in the name or topic. */
-  query?: string;
-  /** `next` of the previous page. */
-  after?: string;
-  limit?: number;
-}
-
-export interface Rooms {
-  rooms: Room[];
-  /** Absent on the last page. */
-  next?: string;
-  /** The regions that didn't respond, and whose rooms may be missing. */
-  unreachable?: string[];
-  /** There are too many rooms to search them all, so those whose names don't begin with the query may be missing. */
-  incomplete?: boolean;
-}
-
-/** An entry of the directory of public rooms. */
-export interface Room {
-  id: string;
-  name: string;
-  topic?: string;
-  zone?: string;
-  member_count: number;
-  announcement?: true;
-  /** This user is a member. */
-  joined?: true;
-}
-
-/** Passes a payload to other clients in a direct conversation. It may be lost: repeat it until it is acknowledged. */
-export interface Signal {
-  t: 'signal';
-  conv: string;
-  /** The one session that receives it. By default, all other sessions of both users do. */
-  to?: string;
-  /** Up to 32 KiB. The server doesn't read it. */
-  payload: string;
-}
-
-/** A signal from another client. */
-export interface SignalNotice extends Signal {
-  from: string;
-  /** The sender's session. It changes when they reconnect. */
-  session: string;
-}
-
-/** Records the start or the end of a call. The first report of each counts. */
-export interface ReportCall {
-  t: 'call';
-  conv: string;
-  /** The call's ID: up to 48 letters, digits, hyphens or underscores. */
-  call: string;
-  state: 'started' | 'answered' | 'missed' | 'declined' | 'ended';
-  /** With `started`: the server records a missed call unless `answered` or an end follows. */
-  reports_answer?: boolean;
-  video?: boolean;
-  /** The duration, with `ended`. */
-  seconds?: number;
-}
-
-export interface ICE {
-  /** For `iceServers` of an RTCPeerConnection. Empty if the region has no relay. */
-  servers: { urls: string[]; username: string; credential: string }[];
-  /** Set `iceTransportPolicy` to `relay`. */
-  relay_only?: true;
-  /** When the credentials expire, in Unix milliseconds. */
-  expires?: number;
-}
-
-export interface Conversation extends Frame, Settings {
-  id: string;
-  kind: string;
-  /** A direct conversation between 3 to 9 people. Its `kind` is `room`, and it has no name: show its `members`. */
-  group?: true;
-  /** Everyone in a direct conversation or a group. */
-  members?: { user: string; home: string }[];
+export interface UploadOptions {
+  /** The conversation that will get the file. A pinned room needs it, to keep the file in its zone. */
+  conv?: string;
+  /** The file's name, if it isn't that of a `File`. */
   name?: string;
-  /** The zone to which the room is pinned. */
-  zone?: string;
-}
-
-export interface Welcome extends Frame {
-  /** This user can make calls. */
-  calls?: true;
-  /** The zones to which this user can pin a new room. */
-  zones?: string[];
-  /** Conversations may be missing, because a part of the region is unavailable. */
-  incomplete?: true;
+  /** Cancels the upload. */
+  signal?: AbortSignal;
+  /** Receives the number of bytes that the server has. */
+  onProgress?(bytes: number): void;
 }
 
 /** What is unavailable while a part of the region is down. */
@@ -276,6 +91,8 @@ export interface ResumeState {
   complete?: boolean;
   /** Without `complete`, such a conversation starts after this time, which is the server's. */
   since?: { ts: number; n: number };
+  /** The URLs of other regions, which a later client tries if `url` doesn't respond. The Go client ignores them. */
+  regions?: string[];
 }
 
 export interface State {
@@ -286,12 +103,15 @@ export interface State {
 
 /** Receives each event once and in order, and sends each message once, across reconnects and region changes. */
 export class Client {
-  /** Starts to connect. Throws a `TypeError` if `url` or `token` could never work. */
-  constructor(options: Options);
+  /**
+   * Starts to connect. Given several URLs, the client prefers the first, and tries the others while it doesn't respond.
+   * Throws a `TypeError` if `url` or `token` could never work.
+   */
+  constructor(options: Omit<Options, 'url'> & { url: string | string[] });
   readonly connection: Connection;
   on(name: 'event', f: (event: Event) => void): this;
-  on(name: 'thread_mark', f: (mark: ThreadMark) => void): this;
-  on(name: 'signal', f: (signal: SignalNotice) => void): this;
+  /** Other frames that the server pushes. `mark` is emitted once for each reader. */
+  on<T extends keyof Frames.Pushed>(name: T, f: (frame: Frames.Pushed[T]) => void): this;
   on(name: 'state', f: (state: State) => void): this;
   /** The client will not reconnect: it was closed, or the server rejected its token. */
   on(name: 'ended', f: (reason: RequestError) => void): this;
@@ -300,7 +120,7 @@ export class Client {
   on(name: 'listener_error', f: (error: unknown) => void): this;
   /** The `token` function has failed. The client will call it again. */
   on(name: 'token_error', f: (error: unknown) => void): this;
-  /** Other frames that the server pushes, by type, such as `conversation`, `mark` and `presence`. */
+  /** Frames that are newer than this client. */
   on(name: string, f: (frame: any) => void): this;
   /** Removes a listener. */
   off(name: string, f: (value: any) => void): this;
@@ -308,34 +128,20 @@ export class Client {
   connected(): Promise<Welcome>;
   /** Sends a message and retries until the server acknowledges it. Messages of one conversation keep their order. */
   send(message: Message): Promise<Sent>;
-  /** Creates a conversation. After a lost connection, retry with the same `key`. */
-  request(frame: Create): Promise<Conversation>;
+  /** Uploads a file, and resolves with its entry for `files`. It continues after a lost connection or a failover. */
+  upload(file: Blob, options?: UploadOptions): Promise<{ id: string }>;
+  /** Resolves with a temporary URL of a file in the connected region. Ask again if loading it fails. */
+  fileURL(conv: string, id: string, options?: { thumbnail?: boolean }): Promise<string>;
   /** Lists mentions, thread replies and reactions. */
   request(frame: ListActivity): Promise<Activity>;
-  /** Lists or searches public rooms. */
-  request(frame: ListRooms): Promise<Rooms>;
-  /** Joins a public room. It is idempotent. */
-  request(frame: { t: 'join_room'; conv: string }): Promise<Conversation>;
-  /** Changes the given settings of a room that this user owns. */
-  request(frame: { t: 'configure'; conv: string } & Settings): Promise<Frame>;
-  /** Irreversibly deletes a room that this user owns. */
-  request(frame: { t: 'delete_room'; conv: string }): Promise<Frame>;
-  /** Describes a thread, after following, unfollowing or marking it. */
-  request(frame: { t: 'thread'; conv: string; root: string; follow?: boolean; upto?: string }): Promise<Thread>;
-  /** Lists the threads that this user follows, by their latest reply. */
-  request(frame: { t: 'threads'; unread?: boolean; after?: string; limit?: number }): Promise<Threads>;
-  /** Sends a signal, or records a call. */
-  request(frame: Signal | ReportCall): Promise<Frame>;
-  /** Returns the region's relay, with credentials. */
-  request(frame: { t: 'ice' }): Promise<ICE>;
-  /** Asks the administrators to review a message. */
-  request(frame: { t: 'report'; conv: string; ref: string; reason: 'spam' | 'harassment' | 'inappropriate' | 'other' }): Promise<Frame>;
-  /** Bans a user from a room that this user owns, or lifts the ban. */
-  request(frame: { t: 'ban' | 'unban'; conv: string; user: string }): Promise<Frame>;
   /** Sends a request and resolves with its response. After a lost connection it fails with the code `lost`: the outcome is unknown. */
-  request(frame: Frame): Promise<any>;
+  request<T extends keyof Frames.Exchanges>(
+    frame: { t: T } & Frames.Exchanges[T]['request'],
+  ): Promise<Frames.Exchanges[T]['response']>;
+  request<T extends string>(frame: UnknownFrame<T>): Promise<any>;
   /** Sends a frame that has no response, such as `typing`. Returns false if disconnected; a `mark` is then sent later. */
-  post(frame: Frame): boolean;
+  post(frame: Frames.Notices[keyof Frames.Notices]): boolean;
+  post<T extends string>(frame: UnknownFrame<T>): boolean;
   /** What was delivered, including the event that a listener is handling. Pass it as `resume` to a later client. */
   resumeState(): ResumeState;
   /** The current position in each conversation. Unlike `resumeState`, it doesn't cover conversations that begin later. */
@@ -346,7 +152,11 @@ export class Client {
   close(): void;
 }
 
-export interface ConnectionOptions extends Pick<Options, 'url' | 'token' | 'device' | 'calls'> {
+export interface ConnectionOptions extends Pick<Options, 'token' | 'device' | 'calls'> {
+  /** The origin of a node or region. */
+  url: string;
+  /** Further origins, for when neither `url` nor a known region responds. */
+  fallbacks?: string[];
   /** Returns the cursors for the next `hello`. On a slow network, they should fit in `bytes`. */
   cursors(bytes?: number): Record<string, string>;
   /** Reports whether the user is inactive. */
@@ -363,6 +173,8 @@ export interface ConnectionOptions extends Pick<Options, 'url' | 'token' | 'devi
   };
   /** The platform's network, timers and monotonic clock. */
   env: {
+    /** The connection follows its `online` and `offline` events. */
+    window?: Pick<EventTarget, 'addEventListener' | 'removeEventListener'>;
     WebSocket?: new (url: string, protocols: any) => unknown;
     /** With this, `WebSocket` gets a list of subprotocols, and receives large frames as binary pieces. */
     DecompressionStream?: new (format: any) => unknown;

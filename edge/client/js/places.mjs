@@ -6,9 +6,15 @@ const TRIES = 2; // of the own host, which may merely be restarting, before anot
 export class Places {
   #origins = new Set(); // of the regions that were ever listed, and the name that they share
 
-  // own is a base URL, such as https://chat.example.net.
-  constructor(own) {
+  #fallbacks;
+  #remembered;
+
+  // own is a base URL, such as https://chat.example.net. The URLs in fallbacks are tried after the known regions, and
+  // so are those that an earlier client has remembered, until the regions are known.
+  constructor(own, fallbacks = [], remembered = []) {
     this.own = { name: '', url: own };
+    this.#fallbacks = fallbacks;
+    this.#remembered = remembered;
     this.others = []; // {name, url, unreachable?, via?: from the region that was asked}
     this.count = 0; // of the regions, or 0 until they are known
     this.at = this.own;
@@ -21,9 +27,15 @@ export class Places {
     return this.at !== this.own;
   }
 
+  /** @returns {string[]} the URLs of the other regions, for a later client to remember */
+  get regionURLs() {
+    return this.count === 0 ? [...this.#remembered] : this.others.map(({ url }) => url);
+  }
+
   // learn takes regions as /v1/locate and goaway list them, maybe with the one that is here.
   learn(regions, here = this.own.name) {
     if (!this.away) this.own.name = here;
+    this.own.name ||= regions.find((region) => this.#onOwnSite(region).url === this.own.url)?.name ?? '';
     this.count = new Set([here, ...regions.map(({ name }) => name)]).size;
     this.others = regions.map((region) => this.#onOwnSite(region))
       .filter(({ name, url }) => name !== this.own.name && url !== this.own.url && /^https?:/.test(url));
@@ -49,8 +61,11 @@ export class Places {
   // failed: the place did not answer, or was lost.
   failed() {
     this.failures++;
-    if (this.others.length === 0 || this.failures < TRIES) return;
     const all = [this.own, ...this.others];
+    for (const url of [...this.#fallbacks, ...this.regionURLs]) {
+      if (!all.some((place) => place.url === url)) all.push({ name: '', url });
+    }
+    if ((all.length === 1 && !this.away) || this.failures < TRIES) return;
     this.at = all[(all.findIndex((place) => place.url === this.at.url) + 1) % all.length];
     this.failures = this.away ? TRIES - 1 : 0;
     this.chosen = false;

@@ -1,6 +1,7 @@
 // Programs that must compile, and others that must not: `make check-types`.
 
-import { Client, Connection, Cursor, compare, idOf, type Event, type Sent } from 'parley-client';
+import { Client, Connection, Cursor, compare, idOf, type Event, type Frame, type Sent } from 'parley-client';
+import type { Conversation, Options, Welcome } from 'parley-client';
 import { attach, warningText } from 'parley-client/e2e';
 import { fileStore } from 'parley-client/e2e/file-store';
 
@@ -29,6 +30,32 @@ console.log(ice.servers[0].urls, ice.expires.toFixed());
 await client.send({ text: 'hello' });
 // @ts-expect-error A frame needs a type.
 await client.request({ conv: sent.conv });
+
+const page = await client.request({ t: 'history', conv: sent.conv, limit: 20 });
+events.push(...page.events);
+// @ts-expect-error A page has no such field.
+console.log(page.messages);
+// @ts-expect-error The type is misspelled.
+await client.request({ t: 'histroy', conv: sent.conv });
+// @ts-expect-error So is the field.
+await client.request({ t: 'history', conv: sent.conv, limti: 20 });
+// @ts-expect-error A mark says how far.
+client.post({ t: 'mark', conv: sent.conv });
+const novelty: Frame = { t: 'novelty' };
+console.log((await client.request(novelty)).anything, client.post(novelty));
+const widened = { t: 'history', conv: sent.conv };
+console.log((await client.request(widened)).events);
+client.on('mark', ({ from, upto }) => console.log(from, Cursor.parse(upto)));
+const file = await client.upload(new Blob(['hello']), { name: 'hello.txt', onProgress: console.log });
+await client.send({ conv: sent.conv, files: [file] });
+console.log(new URL(await client.fileURL(sent.conv, file.id, { thumbnail: true })));
+new Client({ url: ['https://a.example.net', 'https://b.example.net'], token: 'secret' }).close();
+
+// Programs may rely on these types being neither wider nor narrower.
+export const hostOf = (options: Options): string => new URL(options.url).host;
+export const isDup = (answer: Sent): true | undefined => answer.dup;
+export const reopened = (c: Conversation): Conversation => ({ ...c, archived: false });
+export const newerFields = (c: Conversation, welcome: Welcome): unknown[] => [c.novelty, welcome.novelty];
 
 const renewing = new Client({ url: 'http://127.0.0.1:8080', token: async () => 'secret', resume: client.resumeState() });
 renewing.on('listener_error', console.error).off('listener_error', console.error);

@@ -5,7 +5,7 @@ import { Admin } from '../static/js/admin/api.mjs';
 import { put } from '../static/js/shared/put.mjs';
 import { transfer } from '../static/js/shared/transfer.mjs';
 import { call } from '../static/js/state/accounts.mjs';
-import { Upload } from '../static/js/state/uploads.mjs';
+import { Upload } from '../../client/js/uploads.mjs';
 import { FakeTime } from './fake.mjs';
 import { outcomeOf, passSeconds, silence, trickle } from './slow_network.mjs';
 

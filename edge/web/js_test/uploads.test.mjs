@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Upload } from '../static/js/state/uploads.mjs';
+import { Upload } from '../../client/js/uploads.mjs';
+import { explainUpload } from '../static/js/shared/errors.mjs';
 import { FakeTime } from './fake.mjs';
 
 // A server that speaks tus. fail(method) may return {status} of a refusal, or throw where the connection is lost.
@@ -28,7 +29,7 @@ function server(fail = () => null) {
 
 function upload(at, time, token = 't', conv = undefined) {
   const file = new File(['hello'], 'Grüße.txt', { type: 'text/plain' });
-  return new Upload(file, { conv, base: () => 'https://parley.test', token, put: at.put, after: time.env().setTimeout, changed: () => {} });
+  return new Upload(file, { conv, base: () => 'https://parley.test', token, put: at.put, after: time.env().setTimeout, changed: () => {}, explain: explainUpload });
 }
 
 test('an upload goes on where a lost connection has ended it', async () => {

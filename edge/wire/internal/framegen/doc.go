@@ -5,6 +5,7 @@
 //
 //   - edge/wire/frames.gen.go: the structs, their JSON codecs and the tables of frame types
 //   - edge/wire/wirepb/wire.proto
+//   - edge/client/js/frames.d.ts: the types of the JavaScript client
 //   - docs/asyncapi.yaml
 //   - the marked regions of docs/openapi.yaml
 //

@@ -16,6 +16,7 @@ const (
 	declarationsDir = "edge/wire/frames"
 	goPath          = "edge/wire/frames.gen.go"
 	protoPath       = "edge/wire/wirepb/wire.proto"
+	typeScriptPath  = "edge/client/js/frames.d.ts"
 	asyncAPIPath    = "docs/asyncapi.yaml"
 	openAPIPath     = "docs/openapi.yaml"
 )
@@ -57,7 +58,7 @@ func generate(root fs.FS) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	outputs := map[string][]byte{asyncAPIPath: p.asyncAPI()}
+	outputs := map[string][]byte{asyncAPIPath: p.asyncAPI(), typeScriptPath: p.typeScript()}
 	var errs [3]error
 	outputs[goPath], errs[0] = p.goCode()
 	outputs[protoPath], errs[1] = p.proto()

@@ -50,8 +50,9 @@ func TestFieldReachesEveryOutput(t *testing.T) {
 			`f.Note = r.optStr("note", event.MaxNote)`,
 			"TypePoke: func() ClientFrame { return new(Poke) }",
 		},
-		protoPath:    {"Poke poke = 1;", "optional string note = 2;"},
-		asyncAPIPath: {"note: { type: string, maxLength: 1024, description: 'A greeting.' }"},
+		typeScriptPath: {"export type PokeRequest = {", "  /** A greeting. */\n  note?: string;"},
+		protoPath:      {"Poke poke = 1;", "optional string note = 2;"},
+		asyncAPIPath:   {"note: { type: string, maxLength: 1024, description: 'A greeting.' }"},
 		openAPIPath: {"of poke\n" +
 			"  - { name: note, in: query, description: 'A greeting.', schema: { type: string, maxLength: 1024 } }\n" +
 			"  # END generated\nhandwritten: true"},

@@ -136,6 +136,7 @@ export class Shell {
       message: (c, event) => this.alerts.onMessage(c, event),
     };
     const env = {
+      window,
       WebSocket,
       DecompressionStream: globalThis.DecompressionStream,
       now: () => performance.now(),
@@ -305,8 +306,6 @@ export class Shell {
     const listen = (target, type, f) => target?.addEventListener(type, f, { signal });
     client.onFrame('welcome', () => setTimeout(() => signal.aborted || this.#preload(), PRELOAD_AFTER));
     client.onFrame('welcome', checkForUpgrade); // an upgrade ends every connection
-    listen(window, 'online', () => connection.network(true));
-    listen(window, 'offline', () => connection.network(false));
     listen(window, 'focus', this.#changed);
     listen(window, 'popstate', () => this.navigation.onPopState());
     listen(navigator.serviceWorker, 'message', ({ data }) => this.navigation.go(data.open, null, data.thread));

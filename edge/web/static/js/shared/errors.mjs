@@ -1,6 +1,8 @@
 // The sentences that users see when a request fails. Many of the server's messages are written for developers, so a
 // sentence is chosen by the error's code and by what the user was doing.
 
+import { isFinalStatus } from '../../../../client/js/uploads.mjs';
+
 /**
  * @typedef {object} Failure an error of the client protocol, or "lost" if the connection ended first
  * @property {string} [code]
@@ -254,12 +256,6 @@ export function explainUpload(method, status, message) {
       return isFinalStatus(status) ? 'Remove the file and try again.' : 'The upload was interrupted. Retrying…';
   }
 }
-
-/**
- * Reports whether repeating a request of an upload can't change its status.
- * @param {number} status
- */
-export const isFinalStatus = (status) => status < 500 && ![404, 409, 410, 423, 429].includes(status);
 
 /**
  * Reports whether the server wrote a message for users. Only those end with a period and name no field. They are needed

@@ -1,10 +1,10 @@
 // Files: those that the user adds to messages, and the URLs of those in messages.
 
+import { Upload } from '../../../../client/js/uploads.mjs';
 import { credentialsFor } from '../../../../client/js/cookie.mjs';
 import { isEncrypted } from './encrypted.mjs';
-import { explain } from '../shared/errors.mjs';
+import { explain, explainUpload } from '../shared/errors.mjs';
 import { transfer } from '../shared/transfer.mjs';
-import { Upload } from './uploads.mjs';
 
 export const MOST = 10; // files in one message
 const FRESH = 3_600_000; // ms that a URL must remain valid
@@ -59,6 +59,7 @@ export class Files {
     const encrypt = isEncrypted(conv) ? async (file) => (await this.client.encrypted.load()).files.encrypt(file) : undefined;
     const upload = new Upload(original, {
       content, encrypt, conv, base, token: connection.token, put: this.put, after, changed: on.changed,
+      explain: explainUpload,
     });
     return Object.assign(upload, { original, location: includesLocation ? 'included' : '' });
   }

@@ -1,8 +1,7 @@
 // Uploads: files on their way to the server, by version 1.0 of the tus protocol. An interrupted upload continues where the server
 // has it.
 
-import { credentialsFor } from '../../../../client/js/cookie.mjs';
-import { explainUpload, isFinalStatus } from '../shared/errors.mjs';
+import { credentialsFor } from './cookie.mjs';
 
 const CHUNK = 32 * 1024 * 1024; // bytes in one request
 const PROXY_CHUNK = 1024 * 1024; // what nginx accepts by default
@@ -17,8 +16,14 @@ const TUS = { 'Tus-Resumable': '1.0.0' };
 /** @type {Map<string, number>} The smaller size of requests, for each server whose proxy has refused one. */
 const chunkLimits = new Map();
 
+/**
+ * Reports whether repeating a request of an upload can't change its status.
+ * @param {number} status
+ */
+export const isFinalStatus = (status) => status < 500 && ![404, 409, 410, 423, 429].includes(status);
+
 export class Upload {
-  #chunk = CHUNK;
+  #chunk;
   #patience = PATIENCE_FIRST;
   #unconfirmedFrom = -1; // the offset of the last part, until the server confirms it
 
@@ -26,8 +31,10 @@ export class Upload {
   // It rejects without an answer. conv is the conversation that will get the file: that of a pinned room must not leave its zone.
   // content resolves with a Blob of the same size that is sent in place of the file.
   // encrypt(content) resolves with {file, identity}. The server then gets that file, with its name and type.
-  constructor(file, { content = file, encrypt, conv, base, token, put, after, changed }) {
-    Object.assign(this, { file, content, encrypt, conv, base, token, put, after, changed });
+  // explain(method, status, message) returns the problem for a refusal. chunk is the most bytes in one request.
+  constructor(file, { content = file, encrypt, conv, base, token, put, after, changed, explain, chunk = CHUNK }) {
+    Object.assign(this, { file, content, encrypt, conv, base, token, put, after, changed, explain });
+    this.#chunk = chunk;
     this.name = file.name || 'file';
     this.type = file.type;
     this.size = file.size;
@@ -138,7 +145,7 @@ export class Upload {
     const { status, text } = answer;
     if (status >= 200 && status < 300) return answer;
     if (method !== 'POST' && (status === 404 || status === 410)) this.id = null; // the server has it no more: begin anew
-    const error = new Error(explainUpload(method, status, told(text)));
+    const error = new Error(this.explain?.(method, status, told(text)) ?? told(text));
     error.status = status;
     error.isFinal = isFinalStatus(status);
     error.wait = Number(answer.header('Retry-After')) * 1000 || undefined;

@@ -1,0 +1,175 @@
+// Files uploads files and finds their URLs, at the region that the client is connected to and with its current token.
+
+import { RequestError } from './connection.mjs';
+import { credentialsFor } from './cookie.mjs';
+import { Upload } from './uploads.mjs';
+
+/** @import { UploadOptions } from './index.d.ts' */
+
+const CHUNK = 1024 * 1024; // fetch reports no progress within a request
+const URL_WITHIN = 30_000; // ms for the response with a file's URL
+const RETRY_AFTER = 1000; // ms
+
+/**
+ * @typedef {object} Request
+ * @property {string} method
+ * @property {string} url the path and query
+ * @property {Record<string, string>} [headers]
+ * @property {Blob} [body]
+ * @property {AbortSignal} [signal]
+ * @property {number} [patience] the ms to wait for the response
+ */
+
+/** @typedef {{status: number, header: (name: string) => string | null, text: string}} Answer */
+
+export class Files {
+  #client;
+  #pause;
+
+  /**
+   * @param {any} client
+   * @param {(ms: number) => Promise<void>} pause waits for a time, or until the client ends
+   */
+  constructor(client, pause) {
+    this.#client = client;
+    this.#pause = pause;
+  }
+
+  /**
+   * @param {Blob} blob
+   * @param {UploadOptions} [options]
+   * @returns {Promise<{id: string}>}
+   */
+  async upload(blob, options = {}) {
+    const { signal } = options;
+    signal?.throwIfAborted();
+    /** @type {(reason: unknown) => void} */
+    let stop = () => {};
+    /** @type {Promise<never>} */
+    const stopped = new Promise((_, reject) => { stop = reject; });
+    const abort = () => stop(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    this.#client.on('ended', stop);
+    try {
+      const { limits } = await Promise.race([stopped, this.#client.connected()]);
+      if (limits.file_bytes && blob.size > limits.file_bytes) {
+        throw errorOf('too_large', `file: ${blob.size} bytes: want at most ${limits.file_bytes}`);
+      }
+      return await this.#transfer(blob, options, stopped);
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      this.#client.off('ended', stop);
+    }
+  }
+
+  /**
+   * @param {Blob} blob
+   * @param {UploadOptions} options
+   * @param {Promise<never>} stopped cancels the transfer when it rejects
+   * @returns {Promise<{id: string}>}
+   */
+  async #transfer(blob, { conv, name, onProgress }, stopped) {
+    /** @type {Answer | undefined} */
+    let latest;
+    /** @type {any} */
+    const upload = new Upload(name ? new File([blob], name, { type: blob.type }) : blob, /** @type {any} */ ({
+      conv,
+      chunk: CHUNK,
+      token: '', // #send adds the current one
+      base: () => '',
+      put: async (/** @type {Request} */ request) => {
+        latest = await this.#send(request);
+        // Repeating is useless if the region stores no files, or the user isn't in the room.
+        if (latest.status === 501 || (latest.status === 404 && request.method === 'POST')) latest.status = 400;
+        return latest;
+      },
+      after: (/** @type {() => void} */ f, /** @type {number} */ ms) => this.#pause(ms).then(f),
+      changed: () => onProgress?.(upload.sent),
+    }));
+    try {
+      await Promise.race([upload.ended, stopped]);
+      if (upload.state !== 'done') throw latest ? refusalOf(latest) : errorOf('bad_request', upload.problem);
+      return { id: upload.id };
+    } finally {
+      upload.cancel(); // unless it is done
+    }
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string} id
+   * @param {{thumbnail?: boolean}} [options]
+   * @returns {Promise<string>}
+   */
+  async url(conv, id, { thumbnail = false } = {}) {
+    const path = `/v1/conversations/${encodeURIComponent(conv)}/files/${encodeURIComponent(id)}?redirect=false`;
+    for (;;) {
+      await this.#client.connected();
+      const base = this.#client.connection.places.at.url;
+      const answer = await this.#send({ method: 'GET', url: path }).catch(() => null);
+      if (answer?.status === 200 && base === this.#client.connection.places.at.url) {
+        return new URL(JSON.parse(answer.text).url + (thumbnail ? '/thumbnail' : ''), base).href;
+      }
+      if (answer && ![200, 429, 502, 503, 504].includes(answer.status)) throw refusalOf(answer);
+      await this.#pause(Number(answer?.header('Retry-After')) * 1000 || RETRY_AFTER);
+    }
+  }
+
+  /**
+   * Sends a request once there is a connection. It rejects if the request is worth repeating: without a response, after
+   * a change of region, and if the token has just expired.
+   * @param {Request} request
+   * @returns {Promise<Answer>}
+   */
+  async #send({ method, url, headers, body, signal, patience = URL_WITHIN }) {
+    await this.#client.connected();
+    signal?.throwIfAborted();
+    const { connection, env } = this.#client;
+    const { token, places: { at } } = connection;
+    const limit = new AbortController();
+    const abort = () => limit.abort({ isStalled: false });
+    const onWelcome = () => connection.places.at.url === at.url || abort();
+    const timer = env.setTimeout(() => limit.abort({ isStalled: true }), patience);
+    signal?.addEventListener('abort', abort);
+    this.#client.on('welcome', onWelcome).on('ended', abort);
+    try {
+      const response = await env.fetch(at.url + url, {
+        method,
+        body,
+        headers: { ...headers, Authorization: `Bearer ${token}` },
+        credentials: credentialsFor(token),
+        signal: limit.signal,
+      });
+      const answer = {
+        status: response.status,
+        header: (/** @type {string} */ name) => response.headers.get(name),
+        text: await response.text(),
+      };
+      if (answer.status === 401) throw refusalOf(answer); // the connection gets a new token, or the client ends
+      return answer;
+    } finally {
+      env.clearTimeout(timer);
+      signal?.removeEventListener('abort', abort);
+      this.#client.off('welcome', onWelcome).off('ended', abort);
+    }
+  }
+}
+
+/**
+ * @param {string} code
+ * @param {string} message
+ */
+function errorOf(code, message) {
+  return new RequestError({ code, message, retry_ms: undefined });
+}
+
+/** @param {Answer} answer a problem of the HTTP API, or whatever a proxy has sent instead */
+function refusalOf({ status, text }) {
+  try {
+    const { code, detail } = JSON.parse(text);
+    if (code) return errorOf(code, detail);
+  } catch {
+    // The status has to do.
+  }
+  return errorOf(status === 413 ? 'too_large' : 'internal', `status ${status}`);
+}
