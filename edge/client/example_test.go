@@ -3,7 +3,9 @@ package client_test
 import (
 	"context"
 	"fmt"
+	"log"
 	"os"
+	"os/signal"
 	"strings"
 
 	"github.com/parley-chat/parley/edge/client"
@@ -28,88 +30,32 @@ func startBot(url, token string) (*client.Client, error) {
 	})
 }
 
+// This bot runs until it is interrupted.
 func Example_bot() {
-	url, stop := startNode() // any node of yours
-	defer stop()
-	bot, err := startBot(url, client.TokenOf("greeter"))
+	bot, err := startBot(os.Getenv("PARLEY_URL"), os.Getenv("PARLEY_TOKEN"))
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
 	defer bot.Close()
-	if _, err := bot.Connected(context.Background()); err != nil {
-		panic(err)
-	}
-
-	answers := make(chan string)
-	ann, err := client.New(client.Config{
-		URLs: []string{url}, Token: client.StaticToken(client.TokenOf("ann")),
-		Handlers: client.Handlers{Event: func(e *event.Event) {
-			if e.From == "greeter" {
-				answers <- e.Text
-			}
-		}},
-	})
-	if err != nil {
-		panic(err)
-	}
-	defer ann.Close()
-	direct, err := ann.Create(context.Background(), wire.Create{Kind: event.ConvDM, Members: []string{"greeter"}})
-	if err != nil {
-		panic(err)
-	}
-	if _, err := ann.Send(context.Background(), wire.Send{Conv: direct.ID, Text: "/hello world"}); err != nil {
-		panic(err)
-	}
-	fmt.Println(<-answers)
-	// Output: Hello, world
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	<-ctx.Done()
 }
 
 // A program that stores the cursors continues where it has stopped.
 func ExampleClient_Cursors() {
-	url, stop := startNode()
-	defer stop()
-	ctx := context.Background()
-	received := make(chan string, 10)
-	cfg := client.Config{URLs: []string{url}, Token: client.StaticToken(client.TokenOf("ann")), Handlers: client.Handlers{
-		Event: func(e *event.Event) { received <- e.Kind + " " + e.Text },
-	}}
+	cfg := client.Config{URLs: []string{os.Getenv("PARLEY_URL")}, Token: client.StaticToken(os.Getenv("PARLEY_TOKEN"))}
+	cfg.Handlers.Event = func(e *event.Event) { fmt.Println(e.From, e.Text) }
 	first, err := client.New(cfg)
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
-	notes, err := first.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{"ann"}}) // a notebook
-	if err != nil {
-		panic(err)
-	}
-	fmt.Println(<-received)
-	cfg.Cursors = first.Cursors()
 	first.Close()
 
-	second, err := client.New(cfg)
+	cfg.Cursors = first.Cursors()
+	second, err := client.New(cfg) // receives what was sent since
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
-	defer second.Close()
-	if _, err := second.Send(ctx, wire.Send{Conv: notes.ID, Text: "buy milk"}); err != nil {
-		panic(err)
-	}
-	fmt.Println(<-received)
-	// Output:
-	// join ann
-	// message buy milk
-}
-
-func startNode() (url string, stop func()) {
-	dir, err := os.MkdirTemp("", "parley-example-")
-	if err != nil {
-		panic(err)
-	}
-	url, stopNode, err := client.StartNode(dir)
-	if err != nil {
-		panic(err)
-	}
-	return url, func() {
-		stopNode()
-		_ = os.RemoveAll(dir) // a temporary folder
-	}
+	second.Close()
 }

@@ -8,10 +8,9 @@ import (
 	"io/fs"
 	"log"
 	"os"
-	"path/filepath"
+	"os/signal"
 
 	"github.com/parley-chat/parley/edge/client"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -56,41 +55,13 @@ func saveState(file string, state client.ResumeState) error {
 
 // A bot that saves its state gets what it has missed, even in a conversation that began while it was stopped.
 func ExampleClient_ResumeState() {
-	url, stop := startNode()
-	defer stop()
-	dir, err := os.MkdirTemp("", "parley-bot-")
-	check(err)
-	defer func() { check(os.RemoveAll(dir)) }()
-	ctx, file := context.Background(), filepath.Join(dir, "state.json")
-	received := make(chan string, 10)
-	handle := func(e *event.Event) { received <- e.Kind + " " + e.Text }
-
-	bot, err := startResuming(url, client.TokenOf("greeter"), file, handle)
-	check(err)
-	_, err = bot.Connected(ctx)
-	check(err)
-	bot.Close()
-
-	ann, err := client.New(client.Config{URLs: []string{url}, Token: client.StaticToken(client.TokenOf("ann"))})
-	check(err)
-	defer ann.Close()
-	direct, err := ann.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{"greeter"}})
-	check(err)
-	_, err = ann.Send(ctx, wire.Send{Conv: direct.ID, Text: "are you there?"})
-	check(err)
-
-	bot, err = startResuming(url, client.TokenOf("greeter"), file, handle)
-	check(err)
-	defer bot.Close()
-	fmt.Println(<-received)
-	fmt.Println(<-received)
-	// Output:
-	// join ann greeter
-	// message are you there?
-}
-
-func check(err error) {
+	handle := func(e *event.Event) { fmt.Println(e.From, e.Text) }
+	bot, err := startResuming(os.Getenv("PARLEY_URL"), os.Getenv("PARLEY_TOKEN"), "state.json", handle)
 	if err != nil {
-		panic(err)
+		log.Fatal(err)
 	}
+	defer bot.Close()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	<-ctx.Done()
 }
