@@ -1460,6 +1460,7 @@ paths:
       description: 'Uploads use version 1.0 of the [tus protocol](https://tus.io/protocols/resumable-upload), which has clients in many languages. Every request must include `Tus-Resumable: 1.0.0`. `X-HTTP-Method-Override` replaces the method of any of them. Send chunks of at least 16 KiB: an upload is rejected once it takes 1,000 more requests than such chunks would need.'
       tags: [files]
       parameters:
+        - { $ref: '#/components/parameters/tus' }
         - { name: Upload-Length, in: header, required: true, description: The size of the file in bytes, schema: { type: integer, minimum: 1 } }
         - { name: Upload-Metadata, in: header, description: 'tus metadata: `filename`, `filetype` (a media type) and, for a pinned room, `conv` (the conversation ID)', schema: { type: string } }
       requestBody:
@@ -1471,6 +1472,7 @@ paths:
   /v1/files/{id}:
     parameters:
       - { $ref: '#/components/parameters/file' }
+      - { $ref: '#/components/parameters/tus' }
     head:
       operationId: findUpload
       summary: Get an upload's progress
@@ -2050,6 +2052,7 @@ components:
     origin: { name: origin, in: path, required: true, description: The part of an event's ID before the slash, schema: { $ref: '#/components/schemas/origin' } }
     seq: { name: seq, in: path, required: true, description: The part of an event's ID after the slash, schema: { type: integer, minimum: 1 } }
     file: { name: id, in: path, required: true, description: The file ID, schema: { $ref: '#/components/schemas/fileId' } }
+    tus: { name: Tus-Resumable, in: header, required: true, description: The version of the tus protocol, schema: { type: string, enum: [1.0.0] } }
     proof: { name: Parley-Proof, in: header, required: true, description: From POST /v1/account/proof, schema: { type: string } }
     key:
       name: Idempotency-Key
