@@ -1,10 +1,11 @@
-// Two users chat in the example app. Alice has its development server, where React's strict mode mounts each component
-// twice, and dave, who is new to Parley, has its production build.
+// A buyer and a seller chat in the example app. The buyer has its development server, where React's strict mode mounts
+// each component twice, and the seller has its production build.
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { test } from 'node:test';
 
 import { eventually, launch, Person } from '../person.mjs';
@@ -15,7 +16,12 @@ const { regions, secret_file: secretFile } = JSON.parse(readFileSync(PARLEY_READ
 const [homeURL, otherURL] = regions.map(({ nodes }) => nodes[0].url);
 const options = {
   cwd: PARLEY_APP,
-  env: { ...process.env, VITE_PARLEY_URL: homeURL, PARLEY_SECRET_FILE: secretFile, TOKEN_LIFETIME: '20s' },
+  env: {
+    ...process.env,
+    PARLEY_REGIONS: `us-east=${homeURL},eu-west=${otherURL}`,
+    PARLEY_SECRETS: dirname(secretFile),
+    TOKEN_LIFETIME: '20s',
+  },
 };
 
 /** Runs the app's server until the test ends. */
@@ -51,6 +57,15 @@ class User extends Person {
     return this.page.getByRole('status').filter({ hasText: `Connected to ${region}` }).waitFor();
   }
 
+  async reload() {
+    this.sockets.clear();
+    await this.page.reload();
+  }
+
+  order() {
+    return this.page.getByRole('button', { name: /^Order/ });
+  }
+
   messageTexts() {
     return this.page.getByRole('listitem').allTextContents();
   }
@@ -64,18 +79,34 @@ test('the app chats through a token renewal, a failover and the return', async (
   const [home, other] = [await startGateway(homeURL, 0), await startGateway(otherURL, 150)];
   const browser = await launch({ args: [`--host-resolver-rules=${home.rule},${other.rule}`] });
   t.after(() => browser.close());
-  const users = [await User.open(browser, 'alice', development), await User.open(browser, 'dave', production)];
+  const users = [await User.open(browser, 'customer-1', development), await User.open(browser, 'customer-2', production)];
+  const [buyer, seller] = users;
+  [buyer.shownAs, seller.shownAs] = ['Buyer (US)', 'Seller (US)'];
   const all = (f) => Promise.all(users.map(f));
+
+  await buyer.page.getByRole('button', { name: 'Place an order' }).click();
+  await buyer.send('Is it in stock?');
+  await seller.order().filter({ hasText: '2 unread' }).filter({ hasText: 'Is it in stock?' }).waitFor();
+  await seller.order().click();
+  await seller.order().filter({ hasNotText: 'unread' }).waitFor();
+  const receipt = buyer.page.getByText('Seen by Seller (US)');
+  await receipt.waitFor();
+  await buyer.reload();
+  await buyer.order().click();
+  await receipt.waitFor();
+
+  await buyer.send('Call 555-0100');
+  await buyer.page.getByRole('alert').filter({ hasText: "Please don't share phone numbers." }).waitFor();
 
   // talk has everyone send a message, and waits until both pages show the same ones, each of them once.
   const sent = [];
   const talk = async (text) => {
     await all((user) => user.send(text));
-    sent.push(...users.map(({ name }) => `${name}: ${text}`));
+    sent.push(...users.map(({ shownAs }) => `${shownAs}: ${text}`));
     await eventually(async () => {
       const [first, second] = await all((user) => user.messageTexts());
       assert.deepEqual(first, second);
-      assert.match(first[0], /^alice: Welcome to Parley/, 'the history is shown');
+      assert.match(first[0], /^Marketplace: Thanks for your order/, 'the history is shown');
       assert.deepEqual(first.slice(-sent.length).sort(), sent.toSorted());
       for (const { sockets } of users) assert.equal(sockets.size, 1, 'a page has one connection');
     });
@@ -91,6 +122,9 @@ test('the app chats through a token renewal, a failover and the return', async (
   home.cut();
   await talk('during the failover');
   await all((user) => user.online('eu-west'));
+  await seller.reload();
+  await seller.order().click();
+  await talk('after a reload without the first region');
 
   home.mend();
   await all((user) => user.online('us-east'));

@@ -26,8 +26,9 @@ func TestAppSurvivesRenewalAndFailover(t *testing.T) {
 		origins = append(origins, "http://localhost"+address[strings.LastIndex(address, ":"):])
 	}
 	ready := filepath.Join(t.TempDir(), "ready.json")
-	parleytest.Start(t, "Ctrl-C", program, "dev", "--regions", "2", "--nodes", "1", "--port", "0", "--sample",
-		"--data", t.TempDir(), "--ready-file", ready, "--origins", strings.Join(origins, ","))
+	parleytest.Start(t, "Ctrl-C", program, "dev", "--regions", "2", "--nodes", "1", "--port", "0",
+		"--data", t.TempDir(), "--ready-file", ready, "--origins", strings.Join(origins, ","),
+		"--send-hook", strings.Replace(origins[1], "localhost", "127.0.0.1", 1)+"/api/hook")
 	browser.Run(t, "app.test.mjs", "PARLEY_APP="+app, "PARLEY_READY="+ready, "PARLEY_ORIGINS="+strings.Join(origins, ","))
 }
 
@@ -44,7 +45,8 @@ func install(t *testing.T) string {
 	}
 	app := t.TempDir()
 	run("../../../client/examples/react", "cp", "-R",
-		".npmrc", "package.json", "package-lock.json", "index.html", "server.mjs", "vite.config.mjs", "src", app)
+		".npmrc", "package.json", "package-lock.json", "index.html", "parley.mjs", "server.mjs", "vite.config.mjs",
+		"src", app)
 	packed := run("../../../client/js", "npm", "pack", "--pack-destination", app)
 	run(app, "npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund",
 		"parley-client@file:"+packed)

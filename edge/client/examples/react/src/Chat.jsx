@@ -1,34 +1,38 @@
+import { Cursor } from 'parley-client';
 import { useState } from 'react';
 
-import { useClient, useRoom } from './hooks.jsx';
+import { useMembers, useMessages } from './hooks.jsx';
 
-/** Shows a public room, and lets the user post in it. */
-export function Chat({ user, roomName }) {
-  const { client, status } = useClient(user);
-  const { conv, messages, error } = useRoom(client, roomName);
-  const [sendError, setSendError] = useState('');
+/** Shows the messages of an order and who has read the last one, and lets the user post. */
+export function Chat({ client, user, conversation: { id: conv, name } }) {
+  const messages = useMessages(client, conv);
+  const { names, marks } = useMembers(client, conv);
+  const [error, setError] = useState('');
+  const nameOf = (id) => names[id] || id;
+  const last = messages.at(-1);
+  const readers = Object.keys(marks).filter((id) => id !== user && last?.from === user && Cursor.has(marks[id], last));
 
   function send(event) {
     event.preventDefault();
     const text = event.target.elements.text.value;
     event.target.reset();
-    setSendError('');
+    setError('');
     // Without a connection, the message waits in the client.
-    client.send({ conv, text }).catch(({ message }) => setSendError(`Couldn't send "${text}": ${message}`));
+    client.send({ conv, text }).catch(({ message }) => setError(`Couldn't send "${text}": ${message}`));
   }
 
   return (
-    <>
-      <h1>{roomName}</h1>
-      <p role="status">{status}</p>
+    <section>
+      <h2>{name}</h2>
       <ol aria-live="polite">
-        {messages.map(({ id, from, text }) => <li key={id}><b>{from}:</b> {text}</li>)}
+        {messages.map(({ id, from, text }) => <li key={id}><b>{nameOf(from)}:</b> {text}</li>)}
       </ol>
-      <p role="alert">{error ?? sendError}</p>
+      {readers.length > 0 && <small>Seen by {readers.map(nameOf).join(', ')}</small>}
+      <p role="alert">{error}</p>
       <form onSubmit={send}>
         <input name="text" aria-label="Message" autoComplete="off" required />
-        <button disabled={!conv}>Send</button>
+        <button>Send</button>
       </form>
-    </>
+    </section>
   );
 }

@@ -1,71 +1,100 @@
 // The hooks that connect React to Parley.
 
-import { Client, compare, idOf } from 'parley-client';
+import { Client, compare, Cursor, idOf } from 'parley-client';
 import { useEffect, useState } from 'react';
 
-const PARLEY_URL = import.meta.env.VITE_PARLEY_URL ?? 'http://127.0.0.1:8080';
+import { api } from './api.jsx';
 
-/** Asks the app's server for a new token. */
-async function fetchToken(user) {
-  const response = await fetch(`/api/token?${new URLSearchParams({ user })}`, { method: 'POST' });
-  if (!response.ok) throw new Error(`/api/token: status ${response.status}`);
-  return (await response.json()).token;
-}
+const RETRY_AFTER = 1000; // ms
 
 /** Keeps a client while the component is mounted. Returns the client, at first null, and its status as text. */
-export function useClient(user) {
+export function useClient(user, urls) {
   const [client, setClient] = useState(null);
   const [status, setStatus] = useState('Connecting…');
   useEffect(() => {
-    const client = new Client({ url: PARLEY_URL, token: () => fetchToken(user) });
+    const client = new Client({ url: urls, token: async () => (await api(user, 'POST', '/api/token')).token });
     client.on('welcome', ({ region }) => setStatus(`Connected to ${region}`));
     client.on('state', ({ online }) => online || setStatus('Connecting…'));
     client.on('ended', ({ code, message }) => code === 'closed' || setStatus(`Signed out: ${message}`));
     setClient(client);
     return () => client.close();
-  }, [user]);
+  }, [user, urls]);
   return { client, status };
 }
 
-/** Joins a public room. Returns its ID once it has loaded, its latest messages, and any error. */
-export function useRoom(client, name) {
-  const [room, setRoom] = useState({ events: [] });
+/** Adds listeners to a client, and returns the function that removes them. */
+function listen(client, listeners) {
+  for (const [name, f] of Object.entries(listeners)) client.on(name, f);
+  return () => Object.entries(listeners).forEach(([name, f]) => client.off(name, f));
+}
+
+/** Sends a request that only reads, until it has a response. Resolves with null if it is refused. */
+async function read(client, frame) {
+  for (;;) {
+    try {
+      return await client.request(frame);
+    } catch ({ code }) {
+      if (code !== 'lost' && code !== 'unavailable') return null;
+      await new Promise((resolve) => { setTimeout(resolve, RETRY_AFTER); });
+    }
+  }
+}
+
+/** Returns the user's latest conversations, with their unread counts and last messages. */
+export function useConversations(client) {
+  const [conversations, setConversations] = useState([]);
   useEffect(() => {
     if (!client) return undefined;
-    let conv;
-    let isMounted = true;
-    const events = new Map(); // by ID, because a live event can also be in the page of history
-    const update = (fields) => {
-      if (isMounted) setRoom((room) => ({ ...room, ...fields, events: [...events.values()].sort(compare) }));
-    };
-    const onEvent = (event) => {
-      if (event.conv !== conv) return;
-      events.set(idOf(event), event);
-      update();
-    };
-    async function load() {
-      try {
-        const { rooms } = await client.request({ t: 'rooms', query: name });
-        conv = rooms.find((room) => room.name === name)?.id;
-        if (!conv) throw new Error(`There is no public room named ${name}.`);
-        await client.request({ t: 'join_room', conv });
-        const page = await client.request({ t: 'history', conv, limit: 50 });
-        for (const event of page.events) events.set(idOf(event), event);
-        update({ conv });
-      } catch (error) {
-        if (error.code === 'lost' && isMounted) load(); // these requests are safe to repeat
-        else update({ error: error.message });
+    let isLoading = false;
+    let isStale = false;
+    // The server counts and sorts, so the page only asks again after each change, one request at a time.
+    async function reload() {
+      isStale = true;
+      if (isLoading) return;
+      isLoading = true;
+      while (isStale) {
+        isStale = false;
+        const list = await read(client, { t: 'list', limit: 50 });
+        if (list) setConversations(list.conversations);
       }
+      isLoading = false;
     }
-    client.on('event', onEvent);
-    load();
+    reload();
+    const mark = ({ from }) => from === client.connection.welcome?.user && reload();
+    return listen(client, { welcome: reload, conversation: reload, event: reload, mark });
+  }, [client]);
+  return conversations;
+}
+
+/** Returns the latest messages of a conversation, and marks them as read while the page is visible. */
+export function useMessages(client, conv) {
+  const [messages, setMessages] = useState([]);
+  useEffect(() => {
+    const events = new Map(); // by ID, because a live event can also be in the page of history
+    let upto = new Map();
+    let isMounted = true;
+    function markRead() {
+      if (upto.size > 0 && !document.hidden) client.post({ t: 'mark', conv, upto: Cursor.format(upto) });
+    }
+    function add(list) {
+      if (!isMounted) return;
+      for (const event of list) {
+        events.set(idOf(event), event);
+        upto = Cursor.max(upto, new Map([[event.origin, event.seq]]));
+      }
+      setMessages(messagesOf([...events.values()].sort(compare)));
+      markRead();
+    }
+    const stop = listen(client, { event: (event) => event.conv === conv && add([event]) });
+    document.addEventListener('visibilitychange', markRead);
+    read(client, { t: 'history', conv, limit: 50 }).then((page) => add(page?.events ?? []));
     return () => {
       isMounted = false;
-      client.off('event', onEvent);
-      setRoom({ events: [] });
+      stop();
+      document.removeEventListener('visibilitychange', markRead);
     };
-  }, [client, name]);
-  return { conv: room.conv, error: room.error, messages: messagesOf(room.events) };
+  }, [client, conv]);
+  return messages;
 }
 
 /** Applies edits and deletions to sorted events, and returns the messages that are left. */
@@ -78,4 +107,26 @@ function messagesOf(events) {
     else if (kind === 'delete') messages.delete(ref);
   }
   return [...messages.values()];
+}
+
+/** Returns the names of a conversation's members and how far each has read, by user. */
+export function useMembers(client, conv) {
+  const [names, setNames] = useState({});
+  const [marks, setMarks] = useState({});
+  useEffect(() => {
+    const raise = ({ from, upto }) => setMarks((marks) => (
+      { ...marks, [from]: Cursor.max(marks[from] ?? new Map(), Cursor.parse(upto)) }
+    ));
+    // Marks are pushed only while the client is connected, so each connection asks for them again.
+    async function load() {
+      const page = await read(client, { t: 'members', conv });
+      if (!page) return;
+      page.marks?.forEach(raise);
+      const profiles = await read(client, { t: 'users', users: page.members.map(({ user }) => user) });
+      if (profiles) setNames(Object.fromEntries(profiles.users.map(({ user, name }) => [user, name])));
+    }
+    load();
+    return listen(client, { welcome: load, mark: (mark) => mark.conv === conv && raise(mark) });
+  }, [client, conv]);
+  return { names, marks };
 }

@@ -1,12 +1,13 @@
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 
-import { Chat } from './Chat.jsx';
+import { api } from './api.jsx';
+import { Inbox } from './Inbox.jsx';
 
-const user = new URLSearchParams(location.search).get('user') ?? 'alice';
+const user = new URLSearchParams(location.search).get('user') ?? 'customer-1';
+const root = createRoot(document.getElementById('root'));
 
-createRoot(document.getElementById('root')).render(
-  <StrictMode>
-    <Chat user={user} roomName="Welcome" />
-  </StrictMode>,
+api(user, 'GET', '/api/chat').then(
+  ({ urls }) => root.render(<StrictMode><Inbox user={user} urls={urls} /></StrictMode>),
+  ({ message }) => root.render(<p role="alert">{message}</p>),
 );
