@@ -1,7 +1,7 @@
 # What has to be there before the first region: for each, a bucket and a lock for its state, and a certificate for its clients. All of it
 # comes from one root, since the certificates share the records in DNS by which they are renewed.
 terraform {
-  required_version = ">= 1.5.7"
+  required_version = ">= 1.5.7, != 1.15.0, != 1.15.1" # these two print warnings into output -json
 
   required_providers {
     aws = {
