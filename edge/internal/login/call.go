@@ -32,6 +32,7 @@ type call struct {
 	// Set by the action.
 	status    int  // of a response with a body
 	isCharged bool // see limited
+	isUntried bool // the password wasn't checked, so the attempt is no guess
 }
 
 // decode reads the JSON object in the body. Requiring its content type keeps the forms of other sites out.

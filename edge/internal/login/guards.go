@@ -18,7 +18,7 @@ func enabled(serve action) action {
 }
 
 // limited is enabled for an action that counts toward the limit of its address, unless it succeeds and leaves
-// call.isCharged unset.
+// call.isCharged unset, or sets call.isUntried.
 func (h *Handler) limited(serve action) action {
 	return enabled(func(c *call) (any, error) {
 		address, perMinute := c.addressGroup(), c.cfg.AttemptsPerAddress
@@ -26,7 +26,7 @@ func (h *Handler) limited(serve action) action {
 			return nil, err
 		}
 		body, err := serve(c)
-		if err == nil && !c.isCharged {
+		if c.isUntried || (err == nil && !c.isCharged) {
 			h.throttle.forgive(address, perMinute)
 		}
 		return body, err

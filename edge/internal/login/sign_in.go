@@ -107,6 +107,7 @@ func (h *Handler) checkPassword(
 		return nil, err
 	}
 	if err := tooManyAttempts(wait); err != nil {
+		c.isUntried = true // or one script with an old password would lock out everyone at its address
 		return nil, err
 	}
 	if match < 0 { // the user is empty for an unknown name, which may be a password in the wrong field

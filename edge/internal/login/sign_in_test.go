@@ -70,6 +70,25 @@ func TestGuessesAreThrottledAlikeForAllNames(t *testing.T) {
 	alice.signIn("alice", password).want(http.StatusOK)
 }
 
+func TestRetriesOfADelayedAccountDoNotLockOutItsAddress(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.founder()
+	s.configure(func(a *edge.Accounts) { a.AttemptsPerAddress = 2 }) // ten at once
+	fromOffice := func() *browser {
+		b := s.browser()
+		b.address = "198.51.100.7:1"
+		return b
+	}
+	for range 5 {
+		fromOffice().signIn("script", otherPassword).want(http.StatusUnauthorized)
+	}
+	for range 30 {
+		fromOffice().signIn("script", otherPassword)
+	}
+	fromOffice().signIn("alice", password).want(http.StatusOK)
+}
+
 func TestOtherSitesAndBadBodiesAreRefused(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
