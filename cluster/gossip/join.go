@@ -36,8 +36,8 @@ func (m *Members) keepJoining(ctx context.Context) {
 		switch {
 		case len(otherKeys) > 0:
 			if !slices.Equal(otherKeys, loggedKeys) {
-				m.log.Warn("gossip key mismatch: use the same gossip.key_file on all nodes in the region, "+
-					"then send them SIGHUP", "nodes", otherKeys)
+				m.log.Warn("gossip key mismatch: another deployment may have taken over these nodes' addresses. "+
+					"If they still belong to this region, check gossip.key_file there and here", "nodes", otherKeys)
 			}
 		case err != nil:
 			failures.Record(errors.New(strings.Join(strings.Fields(err.Error()), " ")), "addrs", unreachable)

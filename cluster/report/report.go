@@ -270,7 +270,7 @@ func (r *Reporter) Region(ctx context.Context) Region {
 	shards := addUnreported(shardsOf(reports), table)
 	placement := placementOf(table, shards, reports)
 	setRoles(nodes, shards, placement)
-	nodes = addUnseenPool(r.addUnseen(nodes, shards, unread), table)
+	nodes = addUnseenPool(r.addUnseen(nodes, shards, r.members.NodesWithOtherKeys(), unread), table)
 	for i := range nodes {
 		if n := &nodes[i]; n.Ready && isOutdated(reports[n.Name], shards) {
 			n.Ready, n.Why = false, "it runs an older version that cannot read the commit log now that the upgrade "+
@@ -313,19 +313,23 @@ func isVoter(shards []Shard, node string) bool {
 	})
 }
 
-// addUnseen adds the nodes that gossip does not list: those with another key, and voters that do not run. If the log of a
+// addUnseen adds the nodes that gossip does not list: voters that have another key or do not run. If the log of a
 // running voter could not be read, because the voter is in unread or has another key, that log may be the most complete
 // one. So MostComplete of the shard is cleared.
-func (r *Reporter) addUnseen(nodes []Node, shards []Shard, unread map[string]bool) []Node {
+func (r *Reporter) addUnseen(nodes []Node, shards []Shard, otherKeys []string, unread map[string]bool) []Node {
 	isListed := func(name string) bool {
 		return slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == name })
 	}
-	for _, name := range r.members.NodesWithOtherKeys() {
+	for _, name := range otherKeys {
 		if isListed(name) {
 			continue // it has the right key now
 		}
+		// A stranger may have the address of a node that was removed. A node that knows no voters can't tell.
+		if len(shards) > 0 && !isVoter(shards, name) {
+			continue
+		}
 		n := Node{Name: name, Why: "its gossip key differs from that of " + r.node +
-			": use the same gossip.key_file on all nodes in the region, then send them SIGHUP"}
+			", or another deployment has its address: if it is still yours, check gossip.key_file on both"}
 		if isVoter(shards, name) {
 			n.Role = "voter"
 		}

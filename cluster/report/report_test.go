@@ -75,3 +75,12 @@ func TestStatusWithInvalidUTF8ReachesAnotherNode(t *testing.T) {
 	asker.SetSources(Sources{Conn: func(string) (grpc.ClientConnInterface, error) { return conn, nil }})
 	require.Equal(t, why, asker.Region(t.Context()).Nodes[0].Why)
 }
+
+func TestStrangerOnARetiredAddressIsNotListed(t *testing.T) {
+	r := Register(grpc.NewServer(), "a", gossip.NewSolo(gossip.Node{Name: "a"}))
+	shards := []Shard{{Voters: []Voter{{Name: "a"}, {Name: "b"}}}}
+	nodes := r.addUnseen([]Node{{Name: "a"}}, shards, []string{"b", "retired"}, map[string]bool{})
+	require.Len(t, nodes, 2)
+	require.Equal(t, "b", nodes[1].Name)
+	require.Contains(t, nodes[1].Why, "another deployment has its address: if it is still yours")
+}
