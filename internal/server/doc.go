@@ -10,6 +10,8 @@
 //	bugreport      parley debug: the archive, and what it leaves out
 //	restart        parley admin restart: the order of the nodes, and their next process
 //	setup          parley init: writes the directories of nodes
+//	systemd        the end of a start, priorities in the journal, and hints about the sandbox
+//	quickstart     creates the Secrets of a Helm quickstart
 //	h2             HTTP/2 for clients: the limits and deadlines of streams
 //	acme           certificates from Let's Encrypt
 //	acme/acmetest  a certificate authority for tests
