@@ -63,6 +63,7 @@ type Node struct {
 	FailedNotifications map[string]string `json:"failed_notifications,omitempty"`
 	CertificateProblem  string            `json:"certificate_problem,omitempty"` // why ACME fails
 	SignInProblem       string            `json:"sign_in_problem,omitempty"`     // why nobody can sign in at the node
+	FilesProblem        string            `json:"files_problem,omitempty"`       // why it can't write to its file storage
 	RestartProblem      string            `json:"restart_problem,omitempty"`     // why a restart would fail
 	GossipProblems      []string          `json:"gossip_problems,omitempty"`
 
@@ -146,6 +147,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	}
 	n.Ready, n.Why, n.Sessions = answer.GetNotReady() == "", answer.GetNotReady(), int(answer.GetSessions())
 	n.NoVote, n.SignInProblem = answer.GetNoVote(), answer.GetSignInProblem()
+	n.FilesProblem = answer.GetFilesProblem()
 	n.CertificateProblem = answer.GetCertificateProblem()
 	n.RestartProblem, n.GossipProblems = answer.GetRestartProblem(), answer.GetGossipProblems()
 	if d := answer.GetDisk(); d != nil {

@@ -77,6 +77,8 @@ type Sources struct {
 	CertificateProblem func() error
 	// RestartProblem returns why the node would not return from a restart, or nil. It may be nil.
 	RestartProblem func() error
+	// FilesProblem returns why the node can't write to its file storage, or nil. It may be nil.
+	FilesProblem func() error
 	// SignInProblem returns why nobody can sign in at the node, or nil. It may be nil.
 	SignInProblem func() error
 	Now           func() time.Time // nil means time.Now
@@ -160,6 +162,11 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	if sources.CertificateProblem != nil {
 		if err := sources.CertificateProblem(); err != nil {
 			n.CertificateProblem = err.Error()
+		}
+	}
+	if sources.FilesProblem != nil {
+		if err := sources.FilesProblem(); err != nil {
+			n.FilesProblem = escape.Line(strings.ToValidUTF8(err.Error(), "?"))
 		}
 	}
 	if sources.SignInProblem != nil {

@@ -87,6 +87,7 @@ type Files struct {
 	warned   atomic.Int64 // when a failure of the bucket was logged, in Unix seconds
 
 	thumbnails *picture.Cache
+	writeCheck writeCheck
 
 	isInFolder   bool
 	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
@@ -179,6 +180,7 @@ func (f *Files) bucketError(err error) error {
 	}
 	if !errors.Is(err, context.Canceled) {
 		f.metrics.failures.Inc()
+		f.writeCheck.isDue.Store(true)
 		if now := time.Now().Unix(); now-f.warned.Load() >= 60 {
 			f.warned.Store(now)
 			if isUnreadable(err) {

@@ -29,6 +29,7 @@ var statusFields = map[string]rule{
 	"nodes.failed_notifications":         keepPhrases,
 	"nodes.certificate_problem":          keepPhrases,
 	"nodes.sign_in_problem":              keepPhrases,
+	"nodes.files_problem":                keepPhrases,
 	"nodes.url":                          keepOrigin,
 	"nodes.restart_problem":              keepSettingNames,
 	"shards.leader":                      keep,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/systemd"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
@@ -58,7 +59,13 @@ func backupsPart(n *Node) part {
 			n.metrics.register(schedule)
 			return nil
 		},
-		status: func(s *report.Sources) { s.Backups = schedule.Status },
+		status: func(s *report.Sources) {
+			s.Backups = func() (backup.Status, bool) {
+				status, isActive := schedule.Status()
+				status.Err = systemd.ExplainReadOnly(status.Err, n.cfg.Backup.To)
+				return status, isActive
+			}
+		},
 		run: func(ctx context.Context) {
 			var rotating sync.WaitGroup
 			rotating.Go(func() { n.rotate(ctx, rotation, schedule.Reencrypt) })

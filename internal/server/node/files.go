@@ -11,7 +11,9 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/systemd"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/internal/util/s3"
@@ -53,6 +55,7 @@ func filesPart(n *Node) part {
 				Logger:      n.log,
 			})
 			n.metrics.register(n.files)
+			n.metrics.register(n.fileStorageGauges())
 			return nil
 		},
 		start: func(ctx context.Context) error {
@@ -60,6 +63,7 @@ func filesPart(n *Node) part {
 			rotation = n.keyring.Track("files", 1)
 			return n.checkFileStorage(ctx)
 		},
+		status: func(s *report.Sources) { s.FilesProblem = n.fileStorageProblem },
 		run: func(ctx context.Context) {
 			var watching sync.WaitGroup
 			watching.Go(func() { n.watchFileStorage(ctx) })
@@ -101,8 +105,8 @@ func openFileStorage(c *config.Config) (files.Bucket, error) {
 }
 
 // checkFileStorage announces this node's file storage to the others in the region, and fails if one of them uses
-// another, or if this node lacks its key. While the storage is unavailable, the check passes, and watchFileStorage
-// repeats it.
+// another, or if this node lacks its key. While the storage is unavailable or read-only, the check passes, status
+// reports the problem, and watchFileStorage repeats the check.
 func (n *Node) checkFileStorage(ctx context.Context) error {
 	if n.files == nil {
 		for _, other := range n.members.Nodes() {
@@ -116,6 +120,7 @@ func (n *Node) checkFileStorage(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, filesTimeout)
 	defer cancel()
 	id, err := n.files.BucketID(ctx)
+	n.files.CheckWritable(ctx)
 	if errors.Is(err, keyring.ErrMissingKey) {
 		return settingError("files.to", err)
 	}
@@ -126,6 +131,19 @@ func (n *Node) checkFileStorage(ctx context.Context) error {
 		return err
 	}
 	return n.compareFileStorage(id)
+}
+
+// fileStorageProblem returns why the node can't write to its file storage, or nil.
+func (n *Node) fileStorageProblem() error {
+	return settingError("files.to", systemd.ExplainReadOnly(n.files.WriteProblem(), n.cfg.FilesTo()))
+}
+
+// fileStorageGauges exports whether the node can write to its file storage.
+func (n *Node) fileStorageGauges() *gauges {
+	g := &gauges{}
+	writable := g.add("parley_files_store_writable", "1 if this node could write to its file storage, else 0.")
+	g.collect = func(emit emitFunc) { emit(writable, boolValue(n.files.WriteProblem() == nil)) }
+	return g
 }
 
 // compareFileStorage returns an error if another node in the region uses file storage with another ID.

@@ -86,7 +86,7 @@ func (l *problemList) addNode(n report.Node) {
 		if c.Ends.Before(time.Now()) {
 			when = "expired on " + c.Ends.Format(time.DateOnly)
 		}
-		l.add(n.Name, "%s certificate %s: replace it and send SIGHUP to the node", c.Setting, when)
+		l.add(n.Name, "%s certificate %s: replace its files", c.Setting, when)
 	}
 	if n.RestartProblem != "" {
 		l.add(n.Name, "would not return from a restart: %s", n.RestartProblem)
@@ -96,6 +96,9 @@ func (l *problemList) addNode(n report.Node) {
 	}
 	if n.CertificateProblem != "" {
 		l.add(n.Name, "edge.tls.acme certificate: %s", n.CertificateProblem)
+	}
+	if n.FilesProblem != "" {
+		l.add(n.Name, "cannot store files: %s", n.FilesProblem)
 	}
 	if n.SignInProblem != "" {
 		l.add(n.Name, "users cannot sign in: %s", n.SignInProblem)

@@ -82,6 +82,7 @@ type Node struct {
 	Encryption          *Encryption            `protobuf:"bytes,1900,opt,name=encryption,proto3" json:"encryption,omitempty"`                               // unset if the node has no keys and the region has never encrypted
 	RestartProblem      string                 `protobuf:"bytes,3360,opt,name=restart_problem,json=restartProblem,proto3" json:"restart_problem,omitempty"` // why the node would not return from a restart
 	GossipProblems      []string               `protobuf:"bytes,3361,rep,name=gossip_problems,json=gossipProblems,proto3" json:"gossip_problems,omitempty"`
+	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"` // why the node can't write to its file storage
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -240,6 +241,13 @@ func (x *Node) GetGossipProblems() []string {
 		return x.GossipProblems
 	}
 	return nil
+}
+
+func (x *Node) GetFilesProblem() string {
+	if x != nil {
+		return x.FilesProblem
+	}
+	return ""
 }
 
 // Encryption has the IDs of the node's keys, and of the region's keys in use as the node last read them.
@@ -1383,7 +1391,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xc9\x06\n" +
+	"\vTellRequest\"\xef\x06\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1404,7 +1412,8 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"encryption\x18\xec\x0e \x01(\v2\x1c.parley.report.v1.EncryptionR\n" +
 	"encryption\x12(\n" +
 	"\x0frestart_problem\x18\xa0\x1a \x01(\tR\x0erestartProblem\x12(\n" +
-	"\x0fgossip_problems\x18\xa1\x1a \x03(\tR\x0egossipProblems\"\xd4\x01\n" +
+	"\x0fgossip_problems\x18\xa1\x1a \x03(\tR\x0egossipProblems\x12$\n" +
+	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\"\xd4\x01\n" +
 	"\n" +
 	"Encryption\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\aR\x04keys\x12\x12\n" +

@@ -285,6 +285,15 @@ groups:
           description: Depending on send_hook.on_failure, messages are either delayed or sent unchecked.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleysendhookfailing"
           summary: The send hook of {{ $labels.region }} is failing
+      - alert: ParleyCannotStoreFiles
+        expr: parley_files_store_writable == 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          description: Uploads to this node fail. Run parley status to see why.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycannotstorefiles"
+          summary: "{{ $labels.node }} cannot store files"
       - alert: ParleyPurgeOverdue
         expr: parley_purge_pending_seconds > parley_purge_within_seconds
         for: 5m

@@ -204,6 +204,16 @@ tests:
         eval_time: 20m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleySendHookFailing", alertstate="firing", severity="ticket", region="us-east"}', value: 1 } ]
 
+  - name: one node cannot store files, and another one only briefly
+    interval: 1m
+    input_series:
+      - { series: 'parley_files_store_writable{region="us-east", node="us-east-1"}', values: '1x10 0x20' }
+      - { series: 'parley_files_store_writable{region="us-east", node="us-east-2"}', values: '1x17 0x3 1x10' }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples: [ { labels: 'ALERTS{alertname="ParleyCannotStoreFiles", alertstate="firing", severity="ticket", region="us-east", node="us-east-1"}', value: 1 } ]
+
   - name: one node purges in time, and another one does not
     interval: 1m
     input_series:
