@@ -22,7 +22,7 @@ Run this against a voter. Non-voters go first, and the node in --admin goes last
 
 Nothing is restarted unless all nodes respond, and each selected node finds that its configuration
 and the binary on its disk would start. Before each node and after the last, the command waits until
-parley status --gate passes on every node.
+every node is ready, has caught up, and would return from a restart.
 
 It stops at the first problem, and lists the nodes that are done. Two nodes never restart at once,
 even if someone else runs the command too. On Ctrl-C, a node that is restarting still comes back.`,

@@ -56,14 +56,15 @@ Tables:
   MISROUTED NETWORK  clients that GeoDNS sent here in the last 12 to 24 hours although another
                      region is clearly closer; they have switched to it automatically
 
-Use --gate during a rolling restart. It exits with status 1 unless the node is ready, can vote (if it
-is a voter), and is at most 100 entries behind on each of its shards. It also fails while another
-node is the only voter, unless log.voters lists just one. With log.replicas, it fails while stopping
-any one voter would cost a shard its majority. Finally, it fails while any node would not return from
-a restart, for example because its configuration is invalid or its certificate has expired.
+Use --gate during a rolling restart. It exits with status 1 unless all of these hold:
+  - The node is ready, can vote (if it is a voter), and is at most 100 entries behind on each shard.
+  - No other node is the only voter, unless log.voters lists just one.
+  - Every shard keeps its majority if any one voter stops, unless the region has only one.
+  - Every node would return from a restart: its configuration and certificates are valid.
+  - The node can write to its file storage.
 
---caught-up omits those last two checks, for startup probes. In a Kubernetes pod, --gate without
---admin omits the last one, because it is the Helm chart's startup probe.`,
+--caught-up checks only the first two, for startup probes. In a Kubernetes pod, --gate without --admin
+is the Helm chart's startup probe, so it checks those two and, with log.replicas, the third.`,
 		Example: `  parley status
   parley status --admin http://127.0.0.1:9081
   until parley status --gate >/dev/null; do sleep 1; done

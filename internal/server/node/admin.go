@@ -66,7 +66,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Keys:             n.keyring,
 		WAN:              n.dev.WAN,
 		Problems:         problemsOf,
-		CheckGate:        status.CheckGate,
+		CheckGate:        status.CheckRestartable,
 		Now:              n.cluster.Time,
 	}
 }

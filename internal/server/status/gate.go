@@ -13,9 +13,34 @@ import (
 // progress.
 const maxLag = 100
 
-// CheckGate returns an error unless the next node can be restarted: CheckAvailable passes, and no node reports that it
-// would not return.
+// CheckGate returns an error unless the next node can be restarted without an outage: CheckRestartable passes, every
+// shard can spare a voter unless the region has only one, and the node that was asked can store files.
+//
+// The file storage of other nodes doesn't count, because they may need their restart to repair it.
 func CheckGate(s *admin.Status) error {
+	if err := CheckRestartable(s); err != nil {
+		return err
+	}
+	for _, shard := range s.Shards {
+		if s.Placement == nil && countVotes(s, shard) == 1 {
+			continue
+		}
+		if err := checkSpareVoter(s, shard); err != nil {
+			return err
+		}
+	}
+	// This comes last, because its remedy may be a restart.
+	for _, n := range s.Nodes {
+		if n.Name == s.Asked && n.FilesProblem != "" {
+			return fmt.Errorf("%s cannot store files: %s", n.Name, n.FilesProblem)
+		}
+	}
+	return nil
+}
+
+// CheckRestartable returns an error unless CheckAvailable passes, and no node reports that it would not return. That is
+// enough for parley admin restart, which checks every node, and warns if the region has too few voters to stay up.
+func CheckRestartable(s *admin.Status) error {
 	for _, n := range s.Nodes {
 		if n.RestartProblem != "" {
 			return fmt.Errorf("%s would not return from a restart: %s", n.Name, n.RestartProblem)
@@ -41,13 +66,10 @@ func CheckAvailable(s *admin.Status) error {
 // checkSpareVoter returns an error unless a shard has one healthy voter more than a majority.
 func checkSpareVoter(s *admin.Status, shard report.Shard) error {
 	var waitingFor []string
-	votes, healthy := 0, 0
+	votes, healthy := countVotes(s, shard), 0
 	for _, v := range shard.Voters {
-		if !v.NoVote {
-			votes++
-		}
 		isReady := slices.ContainsFunc(s.Nodes, func(n report.Node) bool { return n.Name == v.Name && n.Ready })
-		if isReady && !v.NoVote && v.Behind != nil && *v.Behind <= maxLag {
+		if isReady && hasVote(s, v) && v.Behind != nil && *v.Behind <= maxLag {
 			healthy++
 		} else {
 			waitingFor = append(waitingFor, v.Name)
@@ -63,8 +85,25 @@ func checkSpareVoter(s *admin.Status, shard report.Shard) error {
 		return nil
 	case len(waitingFor) > 0:
 		return fmt.Errorf(atRisk+"waiting for %s", shard.Number, strings.Join(waitingFor, ", "))
+	case s.Placement == nil:
+		return fmt.Errorf(atRisk+"it has only %d voters: add one with parley admin voters --add", shard.Number, healthy)
 	}
 	return fmt.Errorf(atRisk+"it has %d of %d replicas", shard.Number, healthy, s.Placement.Replicas)
+}
+
+// hasVote reports whether a shard's voter can vote. Without placement, an earlier release reports that only by node.
+func hasVote(s *admin.Status, v report.Voter) bool {
+	isCatchingUp := func(n report.Node) bool { return n.Name == v.Name && n.NoVote }
+	return !v.NoVote && (s.Placement != nil || !slices.ContainsFunc(s.Nodes, isCatchingUp))
+}
+
+func countVotes(s *admin.Status, shard report.Shard) (votes int) {
+	for _, v := range shard.Voters {
+		if hasVote(s, v) {
+			votes++
+		}
+	}
+	return votes
 }
 
 // CheckCaughtUp returns an error unless the node that was asked is ready and has applied its shards of the commit log.

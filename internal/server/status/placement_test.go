@@ -65,6 +65,41 @@ func TestGatePassesOnlyIfAnyVoterMayStop(t *testing.T) {
 	}
 }
 
+func TestGateClosesWithoutPlacementToo(t *testing.T) {
+	for voters, want := range map[string]string{
+		"a":           "",
+		"b":           "",
+		"a b c":       "",
+		"a b c d e?":  "",
+		"a b c?":      "waiting for c",
+		"a b c<":      "waiting for c",
+		"a b c+":      "waiting for c",
+		"a b c d? e?": "waiting for d, e",
+		"a b":         "it has only 2 voters",
+	} {
+		s := placed(voters)
+		s.Placement = nil
+		require.NoError(t, CheckAvailable(s), "the startup probe, with %s", voters)
+		if want == "" {
+			require.NoError(t, CheckGate(s), voters)
+		} else {
+			require.ErrorContains(t, CheckGate(s), want, voters)
+		}
+	}
+}
+
+func TestGateClosesOnlyOnTheNodeThatCannotStoreFiles(t *testing.T) {
+	s := placed("a b c")
+	s.Nodes[1].FilesProblem = "read-only file system"
+	require.NoError(t, CheckGate(s))
+	require.Equal(t, []Problem{{"b", "cannot store files: read-only file system"}}, Problems(s))
+	s.Asked = "b"
+	require.EqualError(t, CheckGate(s), "b cannot store files: read-only file system")
+	require.NoError(t, CheckRestartable(s))
+	s.Placement, s.Nodes[2].Ready = nil, false
+	require.ErrorContains(t, CheckGate(s), "waiting for c", "no restart is advised now")
+}
+
 func TestPlacedRegionReportsOnlyMissingReplicas(t *testing.T) {
 	require.Empty(t, Problems(placed("a b c", "d e f", "a b d c+")))
 
