@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"time"
@@ -17,7 +18,6 @@ import (
 	"github.com/parley-chat/parley/internal/terminal/chatlogin"
 	"github.com/parley-chat/parley/internal/terminal/linechat"
 	"github.com/parley-chat/parley/internal/terminal/screen"
-	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/internal/text/textfile"
 )
 
@@ -210,8 +210,8 @@ func tokenFrom(token, file string) (func(context.Context) (string, error), error
 
 // terminalOf returns the terminal behind a stream, or nil.
 func terminalOf(stream any) *os.File {
-	if e, ok := stream.(*escape.Writer); ok {
-		stream = e.To
+	if w, ok := stream.(io.Writer); ok {
+		stream = unescaped(w)
 	}
 	if f, ok := stream.(*os.File); ok && term.IsTerminal(f.Fd()) {
 		return f

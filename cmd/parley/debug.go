@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"time"
 
@@ -30,11 +31,18 @@ addresses of your nodes. Only you can read the file.
 Anything that can't be captured is listed in the archive and as a warning, and the exit status is
 still 0. The command fails only if it gets nothing. On Ctrl-C, it saves what it has.`,
 		Example: `  parley debug
-  parley debug --node us-east-2 --duration 2m --out slow.tar.gz`,
+  parley debug --node us-east-2 --duration 2m --out slow.tar.gz
+  kubectl exec us-east-1 -- parley debug --out - > debug.tar.gz`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := req.Check(); err != nil {
 				return &usageError{err}
+			}
+			if out == "-" {
+				if terminalOf(cmd.OutOrStdout()) != nil {
+					return usagef("--out: standard output is a terminal: want a file or a pipe, and kubectl without -t")
+				}
+				return captureDebug(cmd, unescaped(cmd.OutOrStdout()), &api, req)
 			}
 			if out == "" {
 				out = "parley-debug-" + time.Now().UTC().Format("20060102T150405Z") + ".tar.gz"
@@ -43,20 +51,29 @@ still 0. The command fails only if it gets nothing. On Ctrl-C, it saves what it 
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}
-			notef(cmd, "capturing for %v", req.Duration)
-			gaps, err := bugreport.Write(cmd.Context(), file, &api, req)
-			if err = errors.Join(err, file.Close()); err != nil {
+			if err := errors.Join(captureDebug(cmd, file, &api, req), file.Close()); err != nil {
 				return errors.Join(err, os.Remove(out))
-			}
-			for _, gap := range gaps {
-				warnf(cmd, "missing: %s", escape.Line(gap.What+": "+gap.Why))
 			}
 			return printf(cmd, "saved: %s\n", out)
 		},
 	}
 	addAdminFlag(c.Flags(), &api)
-	c.Flags().StringVar(&out, "out", "", "`FILE` to create (default parley-debug-TIME.tar.gz)")
+	c.Flags().StringVar(&out, "out", "",
+		"`FILE` to create, or - for standard output (default parley-debug-TIME.tar.gz)")
 	c.Flags().DurationVar(&req.Duration, "duration", 30*time.Second, "length of the CPU profile, up to 5m; 0s skips it")
 	c.Flags().StringSliceVar(&req.Nodes, "node", nil, "capture only these `NODES`, separated by commas")
 	return c
+}
+
+// captureDebug writes the archive, and warns about what it lacks.
+func captureDebug(cmd *cobra.Command, out io.Writer, api *admin.Client, req admin.DebugRequest) error {
+	notef(cmd, "capturing for %v", req.Duration)
+	gaps, err := bugreport.Write(cmd.Context(), out, api, req)
+	if err != nil {
+		return err
+	}
+	for _, gap := range gaps {
+		warnf(cmd, "missing: %s", escape.Line(gap.What+": "+gap.Why))
+	}
+	return nil
 }

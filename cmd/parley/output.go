@@ -9,7 +9,17 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
+
+	"github.com/parley-chat/parley/internal/text/escape"
 )
+
+// unescaped returns the stream behind a command's output, which doesn't escape control characters.
+func unescaped(out io.Writer) io.Writer {
+	if e, ok := out.(*escape.Writer); ok {
+		return e.To
+	}
+	return out
+}
 
 // printf prints a result to standard output.
 func printf(cmd *cobra.Command, format string, args ...any) error {

@@ -32,17 +32,23 @@ func debugArchive(t *testing.T, args ...string) (files map[string]string, warnin
 	info, err := file.Stat()
 	require.NoError(t, err)
 	require.Equal(t, os.FileMode(0o600), info.Mode())
+	return unpackArchive(t, file), got.Errors
+}
+
+// unpackArchive returns the files in an archive of parley debug.
+func unpackArchive(t *testing.T, file io.Reader) map[string]string {
+	t.Helper()
 	decompress := func(r io.Reader) io.Reader {
 		plain, err := gzip.NewReader(r)
 		require.NoError(t, err)
 		return plain
 	}
-	files = map[string]string{}
+	files := map[string]string{}
 	for archive := tar.NewReader(decompress(file)); ; {
 		header, err := archive.Next()
 		if err != nil {
 			require.ErrorIs(t, err, io.EOF)
-			return files, got.Errors
+			return files
 		}
 		var r io.Reader = archive
 		if strings.HasSuffix(header.Name, ".pprof") {
@@ -119,6 +125,9 @@ log: { shards: 1, level: `, dir, port, closed)
 	}
 	require.Contains(t, files["nodes/one/config.yaml"], "level: debug", "as reloaded")
 	require.Contains(t, parley(t, "admin", "audit", "--admin", url).Out, "debug")
+
+	piped := parley(t, "debug", "--admin", url, "--out", "-", "--duration", "0s")
+	require.Contains(t, unpackArchive(t, strings.NewReader(piped.Out)), "nodes/one/config.yaml")
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
