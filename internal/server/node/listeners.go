@@ -103,7 +103,9 @@ func (n *Node) startHTTP() {
 	h.clientServer = h.serve(n.listeners.Edge, keepEventSources(n.limiter.handler(&h.clients)), n.log)
 	h.serve(n.listeners.Admin, h.authorizer, n.log)
 	if n.listeners.Metrics != nil {
-		h.serve(n.listeners.Metrics, n.metrics.listenerHandler(), n.log)
+		mux := n.metrics.listenerHandler()
+		mux.Handle("GET /readyz", &h.clients) // for probes from an address in edge.proxies
+		h.serve(n.listeners.Metrics, mux, n.log)
 	}
 }
 

@@ -60,7 +60,7 @@ func (m metrics) handler() http.Handler {
 }
 
 // listenerHandler serves metrics.listen: /metrics and /livez, however many clients are connected.
-func (m metrics) listenerHandler() http.Handler {
+func (m metrics) listenerHandler() *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", serveLivez)
 	mux.Handle("GET /metrics", m.handler())
