@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/node"
 	"github.com/parley-chat/parley/internal/server/restart"
+	"github.com/parley-chat/parley/internal/server/systemd"
 )
 
 func newServe() *cobra.Command {
@@ -30,7 +31,8 @@ one.
 On SIGHUP, the node reloads its configuration and all the files it names, without disconnecting
 clients. Links, token keys, auth.leeway and certificates take effect immediately; limits apply to
 new connections. The node logs any changed settings that need a restart. If anything is invalid, it
-keeps the running configuration and logs the reason.
+keeps the running configuration and logs the reason. Renewed certificate files need no signal: the
+node uses them within 10 s.
 
 The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to other nodes and exits.`,
 		Example: `  parley config check parley.yaml
@@ -56,6 +58,10 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 			launcher := restart.NewLauncher(restartArgs(file, opts.Verbose, clockSteps), opts.Recovery.Requested)
 			opts.CheckBinary = launcher.Check
 			opts.Stdout, opts.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
+			opts.LogsToJournal = systemd.IsJournal(unescaped(opts.Stderr))
+			if systemd.IsJournal(unescaped(opts.Stdout)) {
+				opts.Stdout = systemd.Informational(opts.Stdout)
+			}
 			if clockSteps {
 				opts.ClockSteps = cmd.InOrStdin()
 			}

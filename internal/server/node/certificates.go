@@ -24,21 +24,27 @@ func (f *configFiles) readCertificates(c *config.Config, log *slog.Logger) error
 		cert, edgeErr = textfile.KeyPair(t.CertFile, t.KeyFile)
 		f.edgeCertificate.Store(&cert)
 	}
-	if t := c.Peer.TLS; t.CertFile != "" {
-		f.peerTLS, peerErr = transport.TLS(f.peerNetwork, transport.TLSConfig{
-			CAFile:        t.CAFile,
-			CertFile:      t.CertFile,
-			KeyFile:       t.KeyFile,
-			Region:        c.Region,
-			Node:          c.Node,
-			Voter:         slices.Contains(c.Log.Voters, c.Node),
-			RequireRegion: t.RequireRegion,
-			Logger:        log,
-		})
+	if c.Peer.TLS.CertFile != "" {
+		f.peerTLS, peerErr = readPeerTLS(c, f.peerNetwork, log)
 		f.peerNetwork = f.peerTLS
 	}
 	return errors.Join(
 		settingError("edge.tls", edgeErr), settingError("edge.tls.acme.ca_file", acmeErr), settingError("peer.tls", peerErr))
+}
+
+// readPeerTLS returns a network that adds the mutual TLS of peer.tls to base.
+func readPeerTLS(c *config.Config, base transport.Network, log *slog.Logger) (*transport.TLSNetwork, error) {
+	t := c.Peer.TLS
+	return transport.TLS(base, transport.TLSConfig{
+		CAFile:        t.CAFile,
+		CertFile:      t.CertFile,
+		KeyFile:       t.KeyFile,
+		Region:        c.Region,
+		Node:          c.Node,
+		Voter:         slices.Contains(c.Log.Voters, c.Node),
+		RequireRegion: t.RequireRegion,
+		Logger:        log,
+	})
 }
 
 // startACME has the node get its certificate for a listener, if it is configured to.

@@ -40,6 +40,8 @@ func commitLogPart(n *Node) part {
 			return nil
 		},
 		start: func(ctx context.Context) (err error) {
+			stopWaiting := n.notifyIfWaiting()
+			defer stopWaiting()
 			listener := n.listeners.Peer
 			n.listeners.Peer = nil // the cluster closes it, even if it fails to start
 			n.cluster, err = cluster.Start(ctx, cluster.Config{

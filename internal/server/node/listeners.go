@@ -103,9 +103,7 @@ func (n *Node) startHTTP() {
 	h.clientServer = h.serve(n.listeners.Edge, keepEventSources(n.limiter.handler(&h.clients)), n.log)
 	h.serve(n.listeners.Admin, h.authorizer, n.log)
 	if n.listeners.Metrics != nil {
-		mux := n.metrics.listenerHandler()
-		mux.Handle("GET /readyz", &h.clients) // for probes from an address in edge.proxies
-		h.serve(n.listeners.Metrics, mux, n.log)
+		h.serve(n.listeners.Metrics, withReadiness(n.metrics.listenerHandler(), &h.clients), n.log)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/systemd"
 )
 
 // logger writes a node's logging in the configured format. Its level can change while the node runs.
@@ -17,14 +18,20 @@ type logger struct {
 	verbose bool // logs everything, whatever the configured level is
 }
 
-func newLogger(out io.Writer, c *config.Config, verbose bool) *logger {
-	l := &logger{level: &slog.LevelVar{}, verbose: verbose}
+func newLogger(c *config.Config, opts ServeOptions) *logger {
+	l := &logger{level: &slog.LevelVar{}, verbose: opts.Verbose}
 	l.setLevel(c.Log.Level)
 	options := &slog.HandlerOptions{Level: l.level}
-	var handler slog.Handler = slog.NewTextHandler(out, options)
-	if c.Log.Format == config.LogJSON {
-		options.ReplaceAttr = durationsAsText
-		handler = slog.NewJSONHandler(out, options)
+	newHandler := func(out io.Writer) slog.Handler {
+		if c.Log.Format == config.LogJSON {
+			options.ReplaceAttr = durationsAsText
+			return slog.NewJSONHandler(out, options)
+		}
+		return slog.NewTextHandler(out, options)
+	}
+	handler := newHandler(opts.Stderr)
+	if opts.LogsToJournal {
+		handler = systemd.NewHandler(opts.Stderr, newHandler)
 	}
 	l.Logger = slog.New(handler).With("node", c.Node)
 	return l

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/systemd"
 	"github.com/parley-chat/parley/internal/server/turn"
 	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/internal/transport"
@@ -21,6 +22,7 @@ var errRelayChange = errors.New("turn.only: changed: want the running value, or 
 // the relays' own.
 type loneRelay struct {
 	started *config.Config
+	latest  *config.Config // as of the last reload
 	loaded  *configFiles
 	service *turn.Service
 	log     *logger
@@ -45,7 +47,9 @@ func serveRelay(ctx context.Context, c *config.Config, load func() (*config.Conf
 	signal.Notify(hangups, syscall.SIGHUP)
 	defer signal.Stop(hangups)
 
-	r := &loneRelay{started: c, log: log}
+	certificates := newCertificateWatcher(c, log.Logger)
+	defer certificates.stop()
+	r := &loneRelay{started: c, latest: c, log: log}
 	if r.loaded, err = readRelayFiles(c); err != nil {
 		return err
 	}
@@ -71,8 +75,11 @@ func serveRelay(ctx context.Context, c *config.Config, load func() (*config.Conf
 		servers.serve(l, m.listenerHandler(), log.Logger)
 	}
 	log.Info("relay started", "version", Version(), "region", c.Region, "turn", c.TURN.Listen)
+	systemd.NotifyStarted(log.Logger, "Relaying calls")
 	for {
 		select {
+		case <-certificates.due():
+			certificates.check(r.latest, r.loaded)
 		case <-hangups:
 			if err := r.reload(load); err != nil {
 				log.Error("invalid configuration: keeping the running one", "err", err)
@@ -103,6 +110,7 @@ func (r *loneRelay) reload(load func() (*config.Config, error)) error {
 	if err != nil {
 		return err
 	}
+	r.latest = next
 	r.log.setLevel(next.Log.Level)
 	r.service.Update(next.TURN, loaded.turnSecret)
 	if cert := loaded.edgeCertificate.Load(); cert != nil {

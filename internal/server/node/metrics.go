@@ -59,8 +59,22 @@ func (m metrics) handler() http.Handler {
 	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{})
 }
 
+// withReadiness lets metrics.listen answer like /readyz of the client listener, for probes from an address in
+// edge.proxies. Its other name is /livez?ready, which the Helm chart can also use with earlier images.
+func withReadiness(metrics, clients http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/readyz" && r.URL.RequestURI() != "/livez?ready" {
+			metrics.ServeHTTP(w, r)
+			return
+		}
+		probe := r.Clone(r.Context())
+		probe.URL.Path = "/readyz"
+		clients.ServeHTTP(w, probe)
+	})
+}
+
 // listenerHandler serves metrics.listen: /metrics and /livez, however many clients are connected.
-func (m metrics) listenerHandler() *http.ServeMux {
+func (m metrics) listenerHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", serveLivez)
 	mux.Handle("GET /metrics", m.handler())

@@ -17,6 +17,8 @@ type reloader struct {
 	log       *logger
 	inUse     config.Config // the node's configuration, with the changes that were applied
 	isStarted bool
+
+	certificates *certificateWatcher
 }
 
 // reload is one attempt to apply a valid configuration. A hook that applies a setting copies it from next to inUse,
@@ -47,6 +49,8 @@ func (r *reloader) reloadWhileStarting(signals <-chan os.Signal) (stop func() bo
 			case <-signals:
 				r.reload()
 				reloaded = true
+			case <-r.certificates.due():
+				r.certificates.check(&r.inUse, r.node.loaded)
 			case <-started:
 				return
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/systemd"
 )
 
 // ServeOptions configure Serve.
@@ -21,6 +22,8 @@ type ServeOptions struct {
 	Recovery Recovery
 	// Load reads the configuration again, on SIGHUP.
 	Load func() (*config.Config, error)
+	// LogsToJournal starts each line on Stderr with its priority, for systemd's journal.
+	LogsToJournal bool
 	// LoadNext is as in Options.
 	LoadNext func() (*config.Config, error)
 	// CheckBinary returns why the binary on disk would not start. Without it, the node refuses to restart.
@@ -33,7 +36,7 @@ type ServeOptions struct {
 // other error that it returns. With turn.only, it runs only a relay.
 func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err error) {
 	signal.Ignore(syscall.SIGPIPE) // a script may read only the first line, and be gone after a restart
-	log, isRestarting, caller := newLogger(opts.Stderr, cfg, opts.Verbose), false, ctx
+	log, isRestarting, caller := newLogger(cfg, opts), false, ctx
 	defer func() {
 		if err != nil {
 			log.Error("node stopped", "err", err)
@@ -64,6 +67,9 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	signal.Notify(hangups, syscall.SIGHUP)
 	defer signal.Stop(hangups)
 
+	certificates := newCertificateWatcher(cfg, log.Logger)
+	defer certificates.stop()
+
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	n, err := New(ctx, cfg, Options{Logger: log.Logger, Now: now, Recovery: recovery.Recovery, LoadNext: opts.LoadNext})
@@ -72,7 +78,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	}
 	n.recovery.doneFile = recovery.doneFile
 	n.checkBinary, n.restarts = opts.CheckBinary, make(chan string, 1)
-	r := &reloader{node: n, load: opts.Load, log: log, inUse: *cfg}
+	r := &reloader{node: n, load: opts.Load, log: log, inUse: *cfg, certificates: certificates}
 	stopReloading := r.reloadWhileStarting(hangups)
 	if err = n.claimName(ctx, stop); err == nil {
 		err = n.Start(ctx)
@@ -90,6 +96,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 			"has", shards, "wanted", cfg.Log.Shards)
 	}
 	_, _ = fmt.Fprintf(opts.Stdout, "%s serves %s at %s\n", cfg.Node, cfg.Region, n.url) // nobody may be reading
+	systemd.NotifyStarted(log.Logger, "Serving clients")
 	n.background.run(func(ctx context.Context) { n.printSetupLink(ctx, opts.Stdout) })
 	if r.isStarted = true; reloaded {
 		r.reload()
@@ -98,6 +105,8 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 		select {
 		case <-hangups:
 			r.reload()
+		case <-certificates.due():
+			certificates.check(&r.inUse, n.loaded)
 		case <-n.cluster.Superseded():
 			return errors.New("the region was recovered without this node: " +
 				"restart it, and it will move its outdated commit log aside")
