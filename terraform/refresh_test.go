@@ -63,7 +63,7 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 	must("parley", "certs", "--out", at("certs"), "--node", "another")
 	t.Setenv("TMPDIR", dir)
 	write("bin/aws", aws)
-	write("bin/systemctl", "#!/bin/bash\necho \"$@\" >>\"$(dirname \"$0\")/../systemctl\"\n")
+	write("bin/systemctl", "#!/bin/bash\necho \"$@\" >>\"$(dirname \"$0\")/../systemctl\"\necho active\n")
 	write("etc/region.env", "")
 	// The lines of setup.sh that write region.env.
 	must("bash", "-c", `aws_region=us-east-1 region=us-east disk=/dev/log relay_files= authority=arn:authority template=arn:template parameters=/parley/us-east
@@ -96,7 +96,7 @@ func TestNodeRefreshesItsFiles(t *testing.T) {
 		return string(told)
 	}
 
-	const reload = "--quiet is-active parley\nreload parley\n"
+	const reload = "is-active parley\nreload parley\n"
 	require.Equal(t, reload, refresh(""))
 	must("bash", "-c", `set -a; . "$0/node.env"; parley config check "$0/etc/parley.yaml"`, dir)
 	require.Contains(t, must("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", at("etc/node.pem")), "DNS:us-east-1, URI:parley://us-east/us-east-1?role=voter")

@@ -55,4 +55,6 @@ until systemctl start parley-refresh.service; do
   echo 'parley-refresh has failed: are the secrets of the region there? It is tried again.' >&2
   sleep 10
 done
-systemctl enable --now parley-refresh.timer parley.service
+systemctl enable --now parley-refresh.timer
+# A start that fails is retried, and may succeed after the next refresh.
+systemctl enable --now --no-block parley.service
