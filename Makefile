@@ -376,6 +376,11 @@ check-package: package ## install the packages, and chat across three regions (a
 	@$(SUITE) install check-package
 	.ci/check-package
 
+.PHONY: check-systemd
+check-systemd: package ## run the package under a real systemd in QEMU (5 minutes, as root on Debian for amd64)
+	@$(SUITE) install check-systemd
+	.ci/check-systemd dist/parley_*$$(git rev-parse --short=12 HEAD)_amd64.deb
+
 # The architectures of the container image.
 ARCH ?= $(shell go env GOARCH)
 

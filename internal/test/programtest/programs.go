@@ -74,11 +74,13 @@ var Programs = []Program{
 	{Name: "amqp-consume", Debian: "amqp-tools", Only: "check-export"},
 	{Name: "rabbitmq-server", Debian: "rabbitmq-server", Only: "check-export"},
 
-	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-narrow check-package check-reports"},
-	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports"},
+	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-narrow check-package check-reports check-systemd"},
+	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports check-systemd"},
+	{Name: "mmdebstrap", Debian: "mmdebstrap", Only: "check-systemd"},
 	{Name: "nft", Debian: "nftables", Only: "check-narrow check-reports"},
 	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-pages check-slo"},
-	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws"},
+	{Name: "qemu-system-x86_64", Debian: "qemu-system-x86", Only: "check-systemd"},
+	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws check-systemd"},
 	{Name: "strace", Debian: "strace", Only: "check-incidents"},
 	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},
 
