@@ -55,25 +55,38 @@ func TestRegionsAreAccepted(t *testing.T) {
 // baseValues are those of the region that installed runs.
 const baseValues = "region=us-east,url=https://us-east.example.net,image.repository=parley,image.tag=v1,minReadySeconds=1"
 
+// createEdgeCertificate writes certs/edge.pem and certs/edge.key in a directory.
+func createEdgeCertificate(t *testing.T, dir string) {
+	require.NoError(t, os.Mkdir(dir+"/certs", 0o700))
+	output(t, nil, "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90",
+		"-subj", "/CN=us-east.example.net", "-addext", "subjectAltName=DNS:us-east.example.net",
+		"-out", dir+"/certs/edge.pem", "-keyout", dir+"/certs/edge.key")
+}
+
+// runManual runs the manual's first block of commands that contains a text.
+func (c *cluster) runManual(dir, text string) {
+	c.t.Helper()
+	manual, err := os.ReadFile("../../docs/operate/kubernetes.md")
+	require.NoError(c.t, err)
+	block := regexp.MustCompile("```sh\n([^`]*" + regexp.QuoteMeta(text) + "[^`]*)```").FindSubmatch(manual)
+	require.NotNil(c.t, block, "the manual has no commands with %q", text)
+	output(c.t, []string{"KUBECONFIG=" + c.config}, "sh", "-ec", "cd "+dir+"\n"+string(block[1]))
+}
+
 // installed installs a region by the commands of the manual, and runs its three nodes. upgrade changes its values.
 func installed(t *testing.T) (k *kubelet, upgrade func(values ...string)) {
 	c := startCluster(t)
 	dir := built(t)
-	manual, err := os.ReadFile("../../docs/operate/kubernetes.md")
-	require.NoError(t, err)
-	secrets := regexp.MustCompile("(?s)```sh\n( *./parley certs [^`]*kubectl create secret [^`]*)```").FindSubmatch(manual)
-	require.NotNil(t, secrets, "the manual has no commands that create secrets")
-	require.NoError(t, os.Mkdir(dir+"/certs", 0o700))
-	output(t, nil, "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90", "-subj", "/CN=us-east.example.net",
-		"-addext", "subjectAltName=DNS:us-east.example.net", "-out", dir+"/certs/edge.pem", "-keyout", dir+"/certs/edge.key")
+	createEdgeCertificate(t, dir)
 	output(t, nil, dir+"/parley", "certs", "--out", dir+"/certs", "--region", "us-east", // for regions that grow
 		"--node", "us-east-4", "--node", "us-east-5", "--node", "us-east-6")
-	output(t, []string{"KUBECONFIG=" + c.config}, "sh", "-ec", "cd "+dir+"\n"+string(secrets[1]))
+	c.runManual(dir, "openssl rand")
 
 	k = newKubelet(c, dir+"/parley")
 	upgrade = func(values ...string) {
 		all := append([]string{baseValues, "guardUpdates=true"}, values...)
-		c.helm("upgrade", "--install", "us-east", "parley", "--set", strings.Join(all, ","))
+		out, err := k.helmWithHooks("upgrade", "--install", "us-east", "parley", "--set", strings.Join(all, ","))
+		require.NoError(t, err, out)
 	}
 	upgrade()
 	k.until(func(ready int) bool { return ready == 3 })
@@ -109,6 +122,28 @@ func TestRegionIsUpdatedOneNodeAtATime(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, string(text), "send_burst: 400")
 	}
+}
+
+func TestInvalidConfigurationIsNeverApplied(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	k, _ := installed(t)
+	applied := func() string { return k.kubectl("get", "configmap", "us-east", "--output", "yaml") }
+	before := applied()
+	for values, want := range map[string]string{
+		"config.limits.send_brust=400":            "limits.send_brust: unknown key",
+		"config.encryption.key_file=missing.keys": "encryption.key_file",
+		"replicas=7": "us-east-7.pem",
+	} {
+		out, err := k.helmWithHooks("upgrade", "us-east", "parley", "--set", baseValues+","+values)
+		require.Error(t, err, values)
+		require.Contains(t, out, want)
+	}
+	_, err := k.helmWithHooks("rollback", "us-east") // to a revision that was refused
+	require.ErrorContains(t, err, "exit status 1")
+	require.Equal(t, before, applied())
+
+	k.kubectl("delete", "pod", "us-east-1", "--wait=false")
+	k.until(func(ready int) bool { return ready == 3 && k.isUpdated() })
 }
 
 // A region that has lost the disks of two nodes continues with the third one, and takes the others back.

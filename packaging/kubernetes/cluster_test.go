@@ -34,6 +34,7 @@ type cluster struct {
 	t      *testing.T
 	url    string
 	client *http.Client
+	ca     []byte // the API server's certificate authority
 	config string // a kubeconfig
 }
 
@@ -59,6 +60,7 @@ func startCluster(t *testing.T) *cluster {
 	roots := x509.NewCertPool()
 	require.Eventually(t, func() bool {
 		pem, err := os.ReadFile(dir + "/apiserver.crt")
+		c.ca = pem
 		return err == nil && roots.AppendCertsFromPEM(pem)
 	}, time.Minute, 50*time.Millisecond)
 	c.client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}}}
@@ -77,7 +79,7 @@ current-context: test
 		require.NoError(t, err)
 	}, 2*time.Minute, 100*time.Millisecond)
 	run(t, dir, "kube-controller-manager", "--kubeconfig", dir+"/controller", "--leader-elect=false", "--secure-port", "0",
-		"--controllers", "statefulset-controller,disruption-controller")
+		"--controllers", "statefulset-controller,disruption-controller,job-controller,garbage-collector-controller")
 
 	_, err := c.ask(http.MethodPost, "/api/v1/namespaces", map[string]any{"metadata": map[string]any{
 		"name": namespace, "labels": map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},

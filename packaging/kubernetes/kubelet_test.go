@@ -29,6 +29,7 @@ type kubelet struct {
 	program string
 	dir     string
 	running map[string]*process // by name of the pod
+	jobLog  string              // what the latest Job has printed
 }
 
 // process is a pod that runs.
@@ -50,7 +51,9 @@ type pod struct {
 		Name, UID, DeletionTimestamp string
 		Labels                       map[string]string
 	}
-	Spec struct {
+	Status struct{ Phase string }
+	Spec   struct {
+		ServiceAccountName            string
 		NodeName                      string
 		TerminationGracePeriodSeconds int
 		Containers                    []struct {
@@ -65,7 +68,7 @@ type pod struct {
 			StartupProbe   struct{ Exec struct{ Command []string } }
 			LivenessProbe  struct{ HTTPGet struct{ Path string } }
 			ReadinessProbe struct {
-				HTTPGet                         struct{ Path string }
+				HTTPGet                         struct{ Path, Port string }
 				FailureThreshold, PeriodSeconds int
 			}
 		}
@@ -119,11 +122,9 @@ func (k *kubelet) until(done func(ready int) bool) {
 // step ends pods that are gone, starts those that are new, probes all, and returns how many are ready.
 func (k *kubelet) step() (ready int) {
 	k.t.Helper()
-	var all struct{ Items []pod }
-	_, err := k.ask(http.MethodGet, "/api/v1/namespaces/"+namespace+"/pods", nil, &all)
-	require.NoError(k.t, err)
+	k.runJobs()
 	there := map[string]pod{}
-	for _, p := range all.Items {
+	for _, p := range k.pods("app.kubernetes.io/instance=us-east") {
 		there[p.Metadata.Name] = p
 	}
 	for name, p := range k.running {
@@ -156,6 +157,14 @@ func (k *kubelet) step() (ready int) {
 	return ready
 }
 
+// pods returns the pods that match a label selector.
+func (k *kubelet) pods(selector string) []pod {
+	var all struct{ Items []pod }
+	_, err := k.ask(http.MethodGet, podsPath+"?labelSelector="+selector, nil, &all)
+	require.NoError(k.t, err)
+	return all.Items
+}
+
 // schedule binds a pod to a machine by its number, as a scheduler that spreads pods over the zones would.
 func (k *kubelet) schedule(p pod) {
 	number, err := strconv.Atoi(p.Metadata.Labels["apps.kubernetes.io/pod-index"])
@@ -176,7 +185,7 @@ func (k *kubelet) request(p pod, method, subresource string, body any) {
 
 // start runs the first container of a pod. What listens at all addresses does so at the pod's.
 func (k *kubelet) start(p pod) *process {
-	name, c := p.Metadata.Name, p.Spec.Containers[0]
+	name := p.Metadata.Name
 	r := &process{pod: p, ip: "127.77.0." + name[strings.LastIndex(name, "-")+1:], dir: filepath.Join(k.dir, p.Metadata.UID)}
 	r.client = &http.Client{Timeout: 3 * time.Second, Transport: &http.Transport{
 		DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // as a kubelet does
@@ -188,24 +197,8 @@ func (k *kubelet) start(p pod) *process {
 		"PARLEY_METRICS_LISTEN=" + r.ip + ":9081", "PARLEY_ADMIN_LISTEN=" + r.ip + ":9080",
 		"PARLEY_GOSSIP_JOIN=127.77.0.1:7947,127.77.0.2:7947,127.77.0.3:7947", // what DNS says of the headless service
 	}
-	values := []string{"/etc/parley", r.dir}
-	for _, e := range c.Env {
-		switch e.ValueFrom.FieldRef.FieldPath {
-		case "metadata.name":
-			e.Value = name
-		case "status.podIP":
-			e.Value = r.ip
-		case "metadata.labels['" + zoneLabel + "']":
-			e.Value = p.Metadata.Labels[zoneLabel]
-		}
-		e.Value = strings.NewReplacer(values...).Replace(e.Value)
-		values = append(values, "$("+e.Name+")", e.Value)
-		environ = append(environ, e.Name+"="+e.Value)
-	}
-	args := make([]string, len(c.Args))
-	for i, arg := range c.Args {
-		args[i] = strings.NewReplacer(values...).Replace(arg)
-	}
+	args, variables := p.command(r.dir, r.ip)
+	environ = append(environ, variables...)
 	log, err := os.Create(r.dir + ".log")
 	require.NoError(k.t, err)
 	r.log, r.run = log, exec.Command(k.program, args...)
@@ -218,6 +211,30 @@ func (k *kubelet) start(p pod) *process {
 	require.NoError(k.t, r.run.Start())
 	k.tell(r)
 	return r
+}
+
+// command returns the arguments and variables of a pod whose files are in dir.
+func (p pod) command(dir, ip string) (args, environ []string) {
+	c := p.Spec.Containers[0]
+	values := []string{"/etc/parley", dir, accountDir, dir}
+	for _, e := range c.Env {
+		switch e.ValueFrom.FieldRef.FieldPath {
+		case "metadata.name":
+			e.Value = p.Metadata.Name
+		case "status.podIP":
+			e.Value = ip
+		case "metadata.labels['" + zoneLabel + "']":
+			e.Value = p.Metadata.Labels[zoneLabel]
+		}
+		e.Value = strings.NewReplacer(values...).Replace(e.Value)
+		values = append(values, "$("+e.Name+")", e.Value)
+		environ = append(environ, e.Name+"="+e.Value)
+	}
+	args = make([]string, len(c.Args))
+	for i, arg := range c.Args {
+		args[i] = strings.NewReplacer(values...).Replace(arg)
+	}
+	return args, environ
 }
 
 // end stops a pod as a kubelet does, but for the time that it serves on. It must end by itself within its grace period.
@@ -237,6 +254,9 @@ func (k *kubelet) isReady(p *process) bool {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		command := slices.Concat(c.StartupProbe.Exec.Command[1:], []string{"--admin", "http://" + p.ip + ":9080"})
+		if command[1] == "--gate" { // what the probe means in a pod, where it needs no --admin: see cmd/parley
+			command[1] = "--caught-up"
+		}
 		p.begun = exec.CommandContext(ctx, k.program, command...).Run() == nil
 		return false
 	}
@@ -250,8 +270,9 @@ func (k *kubelet) isReady(p *process) bool {
 	}
 	require.True(k.t, ok("http://"+p.ip+":9081"+c.LivenessProbe.HTTPGet.Path), "%s is not alive", p.pod.Metadata.Name)
 	readiness := c.ReadinessProbe
+	listeners := map[string]string{"clients": "https://" + p.ip + ":8443", "metrics": "http://" + p.ip + ":9081"}
 	switch {
-	case ok("https://" + p.ip + ":8443" + readiness.HTTPGet.Path):
+	case ok(listeners[readiness.HTTPGet.Port] + readiness.HTTPGet.Path):
 		p.failed = time.Time{}
 		return true
 	case p.failed.IsZero():

@@ -79,7 +79,7 @@ func TestUpdateWaitsUntilEveryPodIsAvailable(t *testing.T) {
 	slowtest.Mark(t, "check-kubernetes")
 	c := startCluster(t)
 	upgrade := func(values string) {
-		c.helm("upgrade", "--install", "us-east", "parley", "--set", slowValues+",guardUpdates=true,"+values)
+		c.helm("upgrade", "--install", "us-east", "parley", "--no-hooks", "--set", slowValues+",guardUpdates=true,"+values)
 	}
 	upgrade("image.tag=v1")
 	c.setReady(long, "us-east-2", "us-east-3")
@@ -121,7 +121,7 @@ func TestReleasedChartUpgradesAndOptsIntoThePolicy(t *testing.T) {
 
 	const warning = "WARNING: Updates can stop a pod"
 	upgrade := func(args ...string) string {
-		return c.helm(append([]string{"upgrade", "us-east", "parley", "--set", slowValues}, args...)...)
+		return c.helm(append([]string{"upgrade", "us-east", "parley", "--no-hooks", "--set", slowValues}, args...)...)
 	}
 	c.kubectl("create", "role", "deployer", "--verb=*", "--resource=*.*")
 	c.kubectl("create", "rolebinding", "deployer", "--role=deployer", "--user=deployer")

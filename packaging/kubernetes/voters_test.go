@@ -77,6 +77,21 @@ func TestPodsRestartOnlyForSettingsThatNeedIt(t *testing.T) {
 	require.Equal(t, podTemplate(t, "voters=6"), podTemplate(t, "voters=9"))
 }
 
+func TestFewerVotersAreRefusedWithoutPlacementToo(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	k := newKubelet(startCluster(t), "")
+	upgrade := func(values string) string {
+		out, _ := k.helmWithHooks("upgrade", "-i", "us-east", "parley", "--no-hooks", "--set", baseValues+","+values)
+		return out
+	}
+	require.Contains(t, upgrade("voters=5"), "STATUS: deployed")
+	require.Contains(t, upgrade("voters=3"), "voters: 3: the region has 5. Run scale-voters")
+	const ownList = "config.log.voters={us-east-1,us-east-2,us-east-3,us-east-4,us-east-5}"
+	require.Contains(t, upgrade(ownList), "the region has 5")
+	require.Contains(t, upgrade("replicas=5,"+ownList), "STATUS: deployed")
+	require.Contains(t, upgrade("voters=3,removedVotersAbove=3"), "STATUS: deployed")
+}
+
 // kubectlStandin runs what `kubectl exec us-east-N -- parley` would, and passes other commands on.
 const kubectlStandin = `#!/bin/bash
 if [ "$1" = exec ]; then exec "$(dirname "$0")/parley" "${@:5}" --admin "http://127.77.0.${2##*-}:9080"; fi

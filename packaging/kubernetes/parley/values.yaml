@@ -3,9 +3,14 @@
 region: ""                 # region name, also used for its resources. Nodes are named REGION-1, REGION-2 and so on
 url: ""                    # the region's public URL, such as https://us-east.example.net
 
+# Creates the missing Secrets except tlsSecret, turns on built-in accounts, and lets pods run without zones or on one
+# machine. region defaults to the release's name. Keep it set in later upgrades.
+quickstart: false
+
 image:
   repository: ""           # repository that the image from `make image` was pushed to
   tag: ""
+  digest: ""               # such as sha256:..., instead of the tag or with it
   pullPolicy: IfNotPresent
   pullSecrets: []          # such as [{ name: registry }]
 
@@ -24,6 +29,7 @@ links: {}
 # For encryption at rest, add the key file to the Secret, and set { encryption: { key_file: encryption.keys } }.
 config: {}
 env: []                    # environment variables, such as PGPASSWORD from a Secret
+skipMigration: false       # upgrades without migrating the database, for example while it is down
 
 secret: ""                 # Secret with ca.pem, each node's NODE.pem and NODE.key, gossip.key and secret. Default: REGION
 tlsSecret: ""              # Secret of type kubernetes.io/tls for the host in url. Default: REGION-tls
@@ -35,11 +41,22 @@ disk:
   storageClass: ""         # "" uses the cluster's default
 
 clients:                   # the load balancer for clients, port 443
+  type: LoadBalancer       # or NodePort or ClusterIP
   annotations: {}
   sourceRanges: []         # networks that may connect; all by default
 peers:                     # the load balancer for other regions, port 7946. Only created if links is set
+  type: LoadBalancer
   annotations: {}
   sourceRanges: []
+ingress:                   # for the host in url. Its controller must connect to the pods with TLS
+  enabled: false
+  className: ""
+  annotations: {}
+podMonitor:                # for the Prometheus Operator
+  enabled: false
+  labels: {}               # that your Prometheus selects, such as { release: prometheus }
+  interval: 15s
+readinessPort: ""          # clients or metrics. Default: metrics if config.edge.proxies is set, and otherwise clients
 
 turn:                      # a relay for calls in every pod, on its machine's address. Uses host ports
   enabled: false
@@ -47,9 +64,17 @@ turn:                      # a relay for calls in every pod, on its machine's ad
   maxPort: 61199
   nat: []                  # the machines' public addresses, if their own are private: ["10.0.1.5=203.0.113.7"]
 
-zones: DoNotSchedule       # ScheduleAnyway allows an uneven spread across zones as a last resort
+zones: ""                  # DoNotSchedule (default), or ScheduleAnyway (default of a quickstart) to allow an uneven spread
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+podAnnotations: {}         # of the nodes' pods
+serviceAccount:            # for a cloud identity, such as access to S3. The nodes need no rights in Kubernetes
+  create: false
+  name: ""                 # default: REGION with create, and otherwise the namespace's default
+  annotations: {}
+extraVolumes: []           # such as a share for config.files.to. The nodes and the Jobs all mount them
+extraVolumeMounts: []
 
 deregisterSeconds: 15      # how long a stopping node keeps accepting clients, so load balancers can deregister it
 minReadySeconds: 30        # wait after a node is ready before updating the next, so load balancers can register it

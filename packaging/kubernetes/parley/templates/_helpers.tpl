@@ -1,27 +1,23 @@
+{{- /* The region's name. A quickstart defaults to the release's name. */}}
+{{- define "parley.region" -}}
+{{- $region := .Values.region | default (ternary .Release.Name "" (.Values.quickstart | default false)) }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,31}$" $region) }}
+{{- fail (printf "region: %q: want a lowercase letter and up to 31 lowercase letters, digits or hyphens, such as us-east" $region) }}
+{{- end }}
+{{- $region }}
+{{- end }}
+
 {{- define "parley.selector" -}}
 app.kubernetes.io/name: parley
-app.kubernetes.io/instance: {{ .Values.region }}
+app.kubernetes.io/instance: {{ include "parley.region" $ }}
 {{- end }}
 
 {{- define "parley.labels" -}}
 {{ include "parley.selector" . }}
-app.kubernetes.io/version: {{ .Values.image.tag | quote }}
+{{- with .Values.image.tag | splitList "@" | first }}
+app.kubernetes.io/version: {{ quote . }}
+{{- end }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-{{- end }}
-
-{{- define "parley.podSecurity" -}}
-runAsNonRoot: true
-runAsUser: 65532
-runAsGroup: 65532
-fsGroup: 65532
-fsGroupChangePolicy: OnRootMismatch
-seccompProfile: { type: RuntimeDefault }
-{{- end }}
-
-{{- define "parley.containerSecurity" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities: { drop: [ALL] }
 {{- end }}
 
 {{- /* The number of pods. */}}
@@ -44,10 +40,10 @@ capabilities: { drop: [ALL] }
 {{- define "parley.config" -}}
 {{- $voters := list }}
 {{- range untilStep 1 (add1 .Values.voters | int) 1 }}
-{{- $voters = printf "%s-%d" $.Values.region . | append $voters }}
+{{- $voters = printf "%s-%d" (include "parley.region" $) . | append $voters }}
 {{- end }}
 {{- $config := dict
-  "region" .Values.region
+  "region" (include "parley.region" $)
   "data_dir" "/data"
   "edge" (dict "listen" ":8443" "advertise" .Values.url "tls" (dict "cert_file" "edge.pem" "key_file" "edge.key"))
   "metrics" (dict "listen" ":9081")
@@ -56,6 +52,9 @@ capabilities: { drop: [ALL] }
   "links" .Values.links
   "auth" (dict "keys" (list (dict "id" "k1" "secret_file" "secret")))
 }}
+{{- if .Values.quickstart }}
+{{- $_ := set $config.auth "accounts" (dict "enabled" true) }}
+{{- end }}
 {{- /* Defaults are left out: spelling them out would restart the pods of existing regions. */}}
 {{- if not (has (len $voters) (list 1 3 5)) }}
 {{- $_ := set $config.log "replicas" 3 }}
@@ -64,7 +63,7 @@ capabilities: { drop: [ALL] }
 {{- $_ := set $config.log "shards" (int .Values.shards) }}
 {{- end }}
 {{- if gt (include "parley.nodes" . | int) 1 }}
-{{- $_ := set $config "gossip" (dict "listen" ":7947" "join" (list (printf "%s-peers:7947" .Values.region)) "key_file" "gossip.key") }}
+{{- $_ := set $config "gossip" (dict "listen" ":7947" "join" (list (printf "%s-peers:7947" (include "parley.region" $))) "key_file" "gossip.key") }}
 {{- end }}
 {{- with include "parley.turn" . | fromYaml }}
 {{- $_ := set $config "turn" (dict "min_port" (int .minPort) "max_port" (int .maxPort) "nat" .nat) }}
@@ -90,10 +89,12 @@ the placement table says who votes, so a change of log.voters restarts nothing e
 {{- if eq $voters 2 }}
 {{- fail "voters: 2: want 1, or 3 to 64" }}
 {{- end }}
-{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace .Values.region | dig "data" "parley.yaml" "" | fromYaml }}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "parley.region" $) | dig "data" "parley.yaml" "" | fromYaml }}
 {{- $before := dig "log" "voters" list $installed | len }}
-{{- if and (dig "log" "replicas" 0 $installed) (lt $voters $before) (ne $voters (int .Values.removedVotersAbove)) }}
-{{- fail (printf "voters: %d: the region has %d. Run scale-voters, which first moves the shards off the others" $voters $before) }}
+{{- /* config.log.voters may replace the chart's list. */}}
+{{- $after := min (len (include "parley.config" . | fromYaml).log.voters) (include "parley.nodes" .) | int }}
+{{- if and (lt $after $before) (ne $after (int .Values.removedVotersAbove)) }}
+{{- fail (printf "voters: %d: the region has %d. Run scale-voters, which first moves the shards off the others" $after $before) }}
 {{- end }}
 {{- /* The region stays placed without the setting, but would lose this check, its zones and its startup probe. */}}
 {{- with dig "log" "replicas" 0 $installed }}
@@ -103,12 +104,12 @@ the placement table says who votes, so a change of log.voters restarts nothing e
 {{- end }}
 {{- end }}
 
-{{- /* The number of a node, from the values and its name. */}}
+{{- /* The number of a node, from the region and its name. */}}
 {{- define "parley.ordinal" -}}
-{{- $values := index . 0 }}
-{{- $number := index . 1 | trimPrefix (printf "%s-" $values.region) }}
+{{- $region := index . 0 }}
+{{- $number := index . 1 | trimPrefix (printf "%s-" $region) }}
 {{- if not (regexMatch "^[1-9][0-9]*$" $number) }}
-{{- fail (printf "config.recover.node: %s: want a node in the region, such as %s-1" (index . 1) $values.region) }}
+{{- fail (printf "config.recover.node: %s: want a node in the region, such as %s-1" (index . 1) $region) }}
 {{- end }}
 {{- $number }}
 {{- end }}
@@ -118,7 +119,7 @@ Whether update-policy.yaml applies: "true", "false", or "" if nobody has chosen.
 rights outside its namespace, so it has to opt in.
 */}}
 {{- define "parley.guardUpdates" -}}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Values.region }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "parley.region" $) }}
 {{- if kindIs "bool" .Values.guardUpdates }}
 {{- .Values.guardUpdates }}
 {{- else if $installed }}

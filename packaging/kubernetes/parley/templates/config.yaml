@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Values.region }}
+  name: {{ include "parley.region" $ }}
   labels: {{- include "parley.labels" . | nindent 4 }}
 data:
   parley.yaml: |

@@ -2,7 +2,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Values.region }}
+  name: {{ include "parley.region" $ }}
   labels: {{- include "parley.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1

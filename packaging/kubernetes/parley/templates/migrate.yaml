@@ -4,17 +4,17 @@
 {{- range .Values.env }}
 {{- $isInEnv = or $isInEnv (eq .name "PARLEY_STORE_URL") }}
 {{- end }}
-{{- if and (or $url $isInEnv) (not (.Values.config.recover | default dict).node) }}
+{{- if and (or $url $isInEnv) (not .Values.skipMigration) (not (.Values.config.recover | default dict).node) }}
 {{- /* Arguments show in the pod's spec and the machine's process list, so a URL with a password goes in a Secret. */}}
 {{- $isInSecret := and (not $isInEnv) (include "parley.hasStorePassword" .) }}
 {{- $env := .Values.env | default list }}
 {{- if $isInSecret }}
-{{- $from := dict "secretKeyRef" (dict "name" (printf "%s-migrate" .Values.region) "key" "url") }}
+{{- $from := dict "secretKeyRef" (dict "name" (printf "%s-migrate" (include "parley.region" $)) "key" "url") }}
 {{- $env = append $env (dict "name" "PARLEY_STORE_URL" "valueFrom" $from) }}
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ .Values.region }}-migrate
+  name: {{ include "parley.region" $ }}-migrate
   labels: {{- include "parley.labels" . | nindent 4 }}
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -27,7 +27,7 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Values.region }}-migrate
+  name: {{ include "parley.region" $ }}-migrate
   labels: {{- include "parley.labels" . | nindent 4 }}
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
@@ -37,22 +37,11 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      securityContext: {{- include "parley.podSecurity" . | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "parley.hookAccount" . | nindent 6 }}
+      {{- include "parley.pod" . | nindent 6 }}
       containers:
         - name: migrate
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "parley.container" . | nindent 10 }}
           args:
             - store
             - migrate
@@ -66,10 +55,15 @@ spec:
           {{- with $env }}
           env: {{- toYaml . | nindent 12 }}
           {{- end }}
-          securityContext: {{- include "parley.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - { name: secret, mountPath: /etc/parley, readOnly: true }
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: secret
-          secret: { secretName: {{ .Values.secret | default .Values.region }}, defaultMode: 0440 }
+          secret: { secretName: {{ .Values.secret | default (include "parley.region" $) }}, defaultMode: 0440 }
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
 {{- end }}

@@ -1,15 +1,18 @@
+{{- $clients := .Values.clients.type | default "LoadBalancer" }}
 # Clients. TLS ends at the nodes, so the load balancer only passes TCP on. It must leave connections open that are silent for 90 s.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Values.region }}
+  name: {{ include "parley.region" $ }}
   labels: {{- include "parley.labels" . | nindent 4 }}
   {{- with .Values.clients.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  type: LoadBalancer
+  type: {{ $clients }}
+  {{- if ne $clients "ClusterIP" }}
   externalTrafficPolicy: Local # nodes see the address of the client, which limits.connections_per_address goes by
+  {{- end }}
   {{- with .Values.clients.sourceRanges }}
   loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -21,7 +24,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Values.region }}-peers
+  name: {{ include "parley.region" $ }}-peers
   labels: {{- include "parley.labels" . | nindent 4 }}
 spec:
   clusterIP: None
@@ -38,13 +41,13 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Values.region }}-links
+  name: {{ include "parley.region" $ }}-links
   labels: {{- include "parley.labels" . | nindent 4 }}
   {{- with .Values.peers.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  type: LoadBalancer
+  type: {{ .Values.peers.type | default "LoadBalancer" }}
   {{- with .Values.peers.sourceRanges }}
   loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -4,7 +4,7 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Values.region }}
+  name: {{ include "parley.region" $ }}
   labels: {{- include "parley.labels" . | nindent 4 }}
   {{- with include "parley.guardUpdates" . }}
   annotations: { parley/guard-updates: {{ quote . }} }
@@ -12,12 +12,12 @@ metadata:
 spec:
   {{- with (.Values.config.recover | default dict).node }}
   replicas: 1 # the node that recovers the region must be alone
-  ordinals: { start: {{ include "parley.ordinal" (list $.Values .) }} }
+  ordinals: { start: {{ include "parley.ordinal" (list (include "parley.region" $) .) }} }
   {{- else }}
   replicas: {{ include "parley.nodes" . }}
   ordinals: { start: 1 }
   {{- end }}
-  serviceName: {{ .Values.region }}-peers
+  serviceName: {{ include "parley.region" $ }}-peers
   # No voter is ready without a majority, so OrderedReady would never start the second. update-policy.yaml paces updates.
   podManagementPolicy: Parallel
   # With a partition, a pod that an operator deletes during an update returns with the new template.
@@ -32,62 +32,45 @@ spec:
       annotations:
         # Another configuration is rolled out like another version.
         parley/config: {{ include "parley.checksum" . }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       automountServiceAccountToken: false
-      enableServiceLinks: false
+      {{- with include "parley.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       # What a node does once it is told to end takes 10 s at most.
       terminationGracePeriodSeconds: {{ add .Values.deregisterSeconds 20 }}
-      securityContext: {{- include "parley.podSecurity" . | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "parley.pod" . | nindent 6 }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: {{ .Values.zones }}
+          whenUnsatisfiable: {{ .Values.zones | default (ternary "ScheduleAnyway" "DoNotSchedule" (.Values.quickstart | default false)) }}
           labelSelector:
             matchLabels: {{- include "parley.selector" . | nindent 14 }}
       affinity:
         podAntiAffinity:
+          {{- if .Values.quickstart }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "parley.selector" . | nindent 20 }}
+          {{- else }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{- include "parley.selector" . | nindent 18 }}
+          {{- end }}
       containers:
         - name: parley
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "parley.container" . | nindent 10 }}
           args: [serve, --config, /etc/parley/parley.yaml]
           env:
-            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: PARLEY_NODE, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            # IPv6 needs the brackets, and IPv4 allows them.
-            - { name: PARLEY_PEER_ADVERTISE, value: "[$(POD_IP)]:7946" }
-            - { name: PARLEY_PEER_TLS_CERT_FILE, value: /etc/parley/$(PARLEY_NODE).pem }
-            - { name: PARLEY_PEER_TLS_KEY_FILE, value: /etc/parley/$(PARLEY_NODE).key }
-            {{- if gt (include "parley.nodes" . | int) 1 }}
-            - { name: PARLEY_GOSSIP_ADVERTISE, value: "[$(POD_IP)]:7947" }
-            {{- end }}
-            {{- if $placed }}
-            # Kubernetes 1.35 and later copy this label from the pod's node. Without it, the variable is empty.
-            - name: PARLEY_AVAILABILITY_ZONE
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
-            {{- end }}
-            {{- if $turn }}
-            - { name: PARLEY_TURN_LISTEN, value: ":3478" }
-            - { name: PARLEY_TURN_ADDRESS, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
-            {{- end }}
-            # Memory is collected before the limit is reached, at which the node would be killed.
-            - { name: GOMEMLIMIT, value: {{ div (mul .Values.memoryMiB 9) 10 }}MiB }
-            {{- with .Values.env }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "parley.env" . | nindent 12 }}
           ports:
             - { name: clients, containerPort: 8443 }
             - { name: peers, containerPort: 7946 }
@@ -105,7 +88,6 @@ spec:
           resources:
             requests: { cpu: {{ .Values.cpu | quote }}, memory: {{ .Values.memoryMiB }}Mi }
             limits: { memory: {{ .Values.memoryMiB }}Mi }
-          securityContext: {{- include "parley.containerSecurity" . | nindent 12 }}
           # Not ready before the node has the log that it missed, so that no update takes the next voter away too early. That may take hours.
           startupProbe:
             {{- /* With placed shards, --gate fails while any voter is down, and earlier versions lack --caught-up. */}}
@@ -114,7 +96,13 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 17280
           readinessProbe:
+            {{- /* The kubelet sends no PROXY header, and its address may be in edge.proxies. */}}
+            {{- $hasProxies := (.Values.config.edge | default dict).proxies | empty | not }}
+            {{- if eq (.Values.readinessPort | default (ternary "metrics" "clients" $hasProxies)) "metrics" }}
+            httpGet: { path: "/livez?ready", port: metrics } # earlier images would answer /readyz with 404
+            {{- else }}
             httpGet: { path: /readyz, port: clients, scheme: HTTPS }
+            {{- end }}
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
@@ -128,19 +116,22 @@ spec:
             preStop: { sleep: { seconds: {{ .Values.deregisterSeconds }} } }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp } # for parley backup check and imports
             - { name: config, mountPath: /etc/parley, readOnly: true }
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: config
           projected:
             defaultMode: 0440
             sources:
-              - configMap: { name: {{ .Values.region }} }
-              - secret: { name: {{ .Values.secret | default .Values.region }} }
-              - secret:
-                  name: {{ .Values.tlsSecret | default (printf "%s-tls" .Values.region) }}
-                  items:
-                    - { key: tls.crt, path: edge.pem }
-                    - { key: tls.key, path: edge.key }
+              - configMap: { name: {{ include "parley.region" $ }} }
+              {{- include "parley.secretSources" . | nindent 14 }}
+        - { name: tmp, emptyDir: {} }
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -60,6 +60,6 @@ metadata:
   annotations: { helm.sh/resource-policy: keep }
 spec:
   policyName: {{ $name }}
-  paramRef: { name: {{ .Values.region }}, namespace: {{ .Release.Namespace | quote }}, parameterNotFoundAction: Allow }
+  paramRef: { name: {{ include "parley.region" $ }}, namespace: {{ .Release.Namespace | quote }}, parameterNotFoundAction: Allow }
   validationActions: [Deny]
 {{- end }}
