@@ -58,3 +58,19 @@ func TestQueriesUseOnePartitionAndAnIndex(t *testing.T) {
 		require.NotContains(t, plan, "Seq Scan", "%s:\n%s", name, plan)
 	}
 }
+
+func TestCockroachConnectionsUseCustomPlans(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	migrate(t, url)
+	planMode := func() (mode string) {
+		st, err := Open(Config{URL: url, Region: "us-east"})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, st.Close()) }()
+		require.NoError(t, st.pool.QueryRow(t.Context(), "SHOW plan_cache_mode").Scan(&mode))
+		return mode
+	}
+	require.Equal(t, "auto", planMode())
+	disguise(t, url)
+	require.Equal(t, "force_custom_plan", planMode())
+}

@@ -50,6 +50,18 @@ func serverOf(ctx context.Context, conn *pgx.Conn) (server, error) {
 	return postgres, nil
 }
 
+// forceCustomPlans makes CockroachDB plan each execution of a prepared statement with its arguments. It could otherwise
+// switch to a generic plan, which doesn't know the region, and which make test-cockroach doesn't check.
+func forceCustomPlans(ctx context.Context, conn *pgx.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout) // the pool connects without its caller's deadline
+	defer cancel()
+	kind, err := serverOf(ctx, conn)
+	if err == nil && kind == cockroach {
+		_, err = conn.Exec(ctx, "SET plan_cache_mode = force_custom_plan")
+	}
+	return err
+}
+
 // isAtLeast reports whether a version, such as "CockroachDB CCL v26.2.1 (...)", is known to be a release or later.
 func isAtLeast(version string, year, release int) bool {
 	_, number, _ := strings.Cut(version, " v")
