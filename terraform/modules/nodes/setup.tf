@@ -14,13 +14,18 @@ locals {
     sha256      = var.package.sha256
   }
 
+  installers = {
+    for name in fileset("${path.module}/programs", "*") :
+    name => "install -m 755 /dev/stdin /usr/local/sbin/${name} <<'END'\n${file("${path.module}/programs/${name}")}END"
+  }
+  # Database nodes don't need these, and user data is limited to 16 KiB.
+  node_programs = ["parley-refresh", "parley-relay-variables"]
+
   # Shell commands. What is in quotes has none itself: names, addresses and checksums.
   tools = join("\n", concat(
     [for name, value in local.settings : "${name}='${value}'"],
-    [
-      for name in fileset("${path.module}/programs", "*") :
-      "install -m 755 /dev/stdin /usr/local/sbin/${name} <<'END'\n${file("${path.module}/programs/${name}")}END"
-    ],
+    [for name, installer in local.installers : installer if !contains(local.node_programs, name)],
     [file("${path.module}/common.sh")],
   ))
+  node_tools = join("\n", concat([local.tools], [for name in local.node_programs : local.installers[name]]))
 }
