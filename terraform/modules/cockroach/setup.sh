@@ -10,7 +10,13 @@ install -d /var/lib/cockroach
 echo "$disk /var/lib/cockroach ext4 noatime,x-systemd.makefs,x-systemd.device-timeout=15min 0 2" >>/etc/fstab
 systemctl daemon-reload
 systemctl start var-lib-cockroach.mount
-chown cockroach: /var/lib/cockroach
+chown -R cockroach: /var/lib/cockroach # the user may have had another ID in the disk's previous image
+# An existing node may need earlier versions on its way to v26.2.
+version=$(cockroach version --build-tag)
+if ! compgen -G '/var/lib/cockroach/MANIFEST-*' >/dev/null && ! printf '%s\n' v26.2 "$version" | sort -CV; then
+  echo "cockroach.archive: $version: want v26.2 or later" >&2
+  exit 1
+fi
 install -d -o cockroach -m 700 /etc/cockroach
 printf '%s\n' "AWS_DEFAULT_REGION=$aws_region" "authority=$authority" "template=$template" "parameters=$parameters" \
   "address=$address" "host=$host" >/etc/default/cockroach
