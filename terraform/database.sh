@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154
 # Takes a region's CockroachDB nodes from their first boot to a database that Parley uses. Each step is idempotent.
+# shellcheck source=protection.sh
+. ./protection.sh
 
 # Like read_voters, but for the current region's database nodes. It may have none.
 read_databases() {
@@ -22,6 +24,9 @@ refresh_databases() {
 
 # as_root NODE ARGUMENT...: runs cockroach as the SQL user root. It would wait forever for a cluster that isn't there.
 as_root() { on "$1" "sudo timeout 60 cockroach-root $(printf '%q ' "${@:2}")"; }
+
+# has_root_program STATE: reports whether as_root works on the database nodes in a Terraform state.
+has_root_program() { [[ $1 == *cockroach-root* ]]; }
 
 # initialized NODE: a check that initializes the cluster, unless that has been done.
 initialized() {
@@ -50,7 +55,7 @@ create_database() {
   read_databases
   [ ${#all[@]} != 0 ] || return 0
   found=$(terraform state pull)
-  if [[ $found != *cockroach-root* ]]; then
+  if ! has_root_program "$found"; then
     echo "The database nodes of $name are from earlier modules, so set them up by hand: see docs/operate/databases.md" >&2
     return
   fi

@@ -63,6 +63,7 @@ func TestRegionIsInGeoDNSOnlyWhileItCanServeClients(t *testing.T) {
 			regions[2] = with(regions[2], "stage", cty.StringVal("joining"))
 		}},
 		"unknown to the others": {func(regions []cty.Value) { regions[1] = unrecorded(regions[1]) }, "joining"},
+		"peered":                {atStage("peered"), "peered"},
 		"joining":               {atStage("joining"), "joining"},
 		"leaving":               {atStage("leaving"), "leaving"},
 		"emptied":               {atStage("emptied"), "emptied"},
@@ -75,7 +76,7 @@ func TestRegionIsInGeoDNSOnlyWhileItCanServeClients(t *testing.T) {
 		require.Equal(t, c.stage != "", strings.Contains(entry, `"stage": "`+c.stage), name)
 	}
 	_, err := withEntries(t, "eu-west", atStage("joined")).value("var.world")
-	require.ErrorContains(t, err, "stage must be joining, leaving, emptied or removed")
+	require.ErrorContains(t, err, "stage must be peered, joining, leaving, emptied or removed")
 }
 
 func TestRemovedRegionIsUnlinkedAndCannotBeApplied(t *testing.T) {
@@ -86,11 +87,13 @@ func TestRemovedRegionIsUnlinkedAndCannotBeApplied(t *testing.T) {
 	require.Contains(t, others, "ap-south")
 }
 
-// Sign-ups wait for every region in links, and decommissioning database nodes takes hours.
-func TestEmptiedRegionKeepsItsNetworkButNotItsLinks(t *testing.T) {
-	root := withEntries(t, "us-east", func(regions []cty.Value) {
-		regions[1] = with(regions[1], "stage", cty.StringVal("emptied"))
-	})
-	require.NotContains(t, planned(t, root, "local.links").AsValueMap(), "eu-west")
-	require.Contains(t, planned(t, called(t, root, "link"), "local.connections").AsValueMap(), "eu-west")
+// Sign-ups wait for every region in links, and setting up or decommissioning database nodes can take hours.
+func TestPeeredOrEmptiedRegionHasItsNetworkButNoLinks(t *testing.T) {
+	for _, stage := range []string{"peered", "emptied"} {
+		root := withEntries(t, "us-east", func(regions []cty.Value) {
+			regions[1] = with(regions[1], "stage", cty.StringVal(stage))
+		})
+		require.NotContains(t, planned(t, root, "local.links").AsValueMap(), "eu-west", stage)
+		require.Contains(t, planned(t, called(t, root, "link"), "local.connections").AsValueMap(), "eu-west", stage)
+	}
 }

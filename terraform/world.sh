@@ -94,7 +94,7 @@ exists() { parameters "$@" | sed -n '\|/parley.yaml$|p'; }
 refuse_unfinished() {
   local command
   command=$(query "first(.regions[] | select(.stage != null and ($1))) |"'
-    "\(if .stage == "joining" then "add" else "remove" end)-region \(.name)"')
+    "\(if .stage | IN("peered", "joining") then "add" else "remove" end)-region \(.name)"')
   [ -z "$command" ] || fail "Another change is unfinished: run $command first"
 }
 

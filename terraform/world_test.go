@@ -58,6 +58,7 @@ func newCheckout(t *testing.T, world string) checkout {
 	for _, name := range []string{
 		"add-region", "remove-region", "world.sh", "voters.sh", "edit_entry.awk", "modules/region/remove-region",
 		"regions/main.tf.template", "database.sh", "leftovers.sh", "quotas.sh", "standby.sh", "terraform.sh",
+		"protection.sh",
 	} {
 		c.write(name, readFile(t, name))
 	}
@@ -170,7 +171,7 @@ func TestLostRegionIsDestroyedOnceItsAWSRegionIsBack(t *testing.T) {
 }
 
 // The second run finds all steps done, as a run after an interruption finds some.
-func TestAddRegionSetsUpTheDatabaseBeforeGeoDNSAndInitializesItOnlyOnce(t *testing.T) {
+func TestAddRegionSetsUpTheDatabaseBeforeItsLinksAndInitializesItOnlyOnce(t *testing.T) {
 	t.Parallel()
 	for databases, want := range map[string]string{
 		"sa-east":         "initialize, database nodes join, create database, migrate, statistics",
@@ -184,7 +185,8 @@ func TestAddRegionSetsUpTheDatabaseBeforeGeoDNSAndInitializesItOnlyOnce(t *testi
 			require.NoError(t, err, out)
 			require.Contains(t, out, "set CockroachDB's license")
 		}
-		require.Regexp(t, "link eu-west, "+want+", restart sa-east, .*, join GeoDNS$", c.events())
+		require.Regexp(t, "create, peer us-east, peer eu-west, "+want+", restart sa-east, link us-east, .*, join GeoDNS$",
+			c.events())
 	}
 }
 

@@ -159,6 +159,7 @@ func (c *cloud) addSecondRegion(t *testing.T) {
 	require.Contains(t, c.parameter(t, "eu-west", "parley.yaml"), `"standby": "us-east"`)
 	require.Regexp(t, `(?s)cockroach-root init.*CREATE DATABASE.*store migrate .* --region eu-west.*admin restart`,
 		c.read(t, "commands"))
+	require.Regexp(t, `CREATE SCHEDULE .*-eu-west-backups/cockroach/daily\?AUTH=implicit`, c.read(t, "commands"))
 
 	require.NotRegexp(t, `acm-pca|s3:|GetParametersByPath|/secret"`, c.allowed(t, "parley-eu-west-turn"))
 	require.NotRegexp(t, `eu-west-files|/secret"`, c.allowed(t, "parley-eu-west-database"))

@@ -19,7 +19,7 @@ locals {
         metric      = "DatabaseFailures"
         pattern     = "?\"cockroach-refresh.service: Failed with result\" ?\"cockroach-check: \""
         periods     = 2
-        description = "A database node isn't ready, is running out of disk space, or can't renew its certificates."
+        description = "A database node isn't ready, is running out of disk space, or can't renew its certificates, or the database's backups fail."
       }
     } : name => alarm if name != "database" || length(var.databases) > 0
   }

@@ -196,6 +196,13 @@ module "cockroach" {
   permissions_boundary        = var.permissions_boundary
 }
 
+check "database_backups" {
+  assert {
+    condition     = var.cockroach == null || try(length(keys(var.settings.zones)), 0) == 0 || var.world.database_backups != null
+    error_message = "A database backup has the pinned rooms of all zones. Choose where it may go with database_backups in world.yaml, and run add-region again."
+  }
+}
+
 locals {
   database_instances = { for name in keys(local.databases[var.name]) : name => module.cockroach[0].instance_ids[name] if var.cockroach != null }
 }

@@ -1,5 +1,7 @@
 # A region's stage in world.yaml says how far it has been added or removed. Only a region without one is in GeoDNS.
 #
+#   peered   The other regions connect their networks to it and trust its CA, but Parley doesn't link to it yet. Their
+#            sign-ups would wait for a region whose database isn't set up.
 #   joining  It exists, but the other regions may not be linked to it yet.
 #   leaving  Its users are moving to another region.
 #   emptied  Its users have moved. Parley drops its links, but the network stays for its database nodes.
@@ -12,7 +14,7 @@ locals {
 
 check "serving" {
   assert {
-    condition     = local.stage != "joining"
+    condition     = local.stage != "peered" && local.stage != "joining"
     error_message = "${var.name} stays out of GeoDNS until the other regions are linked to it. add-region sees to that. Otherwise, follow \"Add a region by hand\" in docs/operate/aws.md."
   }
 }

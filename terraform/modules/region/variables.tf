@@ -20,6 +20,8 @@ variable "world" {
     storage      = optional(bool, false) # each region has buckets for its files and scheduled backups
     accounts     = optional(bool, false) # built-in accounts. Replace voters from earlier modules first: they would log the setup link
 
+    database_backups = optional(list(string)) # the regions or S3 addresses to which add-region schedules CockroachDB's backups
+
     regions = list(object({ # in the order in which they came
       name      = string
       aws       = string              # such as us-east-1
@@ -54,8 +56,8 @@ variable "world" {
   }
 
   validation {
-    condition     = alltrue([for region in var.world.regions : contains(["joining", "leaving", "emptied", "removed"], region.stage) if region.stage != null])
-    error_message = "A region's stage must be joining, leaving, emptied or removed. A region in service has none."
+    condition     = alltrue([for region in var.world.regions : contains(["peered", "joining", "leaving", "emptied", "removed"], region.stage) if region.stage != null])
+    error_message = "A region's stage must be peered, joining, leaving, emptied or removed. A region in service has none."
   }
 
   validation {

@@ -31,7 +31,7 @@ locals {
   links = {
     for name, region in local.others : name => var.world.link == "internet" ? ["${name}.${var.world.domain}:7946"] : [
       for voter in values(local.voters[name]) : "${voter.address}:7946" if voter.number <= local.addresses_per_link
-    ] if region.stage != "emptied"
+    ] if region.stage != "peered" && region.stage != "emptied"
   }
 
   # Parley accepts only a linked region as a standby, and refuses to remove one. So a standby that doesn't exist yet, or is

@@ -99,5 +99,19 @@ resource "aws_s3_bucket_lifecycle_configuration" "this" {
     }
   }
 
+  # CockroachDB never deletes a backup, and erased messages must not stay there. Only add-region's schedules write here.
+  rule {
+    id     = "database-backups"
+    status = each.key == "backups" ? "Enabled" : "Disabled"
+
+    filter {
+      prefix = "cockroach/daily/"
+    }
+
+    expiration {
+      days = 30
+    }
+  }
+
   depends_on = [aws_s3_bucket_versioning.backups]
 }
