@@ -17,6 +17,8 @@ type Remote interface {
 	Bindings(ctx context.Context, region string, q *logpb.BindingsQuery) ([]*logpb.Binding, error)
 	// Erase asks a region to run Eraser.EraseLocal.
 	Erase(ctx context.Context, region, user string, onlyCount bool) (events int, err error)
+	// RoomSigners asks a region to run Eraser.RoomSigners.
+	RoomSigners(ctx context.Context, region, user string) (RoomSigners, error)
 	// ServeLogin asks a region to run Logins.ServeLocal.
 	ServeLogin(ctx context.Context, region string, q *logpb.LoginRequest) (*logpb.LoginReply, error)
 	// ServeRecipient asks a region to run Recipients.ServeLocal.

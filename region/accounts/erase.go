@@ -65,13 +65,23 @@ func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (event
 			accounts = append(accounts, bot.GetUser())
 		}
 		for i, name := range others {
-			n, err := er.remote.Erase(ctx, name, accounts[0], onlyCount)
+			n, err := er.eraseIn(ctx, name, accounts[0], onlyCount)
 			if events += n; err != nil && errs[1+i] == nil {
 				errs[1+i] = fmt.Errorf("the erasure in %s is incomplete: %w", name, err)
 			}
 		}
 	}
 	return events, errors.Join(errs...)
+}
+
+// eraseIn runs EraseLocal in another region.
+func (er *Eraser) eraseIn(ctx context.Context, region, user string, onlyCount bool) (events int, err error) {
+	if !onlyCount {
+		if err := er.checkKeepsRooms(ctx, region, user); err != nil {
+			return 0, err
+		}
+	}
+	return er.remote.Erase(ctx, region, user, onlyCount)
 }
 
 // EraseLocal is Erase for one account and for what this region has. With onlyCount, only one region counts each
@@ -86,7 +96,7 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 		x.note(errors.Join(er.directory.eraseProfile(ctx, user), er.accounts.eraseNotifications(ctx, user)))
 		x.note(eraseLogin(ctx, er.shards.OfUser(user), user))
 		x.note(er.accounts.eraseSeen(ctx, user))
-		x.note(er.directory.EraseSignedRecords(ctx, user))
+		x.note(er.EraseSignedRecords(ctx, user))
 	}
 	for _, sh := range er.shards {
 		x.note(x.eraseJoined(ctx, sh))
@@ -126,20 +136,28 @@ func (x *erasure) note(err error) { x.err = cmp.Or(x.err, err) }
 
 // eraseJoined erases in the conversations of a shard that the user is or was in.
 func (x *erasure) eraseJoined(ctx context.Context, sh shard.Shard) error {
+	return eachJoined(ctx, sh, x.user, func(conv event.Conv) error {
+		snapshot, err := sh.ConversationSnapshot(ctx, conv)
+		if err == nil && snapshot != nil {
+			x.eraseConversation(ctx, sh, snapshot)
+		}
+		return err
+	})
+}
+
+// eachJoined visits the conversations of a shard that a user is or was in, up to the first error.
+func eachJoined(ctx context.Context, sh shard.Shard, user string, visit func(event.Conv) error) error {
 	for after := (event.Conv{}); ; {
-		convs, err := sh.JoinedConversations(ctx, x.user, after, 1000)
+		convs, err := sh.JoinedConversations(ctx, user, after, 1000)
 		if err != nil || len(convs) == 0 {
 			return err
 		}
 		for _, conv := range convs {
-			snapshot, err := sh.ConversationSnapshot(ctx, conv)
-			if err != nil {
+			if err := visit(conv); err != nil {
 				return err
 			}
-			if after = conv; snapshot != nil {
-				x.eraseConversation(ctx, sh, snapshot)
-			}
 		}
+		after = convs[len(convs)-1]
 	}
 }
 

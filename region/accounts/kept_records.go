@@ -1,68 +1,34 @@
 package accounts
 
 import (
-	"bytes"
 	"cmp"
-	"crypto/ed25519"
-	"encoding/base64"
-	"encoding/json"
-	"regexp"
+	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// Others need some of an erased user's records to verify the members whom that user has added to rooms: the roots, the
+// Others need some of an erased user's records to verify the rooms that the user has created or changed: the roots, the
 // approvals that lead from them, and the revokes by approved devices. An erasure keeps these if they have no field that
-// could hold anything else, the oldest first, up to state.MaxKeptBytes.
+// could hold anything else, up to state.MaxKeptBytes. It fills that space in this order:
 //
-// Dropping a revoke would bring its device back. So the device's approvals are then dropped too.
+//  1. The roots, which say what the current one is, up to maxRootBytes.
+//  2. For each device that has signed a room's record, its oldest chain of approvals, and the revokes along that chain.
+//     The creators of rooms go first.
+//  3. The other chains of those devices, in case a revoke has cut the oldest one.
+//  4. Everything else, the oldest first.
+//
+// Dropping a revoke would bring its devices back. So their approvals are then dropped too.
 
-// jwsStart is the only header of a record, {"alg":"EdDSA"}, with its dot.
-const jwsStart = "eyJhbGciOiJFZERTQSJ9."
+// maxRootBytes is enough for about 20 resets. It keeps roots that a stolen token has planted from taking all the space.
+const maxRootBytes = 16 << 10
 
-// The forms of values, as compact JSON.
-var (
-	keyForm    = regexp.MustCompile(`^"[\w-]{43}"$`)
-	keysForm   = regexp.MustCompile(`^\[("[\w-]{43}",?)*\]$`)
-	numberForm = regexp.MustCompile(`^\d{1,16}$`)
-	nameForm   = regexp.MustCompile(`^"[^"]*"$`) // parseKeyRecord checks the value
-)
+// KeyRecords are a user's roots, and the approvals and revokes that count under them, the oldest first.
+type KeyRecords struct{ all []*keyRecord }
 
-// commonFields has the fields of every record, and keptFields the others of each type that an erasure keeps.
-var (
-	commonFields = map[string]*regexp.Regexp{
-		"t": nameForm, "user": nameForm, "root": keyForm, "by": keyForm, "ts": numberForm,
-	}
-	keptFields = map[string]map[string]*regexp.Regexp{
-		recordRoot: {
-			"n":        numberForm,
-			"recovery": regexp.MustCompile(`^"age1\w{58}"$`),
-			"vault":    regexp.MustCompile(`^"[\w-]{0,1000}"$`),
-			"after":    keysForm,
-			"strict":   regexp.MustCompile(`^(true|false)$`),
-		},
-		recordApprove: {"device": keyForm},
-		recordRevoke:  {"device": keyForm, "keeps": keysForm, "receipts": numberForm},
-	}
-)
-
-// signingKey is a root key, or the key of a device under one.
-type signingKey struct{ root, key string }
-
-// keyRecord is a root, an approval or a revoke with a correct signature.
-type keyRecord struct {
-	*logpb.SignedRecord
-
-	kind       string
-	by, device signingKey
-	isPlain    bool // it has only known fields, in their forms
-}
-
-// chooseKept returns the hashes of the records that outlast a user's erasure.
-func chooseKept(user string, records []*logpb.SignedRecord) (hashes []*logpb.SignedRecord) {
+// KeyRecordsOf picks the KeyRecords from a user's set.
+func KeyRecordsOf(user string, records []*logpb.SignedRecord) KeyRecords {
 	var all []*keyRecord
 	for _, record := range records {
 		if r := parseKeyRecord(user, record); r != nil {
@@ -73,21 +39,129 @@ func chooseKept(user string, records []*logpb.SignedRecord) (hashes []*logpb.Sig
 	slices.SortStableFunc(all, func(a, b *keyRecord) int {
 		return cmp.Or(cmp.Compare(a.GetTs(), b.GetTs()), cmp.Compare(rank(a), rank(b)))
 	})
-	all = effective(all)
-	var kept []*keyRecord
-	room := state.MaxKeptBytes
-	for _, r := range all {
-		if r.isPlain && len(r.GetText()) <= room {
-			kept, room = append(kept, r), room-len(r.GetText())
+	return KeyRecords{effective(all)}
+}
+
+// exceedLimit reports whether an erasure has to choose among the records.
+func (k KeyRecords) exceedLimit() bool {
+	size := 0
+	for _, r := range k.all {
+		if r.isPlain {
+			size += len(r.GetText())
 		}
 	}
+	return size > state.MaxKeptBytes
+}
+
+// Kept returns the records that outlast the user's erasure. It fails with ErrKeysRemain if a room would lose its creator.
+func (k KeyRecords) Kept(signers RoomSigners) (records []*logpb.SignedRecord, err error) {
+	graph := newKeyGraph(k.all)
+	chosen := selection{has: make(map[*keyRecord]bool), space: maxRootBytes}
+	for _, r := range k.all {
+		if r.kind == recordRoot {
+			chosen.add(r)
+		}
+	}
+	chosen.space += state.MaxKeptBytes - maxRootBytes
+	for _, approvals := range []map[signingKey][]*keyRecord{graph.firstApproval, graph.approvals} {
+		for _, device := range slices.Concat(signers.Creators, signers.Others) {
+			for _, key := range graph.keys[device] {
+				chosen.add(graph.proofOf(key, approvals)...)
+			}
+		}
+	}
+	for _, r := range k.all {
+		chosen.add(r)
+	}
+	kept := slices.DeleteFunc(slices.Clone(k.all), func(r *keyRecord) bool { return !chosen.has[r] })
 	for before := -1; before != len(kept); {
-		before, kept = len(kept), effective(withoutRevived(kept, all))
+		before, kept = len(kept), effective(withoutRevived(kept, k.all))
+	}
+	remaining := newKeyGraph(kept)
+	for _, device := range signers.Creators {
+		if remaining.keys[device] == nil {
+			return nil, fmt.Errorf("%w: the encrypted rooms that they created need more than %d KiB of them. "+
+				"To finish the erasure, delete those rooms first", ErrKeysRemain, state.MaxKeptBytes>>10)
+		}
 	}
 	for _, r := range kept {
-		hashes = append(hashes, &logpb.SignedRecord{Hash: r.GetHash()})
+		records = append(records, r.SignedRecord)
 	}
-	return hashes
+	return records, nil
+}
+
+// selection is a set of plain records with a limited size.
+type selection struct {
+	has   map[*keyRecord]bool
+	space int // bytes that are left
+}
+
+// add adds the plain ones of some records, unless they don't all fit.
+func (s *selection) add(records ...*keyRecord) {
+	missing, size := make(map[*keyRecord]bool), 0
+	for _, r := range records {
+		if r.isPlain && !s.has[r] && !missing[r] {
+			missing[r] = true
+			size += len(r.GetText())
+		}
+	}
+	if size <= s.space {
+		s.space -= size
+		for r := range missing {
+			s.has[r] = true
+		}
+	}
+}
+
+// keyGraph has KeyRecords by the key that they are about. A root counts as the approval of its own key.
+type keyGraph struct {
+	approvals     map[signingKey][]*keyRecord
+	firstApproval map[signingKey][]*keyRecord // only the oldest one
+	revokes       map[signingKey][]*keyRecord
+	keys          map[string][]signingKey // a device's key under each root that has approved it
+}
+
+func newKeyGraph(records []*keyRecord) keyGraph {
+	g := keyGraph{
+		approvals:     make(map[signingKey][]*keyRecord),
+		firstApproval: make(map[signingKey][]*keyRecord),
+		revokes:       make(map[signingKey][]*keyRecord),
+		keys:          make(map[string][]signingKey),
+	}
+	for _, r := range records {
+		for _, device := range r.devices {
+			switch r.kind {
+			case recordRoot:
+				g.approvals[r.by] = append(g.approvals[r.by], r)
+			case recordApprove:
+				g.approvals[device] = append(g.approvals[device], r)
+			case recordRevoke:
+				g.revokes[device] = append(g.revokes[device], r)
+			}
+			if r.kind == recordApprove && len(g.approvals[device]) == 1 {
+				g.keys[device.key] = append(g.keys[device.key], device)
+			}
+		}
+	}
+	for key, all := range g.approvals {
+		g.firstApproval[key] = all[:1]
+	}
+	return g
+}
+
+// proofOf returns what a client needs to judge a device: its approvals and revokes, and likewise for their signers.
+func (g keyGraph) proofOf(device signingKey, approvals map[signingKey][]*keyRecord) (proof []*keyRecord) {
+	isVisited := map[signingKey]bool{device: true}
+	for pending := []signingKey{device}; len(pending) > 0; pending = pending[1:] {
+		for _, r := range slices.Concat(approvals[pending[0]], g.revokes[pending[0]]) {
+			proof = append(proof, r)
+			if !isVisited[r.by] {
+				isVisited[r.by] = true
+				pending = append(pending, r.by)
+			}
+		}
+	}
+	return proof
 }
 
 // effective returns the roots, and the records whose signer a chain of approvals connects to one.
@@ -99,7 +173,7 @@ func effective(records []*keyRecord) []*keyRecord {
 		case recordRoot:
 			pending = append(pending, r.by)
 		case recordApprove:
-			approved[r.by] = append(approved[r.by], r.device)
+			approved[r.by] = append(approved[r.by], r.devices...)
 		}
 	}
 	isKnown := make(map[signingKey]bool)
@@ -115,55 +189,13 @@ func effective(records []*keyRecord) []*keyRecord {
 func withoutRevived(kept, all []*keyRecord) []*keyRecord {
 	isRevived := make(map[signingKey]bool)
 	for _, r := range all {
-		if r.kind == recordRevoke && !isRevived[r.device] && !slices.Contains(kept, r) {
-			isRevived[r.device] = true
+		if r.kind == recordRevoke && !slices.Contains(kept, r) {
+			for _, device := range r.devices {
+				isRevived[device] = true
+			}
 		}
 	}
-	return slices.DeleteFunc(kept, func(r *keyRecord) bool { return r.kind == recordApprove && isRevived[r.device] })
-}
-
-// parseKeyRecord returns nil unless a record is a keyRecord of the user.
-func parseKeyRecord(user string, record *logpb.SignedRecord) *keyRecord {
-	payload, fields := decodePayload(record.GetText())
-	kind, root, by := fields.text("t"), fields.text("root"), fields.text("by")
-	if keptFields[kind] == nil || fields.text("user") != user || kind == recordRoot && by != root ||
-		!isSignedBy(by, record.GetText()) {
-		return nil
-	}
-	return &keyRecord{
-		SignedRecord: record,
-		kind:         kind,
-		by:           signingKey{root, by},
-		device:       signingKey{root, fields.text("device")},
-		isPlain:      isPlain(kind, payload),
-	}
-}
-
-// isSignedBy reports whether a compact JWS has the signature of a public key in base64url.
-func isSignedBy(by, jws string) bool {
-	if !strings.HasPrefix(jws, jwsStart) || strings.Count(jws, ".") != 2 {
-		return false
-	}
-	dot := strings.LastIndexByte(jws, '.')
-	key, keyErr := base64.RawURLEncoding.DecodeString(by)
-	signature, err := base64.RawURLEncoding.DecodeString(jws[dot+1:])
-	return cmp.Or(keyErr, err) == nil && len(key) == ed25519.PublicKeySize &&
-		ed25519.Verify(key, []byte(jws[:dot]), signature)
-}
-
-// isPlain reports whether a payload has only the fields of its type, each once and in its form.
-func isPlain(kind string, payload []byte) bool {
-	var compact bytes.Buffer
-	var fields recordFields
-	if json.Compact(&compact, payload) != nil || json.Unmarshal(compact.Bytes(), &fields) != nil {
-		return false
-	}
-	size := len("{")
-	for name, value := range fields {
-		if form := cmp.Or(commonFields[name], keptFields[kind][name]); form == nil || !form.Match(value) {
-			return false
-		}
-		size += len(`"":,`) + len(name) + len(value)
-	}
-	return size == compact.Len() // a repeated name makes it longer
+	return slices.DeleteFunc(kept, func(r *keyRecord) bool {
+		return r.kind == recordApprove && isRevived[r.devices[0]]
+	})
 }

@@ -116,3 +116,38 @@ func TestErasureKeepsTheOldestRecordsAndRevivesNoDevice(t *testing.T) {
 	require.NoError(t, err)
 	require.ElementsMatch(t, oldest, kept)
 }
+
+func TestDroppedRevokeRevivesNoneOfItsDevices(t *testing.T) {
+	const root, laptop, phone, browser testKey = "root", "laptop", "phone", "browser"
+	unaffected := []string{root.sign("root", `"n":1`), root.approve(laptop)}
+	revoke := laptop.sign("revoke", fmt.Sprintf(`"device":%q,"also":[%q],"note":"a diary"`, phone, browser))
+	kept, err := eraseRecords(t, state.Version, unaffected, []string{root.approve(phone), root.approve(browser), revoke})
+	require.NoError(t, err)
+	require.ElementsMatch(t, unaffected, kept)
+}
+
+func TestErasureKeepsTheLatestRootAndDestroysNoRoom(t *testing.T) {
+	const root, laptop testKey = "root", "laptop"
+	var records []*logpb.SignedRecord
+	add := func(text string) {
+		records = append(records, &logpb.SignedRecord{Text: text, Ts: int64(len(records))})
+	}
+	add(root.sign("root", `"n":1`))
+	add(root.approve(laptop))
+	signers := accounts.RoomSigners{Creators: []string{laptop.String()}}
+	for i := range 400 {
+		browser := testKey(fmt.Sprint(i))
+		add(root.approve(browser))
+		signers.Others = append(signers.Others, browser.String())
+	}
+	add(root.sign("root", fmt.Sprintf(`"n":2,"vault":"%0500d"`, 0)))
+	kept, err := accounts.KeyRecordsOf("ann", records).Kept(signers)
+	require.NoError(t, err)
+	require.Same(t, records[len(records)-1], kept[len(kept)-1])
+
+	for i := range 3 {
+		add(laptop.revoke(laptop, 900-i))
+	}
+	_, err = accounts.KeyRecordsOf("ann", records).Kept(signers)
+	require.ErrorIs(t, err, accounts.ErrKeysRemain)
+}

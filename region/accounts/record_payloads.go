@@ -15,6 +15,7 @@ const (
 	recordRequest = "request"
 	recordApprove = "approve"
 	recordRevoke  = "revoke"
+	recordCreate  = "create"
 )
 
 // recordFields are the fields of a record's payload. Unlike a struct, a map respects the case of names, as clients do.

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -13,11 +15,17 @@ import (
 const signedRecordsPage = 1 << 20
 
 // SignedRecords returns all records that a user's clients have stored for end-to-end encryption.
-func (d *Directory) SignedRecords(ctx context.Context, user string) (all []*logpb.SignedRecord, err error) {
-	wanted := &logpb.RecordSet{User: user}
+func (d *Directory) SignedRecords(ctx context.Context, user string) ([]*logpb.SignedRecord, error) {
+	return readRecordSet(ctx, d.shards.OfUser(user), &logpb.RecordSet{User: user})
+}
+
+// readRecordSet returns all records in the set of a user or a room.
+func readRecordSet(
+	ctx context.Context, sh shard.Shard, wanted *logpb.RecordSet,
+) (all []*logpb.SignedRecord, err error) {
 	for {
 		q := &logpb.RecordSets{Sets: []*logpb.RecordSet{wanted}, Bytes: signedRecordsPage}
-		page, err := d.shards.OfUser(user).RecordSets(ctx, q)
+		page, err := sh.RecordSets(ctx, q)
 		if errors.Is(err, shard.ErrUnsupported) {
 			return nil, nil // the leader runs an earlier version, whose log has none
 		}
@@ -32,21 +40,39 @@ func (d *Directory) SignedRecords(ctx context.Context, user string) (all []*logp
 	}
 }
 
+// ErrKeysRemain means that a user has more signing keys than an erasure keeps, and that dropping some could destroy
+// a room. That can't be undone, so all remain until the erasure is repeated.
+var ErrKeysRemain = errors.New("the user's signing keys remain")
+
 // EraseSignedRecords removes a user's signed records in all regions, except those that others need: see
 // kept_records.go. If too many remain until the upgrade is finalized, the error is a refusal with state.Unsupported.
-func (d *Directory) EraseSignedRecords(ctx context.Context, user string) error {
-	records, err := d.SignedRecords(ctx, user)
+func (er *Eraser) EraseSignedRecords(ctx context.Context, user string) error {
+	records, err := er.directory.SignedRecords(ctx, user)
 	if len(records) == 0 {
 		return err
 	}
-	sh := d.shards.OfUser(user)
+	sh := er.shards.OfUser(user)
 	if _, err := sh.Execute(ctx, &logpb.Command{EraseRecords: user}); err != nil {
 		return err
 	}
-	if records, err = d.SignedRecords(ctx, user); err != nil {
+	if records, err = er.directory.SignedRecords(ctx, user); err != nil {
 		return err
 	}
-	kept := &logpb.RecordSet{User: user, Records: chooseKept(user, records)}
+	keys := KeyRecordsOf(user, records)
+	var signers RoomSigners
+	if keys.exceedLimit() {
+		if signers, err = er.allRoomSigners(ctx, user); err != nil {
+			return fmt.Errorf("%w: %w", ErrKeysRemain, err)
+		}
+	}
+	chosen, err := keys.Kept(signers)
+	if err != nil {
+		return err
+	}
+	kept := &logpb.RecordSet{User: user}
+	for _, record := range chosen {
+		kept.Records = append(kept.Records, &logpb.SignedRecord{Hash: record.GetHash()})
+	}
 	if len(kept.GetRecords()) == len(records) {
 		return nil
 	}
@@ -54,4 +80,18 @@ func (d *Directory) EraseSignedRecords(ctx context.Context, user string) error {
 		return fmt.Errorf("erase signed records: %w", err)
 	}
 	return nil
+}
+
+// checkKeepsRooms returns an error if another region may run a release whose erasure would drop records that the user's
+// rooms need. It would drop them in all regions.
+func (er *Eraser) checkKeepsRooms(ctx context.Context, region, user string) error {
+	if version := er.peers.Info(region).Version; version == 0 || version >= state.VersionRoomSigners {
+		return nil
+	}
+	records, err := er.directory.SignedRecords(ctx, user)
+	keys := KeyRecordsOf(user, records)
+	if keys.exceedLimit() || slices.ContainsFunc(keys.all, func(r *keyRecord) bool { return len(r.devices) > 1 }) {
+		return errors.New("it could break the user's encrypted rooms until its upgrade is finalized")
+	}
+	return err
 }

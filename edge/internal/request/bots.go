@@ -242,9 +242,12 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 	if err := s.Region.Directory.SetProfile(ctx, &logpb.Profile{User: user}); err != nil {
 		return nil, err
 	}
-	err := s.Region.Directory.EraseSignedRecords(ctx, user)
-	if r, ok := errors.AsType[*state.Refusal](err); err != nil && (!ok || r.Code != state.Unsupported) {
-		return nil, err // an unfinished upgrade must not keep the bot in its rooms
+	// Neither an unfinished upgrade nor a region that is down must keep the bot in its rooms.
+	err := s.Region.Eraser.EraseSignedRecords(ctx, user)
+	r, isRefusal := errors.AsType[*state.Refusal](err)
+	isPostponed := errors.Is(err, accounts.ErrKeysRemain) || (isRefusal && r.Code == state.Unsupported)
+	if err != nil && !isPostponed {
+		return nil, err
 	}
 	if err := leaveRooms(ctx, s, user, tokens.BotScope(bot).Convs); err != nil {
 		return nil, err

@@ -84,12 +84,13 @@ func (r Reader) addTexts(x *logpb.RecordSet) error {
 }
 
 // RecordSets returns a page of each set in a query. It refuses a conversation that the reader is not in.
+// Without a reader, the server itself is asking.
 func (r Reader) RecordSets(q *logpb.RecordSets) (_ *logpb.RecordSets, err error) {
 	r, done := r.pinned() // so that a digest is that of its records
 	defer func() { err = errors.Join(err, done()) }()
 	answer, room := &logpb.RecordSets{}, int(q.GetBytes())
 	for _, wanted := range q.GetSets() {
-		if conv, err := event.ConvFromBytes(wanted.GetConv()); err == nil {
+		if conv, err := event.ConvFromBytes(wanted.GetConv()); err == nil && q.GetReader() != "" {
 			if err := r.CheckMember(conv, q.GetReader()); err != nil {
 				return nil, err
 			}

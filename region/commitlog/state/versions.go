@@ -206,4 +206,6 @@ const (
 	VersionParticipants = 7
 	// versionLastMessage is the first version that doesn't trim a conversation's last message after a later event.
 	versionLastMessage = 7
+	// VersionRoomSigners is the first version whose binaries keep the keys that rooms need when they erase a user.
+	VersionRoomSigners = 7
 )

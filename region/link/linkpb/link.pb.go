@@ -1652,6 +1652,102 @@ func (x *EraseReply) GetEvents() uint64 {
 	return 0
 }
 
+type RoomSignersRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomSignersRequest) Reset() {
+	*x = RoomSignersRequest{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomSignersRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomSignersRequest) ProtoMessage() {}
+
+func (x *RoomSignersRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomSignersRequest.ProtoReflect.Descriptor instead.
+func (*RoomSignersRequest) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *RoomSignersRequest) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+type RoomSignersReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Creators      []string               `protobuf:"bytes,1,rep,name=creators,proto3" json:"creators,omitempty"`
+	Others        []string               `protobuf:"bytes,2,rep,name=others,proto3" json:"others,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomSignersReply) Reset() {
+	*x = RoomSignersReply{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomSignersReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomSignersReply) ProtoMessage() {}
+
+func (x *RoomSignersReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomSignersReply.ProtoReflect.Descriptor instead.
+func (*RoomSignersReply) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *RoomSignersReply) GetCreators() []string {
+	if x != nil {
+		return x.Creators
+	}
+	return nil
+}
+
+func (x *RoomSignersReply) GetOthers() []string {
+	if x != nil {
+		return x.Others
+	}
+	return nil
+}
+
 type ArrivedRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	UserHome      *logpb.UserHome        `protobuf:"bytes,1,opt,name=user_home,json=userHome,proto3" json:"user_home,omitempty"`
@@ -1662,7 +1758,7 @@ type ArrivedRequest struct {
 
 func (x *ArrivedRequest) Reset() {
 	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1674,7 +1770,7 @@ func (x *ArrivedRequest) String() string {
 func (*ArrivedRequest) ProtoMessage() {}
 
 func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1687,7 +1783,7 @@ func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
 func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
@@ -1715,7 +1811,7 @@ type ArrivedReply struct {
 
 func (x *ArrivedReply) Reset() {
 	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1727,7 +1823,7 @@ func (x *ArrivedReply) String() string {
 func (*ArrivedReply) ProtoMessage() {}
 
 func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1740,7 +1836,7 @@ func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
 func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ArrivedReply) GetHomeApplied() bool {
@@ -1775,7 +1871,7 @@ type CompleteConversation struct {
 
 func (x *CompleteConversation) Reset() {
 	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1787,7 +1883,7 @@ func (x *CompleteConversation) String() string {
 func (*CompleteConversation) ProtoMessage() {}
 
 func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1800,7 +1896,7 @@ func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
 func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CompleteConversation) GetConv() []byte {
@@ -1834,7 +1930,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1846,7 +1942,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1859,7 +1955,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -1917,7 +2013,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1929,7 +2025,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1942,7 +2038,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -2111,7 +2207,12 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"only_count\x18\x02 \x01(\bR\tonlyCount\"$\n" +
 	"\n" +
 	"EraseReply\x12\x16\n" +
-	"\x06events\x18\x01 \x01(\x04R\x06events\"\\\n" +
+	"\x06events\x18\x01 \x01(\x04R\x06events\"(\n" +
+	"\x12RoomSignersRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\"F\n" +
+	"\x10RoomSignersReply\x12\x1a\n" +
+	"\bcreators\x18\x01 \x03(\tR\bcreators\x12\x16\n" +
+	"\x06others\x18\x02 \x03(\tR\x06others\"\\\n" +
 	"\x0eArrivedRequest\x124\n" +
 	"\tuser_home\x18\x01 \x01(\v2\x17.parley.log.v1.UserHomeR\buserHome\x12\x14\n" +
 	"\x05convs\x18\x02 \x03(\fR\x05convs\"\x95\x01\n" +
@@ -2137,7 +2238,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
 	"\anearest\x18\xe8\x02 \x01(\tR\anearest\x120\n" +
-	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints2\x99\f\n" +
+	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints2\xee\f\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -2151,7 +2252,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04Page\x12\x1b.parley.link.v1.PageRequest\x1a\x19.parley.link.v1.PageReply\x12R\n" +
 	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
 	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12A\n" +
-	"\x05Erase\x12\x1c.parley.link.v1.EraseRequest\x1a\x1a.parley.link.v1.EraseReply\x12D\n" +
+	"\x05Erase\x12\x1c.parley.link.v1.EraseRequest\x1a\x1a.parley.link.v1.EraseReply\x12S\n" +
+	"\vRoomSigners\x12\".parley.link.v1.RoomSignersRequest\x1a .parley.link.v1.RoomSignersReply\x12D\n" +
 	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12B\n" +
 	"\tListRooms\x12\x19.parley.log.v1.RoomsQuery\x1a\x1a.parley.log.v1.ListedRooms\x12E\n" +
 	"\n" +
@@ -2176,7 +2278,7 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*ConfirmRequest)(nil),             // 0: parley.link.v1.ConfirmRequest
 	(*HeardRequest)(nil),               // 1: parley.link.v1.HeardRequest
@@ -2200,107 +2302,111 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*IntroduceRequest)(nil),           // 19: parley.link.v1.IntroduceRequest
 	(*EraseRequest)(nil),               // 20: parley.link.v1.EraseRequest
 	(*EraseReply)(nil),                 // 21: parley.link.v1.EraseReply
-	(*ArrivedRequest)(nil),             // 22: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 23: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 24: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 25: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 26: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 27: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 28: parley.log.v1.Invitation
-	(*logpb.PositionCheck)(nil),        // 29: parley.log.v1.PositionCheck
-	(*logpb.ReplicationItem)(nil),      // 30: parley.log.v1.ReplicationItem
-	(*logpb.Pos)(nil),                  // 31: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 32: parley.log.v1.Failover
-	(*logpb.Rollback)(nil),             // 33: parley.log.v1.Rollback
-	(*logpb.Event)(nil),                // 34: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 35: parley.log.v1.ThreadView
-	(*logpb.UserHome)(nil),             // 36: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 37: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 38: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 39: parley.log.v1.SignUpRequest
-	(*logpb.RoomsQuery)(nil),           // 40: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 41: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 42: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 43: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 44: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 45: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 46: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 47: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 48: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 49: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 50: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 51: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 52: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 53: parley.query.v1.RecipientReply
+	(*RoomSignersRequest)(nil),         // 22: parley.link.v1.RoomSignersRequest
+	(*RoomSignersReply)(nil),           // 23: parley.link.v1.RoomSignersReply
+	(*ArrivedRequest)(nil),             // 24: parley.link.v1.ArrivedRequest
+	(*ArrivedReply)(nil),               // 25: parley.link.v1.ArrivedReply
+	(*CompleteConversation)(nil),       // 26: parley.link.v1.CompleteConversation
+	(*RelayedFrames)(nil),              // 27: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 28: parley.link.v1.EntryPoint
+	(*logpb.InvitationChange)(nil),     // 29: parley.log.v1.InvitationChange
+	(*logpb.Invitation)(nil),           // 30: parley.log.v1.Invitation
+	(*logpb.PositionCheck)(nil),        // 31: parley.log.v1.PositionCheck
+	(*logpb.ReplicationItem)(nil),      // 32: parley.log.v1.ReplicationItem
+	(*logpb.Pos)(nil),                  // 33: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 34: parley.log.v1.Failover
+	(*logpb.Rollback)(nil),             // 35: parley.log.v1.Rollback
+	(*logpb.Event)(nil),                // 36: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 37: parley.log.v1.ThreadView
+	(*logpb.UserHome)(nil),             // 38: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 39: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 40: parley.log.v1.LoginRequest
+	(*logpb.SignUpRequest)(nil),        // 41: parley.log.v1.SignUpRequest
+	(*logpb.RoomsQuery)(nil),           // 42: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 43: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 44: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 45: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 46: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 47: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 48: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 49: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 50: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 51: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 52: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 53: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 54: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 55: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	27, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	28, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	29, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
-	30, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	29, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
+	30, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
+	31, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
+	32, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
 	7,  // 4: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	30, // 5: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	31, // 6: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	32, // 5: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	33, // 6: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
 	7,  // 7: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	32, // 8: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	34, // 8: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
 	14, // 9: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	33, // 10: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
-	31, // 11: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	31, // 12: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	31, // 13: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	31, // 14: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	34, // 15: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	35, // 16: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	36, // 17: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	24, // 18: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	31, // 19: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	26, // 20: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	35, // 10: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
+	33, // 11: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	33, // 12: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	33, // 13: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	33, // 14: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	36, // 15: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	37, // 16: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	38, // 17: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	26, // 18: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	33, // 19: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	28, // 20: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
 	5,  // 21: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
 	8,  // 22: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
 	10, // 23: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
 	12, // 24: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
 	15, // 25: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	37, // 26: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	38, // 27: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	39, // 28: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	39, // 26: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	40, // 27: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	41, // 28: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
 	17, // 29: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
 	19, // 30: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	22, // 31: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	24, // 31: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
 	20, // 32: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	2,  // 33: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	40, // 34: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	41, // 35: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 36: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 37: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	42, // 38: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	28, // 39: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	43, // 40: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	44, // 41: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	25, // 42: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 43: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 44: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 45: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 46: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	16, // 47: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	45, // 48: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	46, // 49: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	47, // 50: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	18, // 51: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	48, // 52: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	23, // 53: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	21, // 54: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	3,  // 55: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	49, // 56: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 57: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	50, // 58: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	50, // 59: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	51, // 60: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 61: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	52, // 62: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	53, // 63: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	25, // 64: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	43, // [43:65] is the sub-list for method output_type
-	21, // [21:43] is the sub-list for method input_type
+	22, // 33: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 34: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	42, // 35: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	43, // 36: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 37: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 38: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	44, // 39: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	30, // 40: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	45, // 41: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	46, // 42: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	27, // 43: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 44: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 45: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 46: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 47: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	16, // 48: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	47, // 49: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	48, // 50: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	49, // 51: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	18, // 52: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	50, // 53: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	25, // 54: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	21, // 55: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	23, // 56: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 57: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	51, // 58: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 59: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	52, // 60: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	52, // 61: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	53, // 62: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 63: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	54, // 64: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	55, // 65: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	27, // 66: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	44, // [44:67] is the sub-list for method output_type
+	21, // [21:44] is the sub-list for method input_type
 	21, // [21:21] is the sub-list for extension type_name
 	21, // [21:21] is the sub-list for extension extendee
 	0,  // [0:21] is the sub-list for field type_name
@@ -2318,7 +2424,7 @@ func file_region_link_linkpb_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -35,6 +35,7 @@ const (
 	Region_Introduce_FullMethodName      = "/parley.link.v1.Region/Introduce"
 	Region_Arrived_FullMethodName        = "/parley.link.v1.Region/Arrived"
 	Region_Erase_FullMethodName          = "/parley.link.v1.Region/Erase"
+	Region_RoomSigners_FullMethodName    = "/parley.link.v1.Region/RoomSigners"
 	Region_Invite_FullMethodName         = "/parley.link.v1.Region/Invite"
 	Region_ListRooms_FullMethodName      = "/parley.link.v1.Region/ListRooms"
 	Region_ChangeRoom_FullMethodName     = "/parley.link.v1.Region/ChangeRoom"
@@ -76,6 +77,8 @@ type RegionClient interface {
 	Arrived(ctx context.Context, in *ArrivedRequest, opts ...grpc.CallOption) (*ArrivedReply, error)
 	// Erase deletes what the region has of a user's content.
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error)
+	// RoomSigners returns the keys of a user's devices that have signed records in the region's encrypted rooms.
+	RoomSigners(ctx context.Context, in *RoomSignersRequest, opts ...grpc.CallOption) (*RoomSignersReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error)
 	// ListRooms returns a page of the region's rooms.
@@ -245,6 +248,16 @@ func (c *regionClient) Erase(ctx context.Context, in *EraseRequest, opts ...grpc
 	return out, nil
 }
 
+func (c *regionClient) RoomSigners(ctx context.Context, in *RoomSignersRequest, opts ...grpc.CallOption) (*RoomSignersReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RoomSignersReply)
+	err := c.cc.Invoke(ctx, Region_RoomSigners_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *regionClient) Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(InviteReply)
@@ -377,6 +390,8 @@ type RegionServer interface {
 	Arrived(context.Context, *ArrivedRequest) (*ArrivedReply, error)
 	// Erase deletes what the region has of a user's content.
 	Erase(context.Context, *EraseRequest) (*EraseReply, error)
+	// RoomSigners returns the keys of a user's devices that have signed records in the region's encrypted rooms.
+	RoomSigners(context.Context, *RoomSignersRequest) (*RoomSignersReply, error)
 	// Invite changes an invitation that the region has made, or returns those to a room.
 	Invite(context.Context, *InviteRequest) (*InviteReply, error)
 	// ListRooms returns a page of the region's rooms.
@@ -443,6 +458,9 @@ func (UnimplementedRegionServer) Arrived(context.Context, *ArrivedRequest) (*Arr
 }
 func (UnimplementedRegionServer) Erase(context.Context, *EraseRequest) (*EraseReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Erase not implemented")
+}
+func (UnimplementedRegionServer) RoomSigners(context.Context, *RoomSignersRequest) (*RoomSignersReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method RoomSigners not implemented")
 }
 func (UnimplementedRegionServer) Invite(context.Context, *InviteRequest) (*InviteReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Invite not implemented")
@@ -697,6 +715,24 @@ func _Region_Erase_Handler(srv interface{}, ctx context.Context, dec func(interf
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Region_RoomSigners_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RoomSignersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).RoomSigners(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_RoomSigners_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).RoomSigners(ctx, req.(*RoomSignersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Region_Invite_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(InviteRequest)
 	if err := dec(in); err != nil {
@@ -912,6 +948,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Erase",
 			Handler:    _Region_Erase_Handler,
+		},
+		{
+			MethodName: "RoomSigners",
+			Handler:    _Region_RoomSigners_Handler,
 		},
 		{
 			MethodName: "Invite",

@@ -1,0 +1,32 @@
+package link
+
+import (
+	"context"
+
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
+
+// RoomSigners implements accounts.Remote.
+func (l *Links) RoomSigners(ctx context.Context, name, user string) (accounts.RoomSigners, error) {
+	p, err := l.peer(name)
+	if err != nil {
+		return accounts.RoomSigners{}, err
+	}
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return accounts.RoomSigners{}, err
+	}
+	defer cancel()
+	reply, err := p.client.RoomSigners(ctx, &linkpb.RoomSignersRequest{User: user})
+	return accounts.RoomSigners{Creators: reply.GetCreators(), Others: reply.GetOthers()}, p.fromStatus(err)
+}
+
+// RoomSigners implements the gRPC service with accounts.Eraser.RoomSigners.
+func (s *Service) RoomSigners(ctx context.Context, q *linkpb.RoomSignersRequest) (*linkpb.RoomSignersReply, error) {
+	if err := s.ready(); err != nil {
+		return nil, err
+	}
+	signers, err := s.region.Eraser.RoomSigners(ctx, q.GetUser())
+	return &linkpb.RoomSignersReply{Creators: signers.Creators, Others: signers.Others}, toStatus(err)
+}
