@@ -195,12 +195,12 @@ func (d *nodeDevice) WouldLoseKeys(ctx context.Context) (bool, error) {
 
 func (d *nodeDevice) askToRevoke(ctx context.Context, id string) (dialog, error) {
 	stays, err := callNode[[]string](ctx, d, "planRevocation", id)
-	return dialog{sorted(stays...), d.confirm}, err
+	return dialog{sorted(stays...), d.confirm, nil}, err
 }
 
 func (d *nodeDevice) askToRemove(ctx context.Context, conv event.Conv, user string) (dialog, error) {
-	stays, err := callNode[[]string](ctx, d, "planRemoval", conv.String(), user)
-	return dialog{sorted(stays...), d.confirm}, err
+	plan, err := callNode[struct{ Stays, Goes []string }](ctx, d, "planRemoval", conv.String(), user)
+	return dialog{sorted(plan.Stays...), d.confirm, sorted(plan.Goes...)}, err
 }
 
 func (d *nodeDevice) confirm(ctx context.Context) error { return d.call(ctx, nil, "confirm") }
@@ -231,6 +231,10 @@ func (d *nodeDevice) Add(ctx context.Context, conv event.Conv, users ...string) 
 
 func (d *nodeDevice) Remove(ctx context.Context, conv event.Conv, user string) error {
 	return d.call(ctx, nil, "remove", conv.String(), user)
+}
+
+func (d *nodeDevice) SendWithout(conv event.Conv, users ...string) error {
+	return d.call(d.link.w.t.Context(), nil, "sendWithout", conv.String(), users)
 }
 
 func (d *nodeDevice) Seal(ctx context.Context, draft Draft) (wire.Send, []string, error) {

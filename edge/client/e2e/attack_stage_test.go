@@ -40,6 +40,7 @@ type honestDevice interface {
 	Members(context.Context, event.Conv) ([]Member, error)
 	Add(ctx context.Context, conv event.Conv, users ...string) error
 	Remove(ctx context.Context, conv event.Conv, user string) error
+	SendWithout(conv event.Conv, users ...string) error
 	Seal(context.Context, Draft) (wire.Send, []string, error)
 	Open(context.Context, *event.Event) (*Message, error)
 }
@@ -48,6 +49,7 @@ type honestDevice interface {
 type dialog struct {
 	stays   list
 	confirm func(context.Context) error
+	goes    list // other members
 }
 
 // library is an implementation of the protocol.
@@ -87,7 +89,7 @@ func (d goDevice) askToRevoke(ctx context.Context, id string) (dialog, error) {
 	if err != nil {
 		return dialog{}, err
 	}
-	return dialog{listOf(plan.Stays, func(d DeviceInfo) string { return d.ID }), plan.Revoke}, nil
+	return dialog{listOf(plan.Stays, func(d DeviceInfo) string { return d.ID }), plan.Revoke, nil}, nil
 }
 
 func (d goDevice) askToRemove(ctx context.Context, conv event.Conv, user string) (dialog, error) {
@@ -95,7 +97,8 @@ func (d goDevice) askToRemove(ctx context.Context, conv event.Conv, user string)
 	if err != nil {
 		return dialog{}, err
 	}
-	return dialog{listOf(plan.Stays, func(m Member) string { return m.User }), plan.Remove}, nil
+	name := func(m Member) string { return m.User }
+	return dialog{listOf(plan.Stays, name), plan.Remove, listOf(plan.Goes, name)}, nil
 }
 
 type scenario func(*testing.T, *stage)
@@ -270,7 +273,25 @@ func (a *actor) admitted() (users []string) {
 	return users
 }
 
+// doubtedIn returns the users of an error with CodeInDoubt, or nil.
+func doubtedIn(err error) []string {
+	if failure, ok := errors.AsType[*Error](err); ok && failure.Code == CodeInDoubt {
+		return failure.Users
+	}
+	return nil
+}
+
+// trySay is seal by a cautious user, who sends without the members in doubt.
 func (a *actor) trySay(conv event.Conv, text string) (e *event.Event, skipped []string, err error) {
+	e, skipped, err = a.seal(conv, text)
+	if doubted := doubtedIn(err); doubted != nil {
+		require.NoError(a.t, a.SendWithout(conv, doubted...))
+		return a.seal(conv, text)
+	}
+	return e, skipped, err
+}
+
+func (a *actor) seal(conv event.Conv, text string) (e *event.Event, skipped []string, err error) {
 	f, skipped, err := a.Seal(a.t.Context(), Draft{Conv: conv, Text: text})
 	if err != nil {
 		return nil, nil, err

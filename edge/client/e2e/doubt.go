@@ -65,6 +65,30 @@ func (v *view) weigh() {
 	}
 }
 
+// with returns the view of a room after some more records.
+func (v *view) with(records ...*record) *view {
+	after := *v
+	after.room = v.room.with(records...)
+	after.weigh()
+	return &after
+}
+
+// keysOf returns a user under the root keys that may be their real one: the current and the pinned key.
+func (v *view) keysOf(user string) (keys []principal) {
+	current := v.accounts[user].current()
+	for _, r := range v.accounts[user] {
+		if r.isPinned || r == current {
+			keys = append(keys, r.principal)
+		}
+	}
+	return keys
+}
+
+// isInDoubt reports whether a listed user is pending although the records admit them.
+func (v *view) isInDoubt(user string) bool {
+	return v.stateOf(user) == MemberPending && v.isMember(v.accounts[user].current().principal)
+}
+
 // show returns what a user sees of a room.
 func (v *view) show() (seen shown) {
 	if v.room == nil {

@@ -31,8 +31,9 @@ type DeviceInfo struct {
 	Added            time.Time // by the device's own clock
 	VerificationCode string    // 30 digits in groups of five
 	ApprovedBy       string    // a device's ID; "" for the first device, a recovered one, or one that isn't approved
-	// SignedOut marks an approved device that has called Retire. It gets no new keys. A thief can claim that too, so
-	// revoke it if the user doesn't recognize it.
+	// SignedOut marks a device that has called Retire. It gets no new keys. A thief can claim that too, so
+	// revoke it if the user doesn't recognize it. Show it as signed out whatever its State is: it loses its
+	// approval when its approver is revoked.
 	SignedOut bool
 	// KeyChanged is set by Status if the user's key was reset elsewhere, which anyone with their sign-in token can do.
 	// Ask whether it was them. If so, call AcceptKey once they have compared Person.Fingerprint with the device where
@@ -80,7 +81,7 @@ func (d *Device) Devices(ctx context.Context) (devices []DeviceInfo, err error) 
 
 func (r *root) describe(device string) DeviceInfo {
 	info := DeviceInfo{ID: device, State: r.stateOf(device), VerificationCode: verificationCode(r.principal, device)}
-	info.ApprovedBy, info.SignedOut = r.approver(device), info.State == Ready && r.retired[device]
+	info.ApprovedBy, info.SignedOut = r.approver(device), r.isSignedOut(device)
 	if request := r.requests[device]; request != nil {
 		info.Name, info.Added = request.Name, time.UnixMilli(request.TS)
 	}

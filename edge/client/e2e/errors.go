@@ -29,6 +29,7 @@ const (
 	CodeNotSetUp              = "not_set_up"              // this user has no keys
 	CodeNoKeys                = "no_keys"                 // another user has no usable keys
 	CodeNotAdmitted           = "not_admitted"            // nobody has signed this user's addition
+	CodeInDoubt               = "in_doubt"                // expected readers are pending: see Device.SendWithout
 	CodeNotEncrypted          = "not_encrypted"           // the conversation isn't the encrypted one that it should be
 	CodeWrongRecoveryCode     = "wrong_recovery_code"     // it opens none of the user's keys
 	CodeFormerRecoveryCode    = "former_recovery_code"    // it has unlocked older messages, but approves no device
@@ -89,6 +90,8 @@ var sentences = map[string]string{
 		"It has unlocked your older messages on this device. Approve the device, or enter your new code, to send.",
 	CodeSetFull: "Your key storage is full. This can happen after many sign-ins, " +
 		"or if someone else uses your account. Sign out everywhere, and try again.",
+	CodeInDoubt: "USERS wouldn't be able to read this message, because they joined through someone who has since " +
+		"been removed or reset their keys. Admit them, or send without them.",
 	CodeNotSetUp:              "You haven't set up encryption yet. Set it up on this device first.",
 	CodeNotAdmitted:           "You haven't been admitted to this encrypted room yet. Ask a member to admit you.",
 	CodeNotEncrypted:          "This conversation isn't end-to-end encrypted. Start an encrypted one instead.",
@@ -107,10 +110,13 @@ const unconfirmedCode = "That code belongs to other keys than this device last u
 // nobodyCanAdmit is the sentence for a room in which the server lists none of the members.
 const nobodyCanAdmit = "Nobody is left in this encrypted room who can admit you. Create a new room instead."
 
+// accountErased is the sentence for a direct conversation with a user who was erased.
+const accountErased = "USERS can't receive messages, because their account was erased."
+
 // Error is a failure of encryption. Errors of the server and the network are returned as the client reports them.
 type Error struct {
 	Code  string
-	Users []string     // whom it concerns, for CodeKeyChanged and CodeNoKeys
+	Users []string     // whom it concerns, for CodeKeyChanged, CodeNoKeys and CodeInDoubt
 	Event *event.Event // the event that can't be read, if any
 	// Message is the event's content, if all that is wrong is that its device was removed, or that its key has turned
 	// up beside the accepted one. Show it to a person with its Warning, but don't act on it.

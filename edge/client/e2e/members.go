@@ -22,6 +22,7 @@ const (
 	MemberNoKeys       MemberState = "no_keys"       // they haven't set up encryption; afterward they are pending
 	MemberKeyChanged   MemberState = "key_changed"   // nobody gets messages from this device until AcceptKey is called
 	MemberNoGeneration MemberState = "no_generation" // one of their devices must go online to renew their key
+	MemberErased       MemberState = "erased"        // their account was erased, with its decryption keys
 )
 
 // Member is a user whom the server lists in a conversation.
@@ -189,7 +190,7 @@ func (d *Device) enter(ctx context.Context, conv event.Conv) (*roster, error) {
 	s, err := d.heal(ctx, v.accounts[d.user])
 	canAdmit := func(user string) bool {
 		current := v.accounts[user].current()
-		return current != nil && v.isMember(current.principal)
+		return current != nil && v.isMember(current.principal) && !current.isErased()
 	}
 	switch {
 	case err != nil:
@@ -222,8 +223,8 @@ func (d *Device) Add(ctx context.Context, conv event.Conv, users ...string) erro
 // Admit signs the addition of pending members, such as those who have joined by invitation. Call it only when the user
 // decides to: the server can list anybody. If some have no keys, it admits the others and fails with CodeNoKeys.
 //
-// It also signs the removal of members whom the server has removed, and of keys that were reset. Of the members who are
-// pending because of those, only the named ones stay.
+// It also signs the removal of members whom the server has removed, and of keys that were reset, unless that would
+// remove or vouch for a listed member who isn't named.
 func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) error {
 	r, err := d.enter(ctx, conv)
 	if err != nil {
@@ -244,8 +245,7 @@ func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) er
 	}
 	seen := r.show()
 	seen.admitted = append(seen.admitted, members...)
-	removals, _ := seen.plan(conv.String(), d.overdue(r.view))
-	if err := d.apply(ctx, r, d.signRemovals(r.device, removals...)); err != nil {
+	if err := d.apply(ctx, r, d.removalsBeside(r, seen, users)); err != nil {
 		return err
 	}
 	d.noteAdmission(conv, shown{seen.additions, members}.vouchedFor(), members)

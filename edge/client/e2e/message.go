@@ -133,6 +133,8 @@ func (v *view) stateOf(user string) MemberState {
 		return MemberNoKeys
 	case a.hasChanged() && user != v.self:
 		return MemberKeyChanged
+	case current.isErased() && user != v.self:
+		return MemberErased
 	case !v.isSure(current.principal):
 		return MemberPending
 	case current.best == nil:

@@ -11,12 +11,14 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Removal is a plan to take a user out of a room. Show Stays, and call Remove or Ban once the user has confirmed it.
-// Nothing that has happened since the plan was made lets anyone else stay.
+// Removal is a plan to take a user out of a room. Show Stays and Goes, and call Remove or Ban once the user has
+// confirmed them. Nothing that has happened since the plan was made lets anyone else stay.
 type Removal struct {
-	// Stays are those who are members through the user, and remain members. Anyone else whom the user has added becomes
-	// pending.
+	// Stays are those who are members through the user, and remain members.
 	Stays []Member
+	// Goes are the listed members who must be admitted again: this device doubts them, hasn't accepted their key, or
+	// has only the user's word for them.
+	Goes []Member
 
 	device   *Device
 	conv     event.Conv
@@ -35,6 +37,19 @@ func (d *Device) PlanRemoval(ctx context.Context, conv event.Conv, user string) 
 	for _, p := range stays {
 		plan.Stays = append(plan.Stays, v.describe(p.User))
 	}
+	if len(plan.removals) == 0 {
+		return plan, nil
+	}
+	after := v.with(v.room.drafts(plan.removals)...)
+	isOut := func(p principal) bool {
+		return (v.isMember(p) && !after.isMember(p)) || (v.isSure(p) && !after.isSure(p))
+	}
+	for _, other := range v.listed {
+		if other != user && slices.ContainsFunc(v.keysOf(other), isOut) {
+			plan.Goes = append(plan.Goes, v.describe(other))
+		}
+	}
+	plan.Stays = slices.DeleteFunc(plan.Stays, func(m Member) bool { return slices.Contains(plan.Goes, m) })
 	return plan, nil
 }
 
@@ -179,10 +194,15 @@ func (d *Device) overdue(v *view) (gone []principal) {
 // Then those members can't return without being admitted. The other removals wait for Admit.
 func (d *Device) tidy(ctx context.Context, r *roster) error {
 	gone := d.overdue(r.view)
+	needsDecision := func(removal record) bool {
+		user := removal.Member.User
+		isListed := slices.Contains(r.listed, user) && slices.Contains(r.keysOf(user), removal.Member)
+		return isListed || len(removal.Keeps) > 0
+	}
 	var removals []*record
 	for _, p := range gone {
 		planned, _ := r.show().plan(r.conv.String(), []principal{p})
-		if slices.ContainsFunc(planned, func(fields record) bool { return len(fields.Keeps) > 0 }) {
+		if slices.ContainsFunc(planned, needsDecision) {
 			continue
 		}
 		more := append(d.signRemovals(r.device, planned...), removals...)
@@ -195,6 +215,32 @@ func (d *Device) tidy(ctx context.Context, r *roster) error {
 		}
 	}
 	return d.apply(ctx, r, removals)
+}
+
+// removalsBeside signs the removals of gone members that may go along with the admission of some users. They change
+// nothing for any other listed user. Otherwise, two members who admit someone in a partition would remove each other.
+func (d *Device) removalsBeside(r *roster, seen shown, named []string) (removals []*record) {
+	var others, out []principal
+	for _, user := range r.listed {
+		if !slices.Contains(named, user) && r.stateOf(user) != MemberErased {
+			others = append(others, r.keysOf(user)...)
+		}
+	}
+	for _, gone := range d.overdue(r.view) {
+		wider := append(slices.Clone(out), gone)
+		planned, _ := seen.plan(r.conv.String(), wider)
+		signed := d.signRemovals(r.device, planned...)
+		after := r.with(signed...)
+		isAffected := func(p principal) bool {
+			// Removing a former member again would end an addition that hasn't arrived yet.
+			isRemoved := slices.ContainsFunc(planned, func(removal record) bool { return removal.Member == p })
+			return isRemoved || r.isMember(p) != after.isMember(p) || r.isSure(p) != after.isSure(p)
+		}
+		if !slices.ContainsFunc(others, isAffected) {
+			out, removals = wider, signed
+		}
+	}
+	return removals
 }
 
 // apply publishes removals, and brings a roster up to date with them.

@@ -28,14 +28,14 @@ func (d *Device) planRevocation(ctx context.Context, id string, shown map[string
 	switch {
 	case s.state() != Ready:
 		return nil, fail(CodeNotReady)
-	case id == s.id() || id == r.Root || r.stateOf(id) == Unapproved:
+	case id == s.id() || id == r.Root || (r.stateOf(id) == Unapproved && !r.isSignedOut(id)):
 		return nil, fail(CodeNoSuchDevice)
 	case shown == nil:
 		shown = r.settled()
 	}
 	// This device may have been approved since the list was shown, or since it last heard from the server.
 	isShown := func(device string) bool { return shown[device] || device == s.id() }
-	plan := &Revocation{device: d, signer: s.id(), revokes: r.revocations(id, isShown)}
+	plan := &Revocation{device: d, signer: s.id(), revokes: r.revocations(id, s.id(), isShown)}
 	after, approvals := r.with(plan.sign(s)...), ofType(r.records, typeApprove)
 	traverse([]string{id}, func(device string) (approved []string) {
 		if after.isActive(device) && !after.retired[device] {

@@ -91,6 +91,16 @@ func (m *room) addition(conv string, via *record, members []principal) record {
 	return record{Conv: conv, Via: via.id, Members: members, After: idsOf(earlier)}
 }
 
+// drafts returns unsigned removals that count in an evaluation, as if the creator had signed them.
+func (m *room) drafts(removals []record) (drafts []*record) {
+	for _, r := range removals {
+		r.header = ofType(m.additions, typeCreate)[0].header
+		r.Type, r.id = typeRemove, encode(randomBytes(32))
+		drafts = append(drafts, &r)
+	}
+	return drafts
+}
+
 // principalsOf returns the root keys under which a user was ever a member.
 func (m *room) principalsOf(user string) (all []principal) {
 	for p := range m.ever {

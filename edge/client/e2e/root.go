@@ -121,6 +121,21 @@ func (r *root) isRevoked(device string) bool {
 	return slices.ContainsFunc(r.revokes, func(revoke *record) bool { return revoke.appliesTo(device) })
 }
 
+// isSignedOut reports whether a device has signed out, and no revoke has singled it out. It may have been revoked along
+// with its approver. A thief who wants to hide a revoke names a made-up device in it, or lets it cover its own signer.
+func (r *root) isSignedOut(device string) bool {
+	isAboutIt := func(revoke *record) bool {
+		return revoke.appliesTo(device) &&
+			(revoke.Device == device || !r.valid[revoke.Device] || revoke.appliesTo(revoke.By))
+	}
+	return r.known[device] && r.retired[device] && !slices.ContainsFunc(r.revokes, isAboutIt)
+}
+
+// isErased reports whether the user was erased. That keeps approvals, which are otherwise uploaded with a generation.
+func (r *root) isErased() bool {
+	return len(r.known) > 0 && len(r.generations) == 0
+}
+
 func (r *root) isActive(device string) bool { return r.valid[device] && !r.isRevoked(device) }
 
 func (r *root) stateOf(device string) State {
@@ -129,7 +144,7 @@ func (r *root) stateOf(device string) State {
 		return Revoked
 	case r.valid[device]:
 		return Ready
-	case r.requests[device] != nil:
+	case r.requests[device] != nil && !r.retired[device]:
 		return Waiting
 	}
 	return Unapproved
@@ -184,49 +199,6 @@ func (r *root) settled() map[string]bool {
 		}
 	}
 	return devices
-}
-
-// revocations returns the fields of the revokes that remove a device. They keep its approvals of the devices that the
-// user was shown, and its additions. A device whose approval is kept loses its authority too if it only seems harmless:
-// one that has signed out joins the revoke, and a revoked one is revoked again, because the first revoke may be its
-// own, and keep anything.
-func (r *root) revocations(device string, isShown func(device string) bool) (revokes []record) {
-	hasJoined := map[string]bool{device: true}
-	joins := func(other string) bool {
-		hasOwnRevoke := slices.ContainsFunc(r.revokes, func(v *record) bool { return v.Device == other })
-		return r.retired[other] && !hasJoined[other] && !hasOwnRevoke
-	}
-	traverse([]string{device}, func(device string) (again []string) {
-		revoke := record{Device: device}
-		room := func() int { return maxKeeps - len(revoke.Keeps) - len(revoke.Also) }
-		var additions []string
-		traverse([]string{device}, func(device string) (joined []string) {
-			signed := filter(r.records, func(signed *record) bool { return signed.By == device })
-			slices.SortFunc(signed, byTime)
-			for _, approve := range ofType(signed, typeApprove) {
-				other := approve.Device
-				switch {
-				case !isShown(other) || room() == 0 || room() == 1 && joins(other):
-					continue
-				case joins(other):
-					hasJoined[other], joined, revoke.Also = true, append(joined, other), append(revoke.Also, other)
-				case r.isRevoked(other) && !hasJoined[other]:
-					again = append(again, other)
-				}
-				revoke.Keeps = append(revoke.Keeps, approve.id)
-			}
-			for _, receipt := range ofType(signed, typeReceipt) {
-				additions = append(additions, receipt.IDs...)
-			}
-			return joined
-		})
-		additions = slices.DeleteFunc(additions, func(id string) bool { return len(id) != len(r.id) })
-		additions = additions[:min(len(additions), room())]
-		revoke.Keeps, revoke.Receipts = append(revoke.Keeps, additions...), int64(len(additions))
-		revokes = append(revokes, revoke)
-		return again
-	})
-	return revokes
 }
 
 func containsAll(list, wanted []string) bool {

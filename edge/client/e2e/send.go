@@ -53,6 +53,7 @@ func (m *Message) Reply(text string) Draft {
 }
 
 // Send seals a draft, sends it, and waits for the result. skipped are the members who can't read it: Members says why.
+// After an error with CodeInDoubt, ask the user, call Admit or SendWithout, and send the draft again.
 func (d *Device) Send(ctx context.Context, draft Draft) (sent *wire.Sent, skipped []string, err error) {
 	f, skipped, err := d.Seal(ctx, draft)
 	if err != nil {
@@ -159,7 +160,13 @@ func (d *Device) seal(ctx context.Context, conv event.Conv, c *content) (data []
 		return nil, nil, fail(CodeKeyChanged, changed...)
 	case slices.Contains(skipped, d.user):
 		return nil, nil, fail(CodeNotReady)
-	case skipped != nil && r.room == nil:
+	case r.room != nil:
+		if err := d.checkReaders(r.view, skipped); err != nil {
+			return nil, nil, err
+		}
+	case skipped != nil && r.stateOf(skipped[0]) == MemberErased:
+		return nil, nil, &Error{Code: CodeNoKeys, Users: skipped, sentence: accountErased}
+	case skipped != nil:
 		return nil, nil, fail(CodeNoKeys, skipped...)
 	}
 	ts := d.ts()

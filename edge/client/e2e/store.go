@@ -15,18 +15,19 @@ import (
 
 // The entries of a store.
 const (
-	keysFile  = "device.json"
-	setsDir   = "sets"   // a directory for each set, with files of records, accepted root keys and identities
-	outboxDir = "outbox" // sealed messages, for retries
-	seenDir   = "seen"   // the IDs of opened messages, by the hour in which they were signed
-	tempDir   = "tmp"
+	keysFile   = "device.json"
+	setsDir    = "sets"    // a directory for each set, with files of records, accepted root keys and identities
+	outboxDir  = "outbox"  // sealed messages, for retries
+	seenDir    = "seen"    // the IDs of opened messages, by the hour in which they were signed
+	readersDir = "readers" // a file for each room, with the users to whom the device has sent
+	tempDir    = "tmp"
 )
 
 // outboxLife is how long a sealed message is kept.
 const outboxLife = 7 * 24 * time.Hour
 
 // store is a device's directory. Processes share it without locks: a file appears whole or not at all, or grows by
-// whole lines, and only the keys are ever replaced. A set is the union of its files.
+// whole lines, and only the keys and the readers are ever replaced. A set is the union of its files.
 type store struct {
 	dir        string
 	isVolatile bool // don't wait for the disk; for tests
@@ -56,7 +57,7 @@ func (s store) open(now time.Time) error {
 }
 
 func (s store) destroy() (err error) {
-	for _, name := range []string{keysFile, tempDir, outboxDir, seenDir, setsDir} {
+	for _, name := range []string{keysFile, tempDir, outboxDir, seenDir, readersDir, setsDir} {
 		err = errors.Join(err, os.RemoveAll(filepath.Join(s.dir, name)))
 	}
 	return err

@@ -60,8 +60,9 @@ func (r *resident) gadgets() []*gadget {
 // gadget is a device in a year.
 type gadget struct {
 	*actor
-	id    string            // only a phone's
-	since map[*resident]int // the resets of each user before the device first saw their key
+	id     string            // only a phone's
+	since  map[*resident]int // the resets of each user before the device first saw their key
+	sentTo []string          // in the room
 }
 
 // letter is a message, and who must be able to read it.
@@ -74,7 +75,7 @@ type letter struct {
 }
 
 // liveYear has alice sign out every week and bob every fourth, among lost phones, lost codes and changes of members.
-// The year has four users, four lost phones, two resets and eight changes of members.
+// The year has four users, four lost phones, two resets and eight changes of members, and ends with an erasure.
 func liveYear(t *testing.T, seed uint64, libraries ...library) {
 	y := newYear(t, seed, libraries)
 	incidents := slices.Concat(
@@ -105,6 +106,18 @@ func liveYear(t *testing.T, seed uint64, libraries ...library) {
 	room := volumeOf(y.home.sets[setID{conv: y.room}])
 	t.Logf("room: %+v", room)
 	require.LessOrEqual(t, room.bytes, yearRoomBytes, "the room's set")
+	y.eraseCreator()
+}
+
+// eraseCreator erases alice. A new device of bob's must still read what the others have written, and write to them.
+func (y *year) eraseCreator() {
+	alice, bob, guest := y.regulars[0], y.regulars[1], y.guests[0]
+	require.NoError(y.t, alice.browser.Add(y.t.Context(), y.room, guest.name))
+	require.Zero(y.t, y.erase(alice.name), "a year's keys are within the limit")
+	device := y.signIn(bob, bob.phone)
+	y.check(bob, device, slices.DeleteFunc(y.letters, func(l letter) bool { return l.from == alice })...)
+	y.admitPending(device)
+	guest.phone.sees(device.say(y.room, "still here"), "still here", "")
 }
 
 func newYear(t *testing.T, seed uint64, libraries []library) *year {
@@ -164,7 +177,8 @@ func (y *year) losePhone() {
 	r.revokes++
 }
 
-// loseCode has a user reset on their phone. Everyone compares the new key, and admits those who are pending.
+// loseCode has a user reset on their phone. Everyone compares the new key, and one member admits those who
+// are pending.
 func (y *year) loseCode() {
 	i := y.random.IntN(len(y.regulars))
 	r, host := y.regulars[i], y.regulars[1-i].phone
@@ -180,11 +194,6 @@ func (y *year) loseCode() {
 	}
 	r.phone.approve(r.browser.actor)
 	y.admitPending(host)
-	for _, other := range y.residents() {
-		if other.isInRoom { // they may doubt the host, if the old key had admitted the host
-			y.admitPending(other.phone)
-		}
-	}
 }
 
 func (y *year) admitPending(host *gadget) {
@@ -203,11 +212,9 @@ func (y *year) comeOrGo() {
 	guest, host := drawFrom(y, y.guests), drawFrom(y, drawFrom(y, y.regulars).gadgets())
 	if guest.isInRoom = !guest.isInRoom; guest.isInRoom {
 		require.NoError(y.t, host.Add(y.t.Context(), y.room, guest.name))
-		if y.regulars[0].resets > 0 && y.regulars[1].resets > 0 { // nobody may be left whom the guest is sure of
-			y.admitPending(guest.phone)
-		}
 		return
 	}
+	y.admitPending(host) // or the plan could list them among those who go
 	require.Contains(y.t, host.admitted(), guest.name)
 	host.remove(guest.name)
 }
@@ -219,9 +226,24 @@ func (y *year) write(week int) {
 		conv, readers = y.room, slices.DeleteFunc(y.residents(), func(r *resident) bool { return !r.isInRoom })
 	}
 	from, text := drawFrom(y, readers), fmt.Sprint("week ", week)
-	e, skipped, err := drawFrom(y, from.gadgets()).trySay(conv, text)
+	g := drawFrom(y, from.gadgets())
+	e, skipped, err := g.seal(conv, text)
+	if doubted := doubtedIn(err); doubted != nil { // the user admits members only when the client asks
+		require.NoError(y.t, g.Add(y.t.Context(), conv, doubted...))
+		e, skipped, err = g.seal(conv, text)
+	}
 	require.NoError(y.t, err, text)
-	require.Empty(y.t, skipped, text)
+	for _, user := range skipped {
+		require.Positive(y.t, y.regulars[0].resets+y.regulars[1].resets, "only a reset causes doubt")
+		require.NotContains(y.t, g.sentTo, user, text)
+	}
+	readers = slices.DeleteFunc(slices.Clone(readers), func(r *resident) bool { return slices.Contains(skipped, r.name) })
+	require.Greater(y.t, len(readers), 1, text)
+	if conv == y.room {
+		for _, r := range readers {
+			g.sentTo = append(g.sentTo, r.name)
+		}
+	}
 	l := letter{event: e, text: text, from: from, resets: from.resets, readers: readers}
 	y.letters = append(y.letters, l)
 	for _, r := range readers {

@@ -19,11 +19,13 @@ test('a member whom a replaced key admitted is pending until a person admits the
   await bob.acceptKey('alice', (await bob.person('alice')).key);
   await forgeAddition(server, old, conv, eve);
 
+  await assert.rejects(bob.seal({ conv, text: 'who is here?' }), { code: 'in_doubt', users: ['carol', 'eve'] });
+  await bob.sendWithout(conv, ['carol', 'eve']);
   assert.deepEqual((await bob.seal({ conv, text: 'who is here?' })).skipped, ['alice', 'carol', 'eve']);
   assert.deepEqual(await recordsOf(server, conv, 'remove'), []);
   assert.deepEqual((await bob.members(conv)).at(-1), { user: 'eve', state: 'pending', addedBy: 'alice' });
   await bob.admit(conv, ['alice', 'carol']);
-  assert.deepEqual(bob.admitted(conv), ['alice', 'bob', 'carol']);
+  assert.equal((await bob.members(conv)).at(-1).state, 'pending', 'bob has neither admitted nor removed eve');
   const event = await bob.send(conv, 'secret');
   const texts = await Promise.all([alice, carol, eve].map((device) => read(device, event)));
   assert.deepEqual(texts, ['secret', 'secret', '(not_recipient)']);
@@ -45,6 +47,8 @@ for (const wasRemoved of [false, true]) {
     upload(server, added);
     server.join(conv, 'eve');
     await plant(server, old, { t: 'remove', conv, member: { user: 'alice', root: old.root }, keeps: [added.id] });
+    await assert.rejects(bob.send(conv, 'secret'), { code: 'in_doubt', users: ['eve'] });
+    await bob.sendWithout(conv, ['eve']);
     assert.equal(await read(eve, await bob.send(conv, 'secret')), '(not_recipient)');
     await bob.admit(conv, ['eve']);
     assert.equal(await read(eve, await bob.send(conv, 'welcome')), 'welcome');

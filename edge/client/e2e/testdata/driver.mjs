@@ -74,9 +74,9 @@ const methods = {
     return stays.map((device) => device.id);
   },
   async planRemoval(e, conv, user) {
-    const { stays, remove } = await e.planRemoval(conv, user);
+    const { stays, goes, remove } = await e.planRemoval(conv, user);
     plans.set(e, remove);
-    return stays.map((member) => member.user);
+    return { stays: stays.map((member) => member.user), goes: goes.map((member) => member.user) };
   },
   confirm: (e) => plans.get(e)?.(),
   person: (e, user) => e.person(user),
@@ -85,6 +85,7 @@ const methods = {
   members: (e, conv) => e.members(conv),
   add: (e, conv, users) => e.add(conv, users),
   remove: (e, conv, user) => e.remove(conv, user),
+  sendWithout: (e, conv, users) => e.sendWithout(conv, users),
   seal: (e, conv, text) => e.seal({ conv, text }),
   open: (e, /** @type {Event} */ event) => e.open(event, {}),
 };

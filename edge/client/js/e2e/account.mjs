@@ -117,7 +117,7 @@ export class Account {
       approvedBy: approval.by === devices.root ? '' : approval.by,
       current: id === this.device?.id,
       revoked: devices.isRevoked(id),
-      signedOut: devices.isSignedOut(id) && !devices.isRevoked(id),
+      signedOut: devices.isOnlySignedOut(id),
     })).sort((a, b) => a.ts - b.ts);
   }
 
@@ -399,7 +399,7 @@ export class Account {
     const exists = devices.known.has(id) || devices.requests.has(id) || devices.isRevoked(id);
     if (id === device.id || !exists) throw new EncryptionError('no_such_device');
     // This device may have been approved since the list was shown.
-    const { revocations, stays } = devices.planRevocation(id, new Set([...shown, device.id]));
+    const { revocations, stays } = devices.planRevocation(id, new Set([...shown, device.id]), device.id);
     const publish = async () => {
       if (this.signer().id !== device.id) throw new EncryptionError('not_ready');
       const revokes = revocations.map((fields) => this.#signOnce(device, { t: 'revoke', ...fields }));

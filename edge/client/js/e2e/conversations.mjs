@@ -1,7 +1,7 @@
 // Who reads a conversation: those whom members have signed in and whom the server lists. The server can only shrink
 // that set.
 
-import { EncryptionError, NOBODY_ADMITS } from './errors.mjs';
+import { EncryptionError, ERASED, NOBODY_ADMITS } from './errors.mjs';
 import { directID, isDirect, isEncrypted, roomID } from './ids.mjs';
 import { Membership, nameOf } from './membership.mjs';
 import { base64url, randomBytes } from './primitives.mjs';
@@ -11,6 +11,7 @@ import { parseRecord, signRecord } from './records.mjs';
 /** @import { Directory } from './directory.mjs' */
 /** @import { MemberState, NewRoom, Request } from './index.js' */
 /** @import { Admitted, Shown } from './membership.mjs' */
+/** @import { Readers } from './readers.mjs' */
 /** @import { Retries } from './retries.mjs' */
 /** @import { Member, SignedRecord, Signer } from './records.mjs' */
 
@@ -35,6 +36,7 @@ export class Conversations {
   #directory;
   #account;
   #retries;
+  #readers;
   #now;
   /** @type {Map<string, Promise<string[]>>} */
   #lists = new Map();
@@ -49,14 +51,16 @@ export class Conversations {
    * @param {Directory} directory
    * @param {Account} account
    * @param {Retries} retries
+   * @param {Readers} readers
    * @param {() => number} now
    */
-  constructor(user, request, directory, account, retries, now) {
+  constructor(user, request, directory, account, retries, readers, now) {
     this.#user = user;
     this.#request = request;
     this.#directory = directory;
     this.#account = account;
     this.#retries = retries;
+    this.#readers = readers;
     this.#now = now;
   }
 
@@ -146,8 +150,15 @@ export class Conversations {
    * @returns {View}
    */
   #view(conv, listed) {
-    if (isDirect(conv)) return { listed, gone: [] };
-    const membership = this.membership(conv);
+    return isDirect(conv) ? { listed, gone: [] } : this.#judge(this.membership(conv), listed);
+  }
+
+  /**
+   * @param {Membership} membership
+   * @param {string[]} listed
+   * @returns {Required<View>}
+   */
+  #judge(membership, listed) {
     const users = new Set(listed);
     const gone = [...membership.members.values()].filter(({ user, root }) => {
       if (!users.has(user)) return true;
@@ -207,6 +218,14 @@ export class Conversations {
   }
 
   /**
+   * Names a user under the root keys that may be their real one: the current and the pinned key.
+   * @param {string} user
+   */
+  #namesOf(user) {
+    return [this.#nameOf(user), nameOf({ user, root: this.#directory.get({ user }).pinned })];
+  }
+
+  /**
    * @param {string} conv a room
    * @param {View} view
    * @returns {Shown}
@@ -227,6 +246,7 @@ export class Conversations {
     const set = this.#directory.get({ user });
     if (!set.root) return 'no_keys';
     if (set.hasKeyChanged && user !== this.#user) return 'key_changed';
+    if (set.devices().isErased && user !== this.#user) return 'erased';
     if (trusted && !trusted.has(this.#nameOf(user))) return 'pending';
     return set.devices().best ? 'member' : 'no_generation';
   }
@@ -241,7 +261,8 @@ export class Conversations {
     const signer = this.#account.signer();
     if (isDirect(conv) || this.membership(conv).members.has(nameOf(signer))) return view;
     const { additions, members } = this.membership(conv);
-    const canAsk = additions.size === 0 || view.listed.some((user) => members.has(this.#nameOf(user)));
+    const canAsk = additions.size === 0
+      || view.listed.some((user) => members.has(this.#nameOf(user)) && this.#stateOf(view, user) !== 'erased');
     throw new EncryptionError('not_admitted', [], canAsk ? undefined : NOBODY_ADMITS);
   }
 
@@ -285,11 +306,41 @@ export class Conversations {
     const all = removable.flatMap((gone) => {
       const membership = this.membership(conv);
       const { removals } = membership.planRemoval([gone], this.#snapshot(conv, view));
-      if (removals.some(({ keeps }) => keeps.length > 0)) return [];
-      const { members } = membership.without(removals.map(({ member }) => member));
+      const listed = view.listed.flatMap((user) => this.#namesOf(user));
+      if (removals.some(({ member, keeps }) => keeps.length > 0 || listed.includes(nameOf(member)))) return [];
+      const { members } = membership.with(removals);
       return [...membership.members.keys()].every((name) => members.has(name) || names.has(name)) ? removals : [];
     });
     return [...new Map(all.map((removal) => [nameOf(removal.member), removal])).values()];
+  }
+
+  /**
+   * Returns the removals of gone members that may go along with the admission of some users. They change nothing for
+   * any other listed user. Otherwise, two members who admit someone in a partition would remove each other.
+   * @param {string} conv
+   * @param {View} view
+   * @param {Member[]} named
+   */
+  #removalsBeside(conv, view, named) {
+    if (view.gone.length === 0) return [];
+    const membership = this.membership(conv);
+    const shown = this.#snapshot(conv, view);
+    const others = view.listed.filter((user) => !named.some((member) => member.user === user))
+      .filter((user) => this.#stateOf(view, user) !== 'erased').flatMap((user) => this.#namesOf(user));
+    const { user, root, id: by } = this.#account.signer();
+    /** @type {Member[]} */
+    const out = [];
+    for (const gone of this.#removable(view)) {
+      const { removals } = membership.planRemoval([...out, gone], shown, named);
+      // Removing a former member again would end an addition that hasn't arrived yet.
+      if (removals.some(({ member }) => others.includes(nameOf(member)))) continue;
+      const after = membership.with(removals, { user, root, by });
+      const { trusted } = this.#judge(after, view.listed);
+      const isAffected = (/** @type {string} */ name) => membership.members.has(name) !== after.members.has(name)
+        || view.trusted?.has(name) !== trusted.has(name);
+      if (!others.some(isAffected)) out.push(gone);
+    }
+    return membership.planRemoval(out, shown, named).removals;
   }
 
   /**
@@ -303,9 +354,16 @@ export class Conversations {
     if (changed.length > 0) throw new EncryptionError('key_changed', changed);
     const skipped = listed.filter((user) => this.#stateOf(view, user) !== 'member');
     if (skipped.includes(this.#user)) throw new EncryptionError('not_ready');
-    if (isDirect(conv) && skipped.length > 0) throw new EncryptionError('no_keys', skipped);
+    if (isDirect(conv) && skipped.length > 0) {
+      throw new EncryptionError('no_keys', skipped, this.#stateOf(view, skipped[0]) === 'erased' ? ERASED : undefined);
+    }
     const readers = listed.filter((user) => !skipped.includes(user));
     const recipients = readers.flatMap((user) => this.#directory.get({ user }).devices().best?.recipient ?? []);
+    if (!isDirect(conv)) {
+      const { members } = this.membership(conv);
+      const doubted = skipped.filter((u) => this.#stateOf(view, u) === 'pending' && members.has(this.#nameOf(u)));
+      await this.#readers.check(conv, readers.filter((user) => user !== this.#user), doubted);
+    }
     return { recipients, skipped };
   }
 
@@ -377,12 +435,7 @@ export class Conversations {
     const strangers = users.filter((user) => !entered.listed.includes(user));
     if (strangers.length > 0) throw new EncryptionError('not_listed', strangers);
     const all = await this.#withKeys(users);
-    const { trusted } = await this.#removeGone(conv, entered, (view) => {
-      if (view.gone.length === 0) return [];
-      const shown = this.#snapshot(conv, view);
-      for (const member of all) shown.admitted.add(nameOf(member));
-      return this.membership(conv).planRemoval(this.#removable(view), shown).removals;
-    });
+    const { trusted } = await this.#removeGone(conv, entered, (view) => this.#removalsBeside(conv, view, all));
     const members = trusted ? all.filter((member) => !trusted.has(nameOf(member))) : [];
     // The user has chosen these members, so leaving the room must not undo that.
     for (const member of all) this.#shown.get(conv)?.admitted.add(nameOf(member));
@@ -473,9 +526,17 @@ export class Conversations {
   async planRemoval(conv, user) {
     const view = await this.#survey(conv);
     const shown = view.trusted && this.#snapshot(conv, view);
-    const stays = shown && this.#plan(conv, user, shown).stays;
+    const plan = shown && this.#plan(conv, user, shown);
+    const after = plan && this.membership(conv).with(plan.removals);
+    const sure = after && this.#judge(after, view.listed).trusted;
+    /** @param {string} name */
+    const isOut = (name) => (after && this.membership(conv).members.has(name) && !after.members.has(name))
+      || (view.trusted?.has(name) && !sure?.has(name));
+    const others = this.#describe(conv, view).filter((member) => member.user !== user);
+    const goes = others.filter((member) => this.#namesOf(member.user).some(isOut));
     return {
-      stays: this.#describe(conv, view).filter((member) => stays?.has(this.#nameOf(member.user))),
+      stays: others.filter((member) => plan?.stays.has(this.#nameOf(member.user)) && !goes.includes(member)),
+      goes,
       remove: () => this.#remove(conv, user, false, shown),
       ban: () => this.#remove(conv, user, true, shown),
     };

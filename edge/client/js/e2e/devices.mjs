@@ -1,6 +1,7 @@
 // What a user's records mean. The result doesn't depend on their order, and no further record brings a device back.
 
-import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
+import { Keeps } from './keeps.mjs';
+import { closure, compare, groupBy } from './records.mjs';
 
 /** @import { SignedRecord } from './records.mjs' */
 
@@ -39,7 +40,8 @@ export class Devices {
     this.present = this.active.filter((device) => !this.isSignedOut(device));
     /** What each device says about itself. Of several requests, the lowest ID stands. */
     this.requests = new Map(this.#all('request').toReversed().map((record) => [record.by, record]));
-    this.waiting = [...this.requests.keys()].filter((id) => !this.valid.has(id) && !this.isRevoked(id)).sort();
+    this.waiting = [...this.requests.keys()]
+      .filter((id) => !this.valid.has(id) && !this.isRevoked(id) && !this.isSignedOut(id)).sort();
 
     /** The highest first. */
     this.generations = this.#all('generation').filter(({ by }) => this.known.has(by))
@@ -49,6 +51,8 @@ export class Devices {
       ({ by, after }) => this.isActive(by) && this.revokes.every(({ id }) => after.includes(id)));
     /** The generation that senders use. */
     this.best = this.usable.at(0);
+    /** An erasure keeps approvals, which are otherwise uploaded with a generation. */
+    this.isErased = this.known.size > 0 && this.generations.length === 0;
   }
 
   /** The same devices without the revocations by those that aren't active, which a thief may have signed. */
@@ -96,6 +100,16 @@ export class Devices {
   }
 
   /**
+   * Reports whether a device has signed out, and no revocation has singled it out. It may have been revoked along with
+   * its approver. A thief who wants to hide a revocation names a made-up device in it, or lets it cover its own signer.
+   * @param {string} device
+   */
+  isOnlySignedOut(device) {
+    return this.isSignedOut(device) && !this.revokesOf(device).some((revoke) => revoke.device === device
+      || !this.valid.has(revoke.device) || this.revokesOf(revoke.by).includes(revoke));
+  }
+
+  /**
    * Reports whether a record outlives each revocation of the device that signed it. The device chose what its receipts
    * name, so they never keep an approval.
    * @param {SignedRecord} record
@@ -114,45 +128,30 @@ export class Devices {
    * approval that nobody has seen.
    * @param {string} first
    * @param {Set<string>} shown
+   * @param {string} own the device that signs them
    */
-  planRevocation(first, shown) {
+  planRevocation(first, shown, own) {
+    const toOwn = new Set();
+    for (let r = this.valid.get(own); r && !toOwn.has(r); r = this.valid.get(r.by)) toOwn.add(r);
     const approvals = this.#all('approve').filter((r) => shown.has(r.device) && this.isKept(r));
     const bySigner = groupBy(approvals.sort((a, b) => a.ts - b.ts), ({ by }) => by);
     const revocations = [];
     const devices = new Set([first]);
     for (const device of devices) { // also visits what the loop adds
-      const { covered, kept } = this.#cover(device, bySigner);
-      const announced = this.#all('receipt').filter(({ by }) => covered.has(by)).sort((a, b) => a.ts - b.ts)
-        .flatMap(({ ids }) => ids).filter((id) => id.length === device.length);
-      const also = [...covered].slice(1);
-      const keeps = [...kept.map(({ id }) => id), ...announced].slice(0, MAX_KEEPS - also.length);
-      revocations.push({ device, also, keeps, receipts: keeps.length - kept.length });
-      for (const { device: id } of kept) if (this.isRevoked(id) && !covered.has(id)) devices.add(id);
+      const keeps = new Keeps(device, bySigner, (id) => this.isOnlySignedOut(id));
+      // If not everything fits, the oldest signed-out devices that lead to nothing are left out first.
+      keeps.keepApprovals((approval) => toOwn.has(approval));
+      keeps.keepApprovals((approval) => !this.isOnlySignedOut(approval.device));
+      const additions = keeps.keepAdditions(this.#all('receipt'));
+      keeps.keepRest();
+      const { also, approvals: kept } = keeps;
+      const ids = [...kept.map(({ id }) => id), ...additions];
+      revocations.push({ device, also, keeps: ids, receipts: additions.length });
+      for (const { device: id } of kept) if (this.isRevoked(id) && !also.includes(id)) devices.add(id);
     }
     const leaving = new Map(revocations.flatMap((r) => [r.device, ...r.also].map((id) => [id, r.keeps])));
     const standing = approvals.filter(({ by, id }) => leaving.get(by)?.includes(id) ?? true);
     const through = closure(standing, ({ by }) => by, ({ device }) => [device], [first]).map(({ device }) => device);
     return { revocations, stays: this.present.filter((id) => through.includes(id) && !leaving.has(id)) };
-  }
-
-  /**
-   * Returns the devices that one revocation applies to, and their approvals that it keeps. It includes each signed-out
-   * device whose approval it keeps, or an accomplice could stay by posing as signed out.
-   * @param {string} device
-   * @param {Map<string, SignedRecord[]>} bySigner the approvals that may be kept
-   */
-  #cover(device, bySigner) {
-    const covered = new Set([device]);
-    const kept = [];
-    for (const signer of covered) { // also visits what the loop adds
-      for (const approval of bySigner.get(signer) ?? []) {
-        const id = approval.device;
-        const joins = this.isSignedOut(id) && !covered.has(id) && !this.revokesOf(id).some((r) => r.device === id);
-        if (kept.length + covered.size + Number(joins) > MAX_KEEPS) continue;
-        kept.push(approval);
-        if (joins) covered.add(id);
-      }
-    }
-    return { covered, kept };
   }
 }

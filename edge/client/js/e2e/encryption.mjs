@@ -9,6 +9,7 @@ import { isDirect, isEncrypted } from './ids.mjs';
 import { isKeychain } from './keychain.mjs';
 import { Opener } from './opener.mjs';
 import { prepare } from './primitives.mjs';
+import { Readers } from './readers.mjs';
 import { Replays } from './replays.mjs';
 import { Retries } from './retries.mjs';
 import { Sealer } from './sealer.mjs';
@@ -64,6 +65,7 @@ export class Encryption {
   #account;
   #conversations;
   #retries;
+  #readers;
   #sealer;
   #opener;
   #unwatch;
@@ -101,7 +103,9 @@ export class Encryption {
     this.#account = new Account(user, this.#directory, store, now);
     const replays = new Replays(store, this.#directory);
     this.#retries = new Retries(store, now);
-    this.#conversations = new Conversations(user, request, this.#directory, this.#account, this.#retries, now);
+    this.#readers = new Readers(store);
+    this.#conversations = new Conversations(
+      user, request, this.#directory, this.#account, this.#retries, this.#readers, now);
     this.#sealer = new Sealer(this.#account, this.#conversations, this.#retries, replays, now);
     this.#opener = new Opener(user, this.#account, this.#directory, this.#conversations, replays, now);
     this.#unwatch = store.watch?.((key) => this.#reload(key).catch(() => {}));
@@ -374,6 +378,14 @@ export class Encryption {
    */
   admit(conv, users) {
     return this.#conversations.admit(conv, users);
+  }
+
+  /**
+   * @param {string} conv
+   * @param {string[]} users
+   */
+  sendWithout(conv, users) {
+    return this.#readers.set(conv, users, false);
   }
 
   /**

@@ -16,6 +16,8 @@ const SENTENCES = {
   not_listed: 'Add NAMES to this room first.',
   conflict: 'A different message was already sent with this key. Send it as a new message.',
   not_admitted: "You haven't been admitted to this encrypted room yet. Ask a member to admit you.",
+  in_doubt: "NAMES wouldn't be able to read this message, because they joined through someone who has since been "
+    + 'removed or reset their keys. Admit them, or send without them.',
   no_keys: "NAMES can't receive encrypted messages yet. Ask them to open Parley and set up encryption.",
   key_changed: 'The encryption key of NAMES has changed. Compare safety numbers, and then accept the new key.',
   too_large: 'This message is too long. Shorten it and try again.',
@@ -42,6 +44,9 @@ export const UNCONFIRMED_CODE = 'That code belongs to other keys than this devic
 
 /** The sentence of `not_admitted` in a room without a member who could admit the user. */
 export const NOBODY_ADMITS = 'Nobody is left in this encrypted room who can admit you. Create a new room instead.';
+
+/** The sentence of `no_keys` in a direct conversation with a user who was erased. */
+export const ERASED = "NAMES can't receive messages, because their account was erased.";
 
 /** @typedef {keyof typeof SENTENCES} Code */
 

@@ -61,7 +61,10 @@ export interface Device {
   /** It is this device. */
   current: boolean;
   revoked: boolean;
-  /** It has called `retire`, and gets no new keys. A thief can do that too, so it can still be revoked. */
+  /**
+   * It has called `retire`, and gets no new keys. A thief can do that too, so it can still be revoked. Show it as
+   * signed out even if it is `revoked`, which then only means that its approver was.
+   */
   signedOut: boolean;
 }
 
@@ -104,8 +107,9 @@ export interface Person {
  * - `no_keys`: hasn't set up encryption.
  * - `key_changed`: see `Person`.
  * - `no_generation`: has no usable key until one of their devices is online.
+ * - `erased`: their account was erased, with its decryption keys.
  */
-export type MemberState = 'member' | 'pending' | 'no_keys' | 'key_changed' | 'no_generation';
+export type MemberState = 'member' | 'pending' | 'no_keys' | 'key_changed' | 'no_generation' | 'erased';
 
 export interface Member {
   user: string;
@@ -118,6 +122,8 @@ export interface Member {
 export interface Removal {
   /** Those who are members through the removed user, and stay. Show them. */
   stays: Member[];
+  /** Those who must be admitted again, for example because this device hasn't accepted their key. Show them too. */
+  goes: Member[];
   /** For this device's own user, it leaves the room. */
   remove(): Promise<void>;
   ban(): Promise<void>;
@@ -316,6 +322,11 @@ export class Encryption {
   add(conv: string, users: string[]): Promise<void>;
   /** Lets `pending` members read from now on. Call it only when a person has chosen to. */
   admit(conv: string, users: string[]): Promise<void>;
+  /**
+   * Lets this device send without the `users` of an `in_doubt` error, until a member admits them. Call it only when a
+   * person has chosen to, instead of `admit`.
+   */
+  sendWithout(conv: string, users: string[]): Promise<void>;
   /** Of those whom the user admitted, the ones that `members` returned as `member` remain. Others become `pending`. */
   remove(conv: string, user: string, options?: { ban?: boolean }): Promise<void>;
   leave(conv: string): Promise<void>;

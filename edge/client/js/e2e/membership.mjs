@@ -1,5 +1,6 @@
 // What a room's records mean. Every member traces back to the creator, so the server can't add one.
 
+import { uuid } from '../uuid.mjs';
 import { closure, compare, groupBy, MAX_KEEPS } from './records.mjs';
 
 /** @import { Devices } from './devices.mjs' */
@@ -47,9 +48,8 @@ export class Membership {
   /**
    * @param {SignedRecord[]} records the room's. The room's ID must match the create
    * @param {(member: Member) => Devices | undefined} devicesOf nothing for a root key that the user doesn't have
-   * @param {Set<string>} out the names of those to treat as removed, with nothing kept
    */
-  constructor(records, devicesOf, out = new Set()) {
+  constructor(records, devicesOf) {
     this.#records = records;
     this.#devicesOf = devicesOf;
     const signed = groupBy(records.filter((r) => devicesOf(r)?.known.has(r.by)), ({ t }) => t);
@@ -67,12 +67,11 @@ export class Membership {
     this.#counting = follow(create, all.slice(1).filter((record) => {
       const devices = devicesOf(record);
       const via = /** @type {SignedRecord} */ (byID.get(record.via));
-      return devices?.valid.has(record.by) && devices.isKept(record) && !out.has(nameOf(record))
+      return devices?.valid.has(record.by) && devices.isKept(record)
         && this.#ending(via, record).every(({ keeps }) => keeps.includes(record.id));
     }));
 
     this.members = this.#admittedBy(this.#counting);
-    for (const name of out) this.members.delete(name);
   }
 
   /**
@@ -119,12 +118,14 @@ export class Membership {
   }
 
   /**
-   * Evaluates the room as if some members had been removed, and nothing of theirs kept.
-   * @param {Member[]} members
+   * Evaluates the room as if a device had signed some removals.
+   * @param {{member: Member, keeps: string[]}[]} removals
+   * @param {Member & {by: string}} [signer] by default the creator's device
    * @returns {Membership}
    */
-  without(members) {
-    return members.length > 0 ? new Membership(this.#records, this.#devicesOf, new Set(members.map(nameOf))) : this;
+  with(removals, signer) {
+    const drafts = removals.map((fields) => ({ ...this.#counting[0], ...signer, ...fields, t: 'remove', id: uuid() }));
+    return new Membership([...this.#records, ...drafts], this.#devicesOf);
   }
 
   /**
@@ -167,10 +168,12 @@ export class Membership {
    * have signed the first removal, and kept an addition that nobody has seen.
    * @param {Member[]} first
    * @param {Shown} shown
+   * @param {Member[]} joining those who are being admitted, and stay even if they aren't members yet
    */
-  planRemoval(first, { additions, admitted }) {
+  planRemoval(first, { additions, admitted }, joining = []) {
     const leaving = new Map(first.map((member) => [nameOf(member), member]));
     const staying = new Set([...admitted].filter((name) => this.members.has(name) && !leaving.has(name)));
+    for (const member of joining) staying.add(nameOf(member));
     const vouched = this.#vouchedFor({ additions, admitted: staying });
     const keptBy = groupBy(vouched.sort((a, b) => a.ts - b.ts), nameOf);
     const signedBy = groupBy(this.#counting, nameOf);
