@@ -3,6 +3,7 @@ package chate2e
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/parley-chat/parley/edge/client/e2e"
 )
@@ -12,7 +13,8 @@ const errShutOut = userError("Nobody is left in this encrypted room who can admi
 // canAdmit reports whether a room's records admit a member, who can then admit others. That includes a member who is
 // pending only because whoever added them is gone.
 func canAdmit(x e2e.Member) bool {
-	return x.AddedBy != "" || x.State != e2e.MemberPending && x.State != e2e.MemberNoKeys
+	isAdmitted := x.AddedBy != "" || (x.State != e2e.MemberPending && x.State != e2e.MemberNoKeys)
+	return isAdmitted && x.State != e2e.MemberErased
 }
 
 // awaitsAdmission reports whether the user can't write until a member admits them.
@@ -50,6 +52,16 @@ func (c *call) admit(ctx context.Context) (Result, error) {
 		return c.askAboutPending(ctx)
 	}
 	return c.change(ctx, "Admitted", c.d.Admit)
+}
+
+// skip lets messages go out without some pending members.
+func (c *call) skip(context.Context) (Result, error) {
+	users, err := c.roomUsers(c.args)
+	if err != nil {
+		return Result{}, err
+	}
+	title := "Your messages now leave out " + strings.Join(users, ", ") + " while they wait to be admitted."
+	return Result{Title: title}, c.d.SendWithout(c.conv, users...)
 }
 
 // askAboutPending asks whether to admit all pending members. The confirmation names them, so it admits nobody else.

@@ -37,6 +37,7 @@ func Commands() []Command {
 		{"members", "", "Show who can read new messages", 0, true, (*call).members},
 		{"add", "USER...", "Add people to the room, and admit them", 1, true, (*call).add},
 		{"admit", "[USER...]", "Let waiting members read new messages", 0, true, (*call).admit},
+		{"skip", "USER...", "Send without members who are waiting", 1, true, (*call).skip},
 		{"remove", "USER...", "Remove people from the room", 1, true, (*call).remove},
 		{"leave", "", "Leave the conversation", 0, true, (*call).leave},
 	}

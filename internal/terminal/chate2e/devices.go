@@ -147,7 +147,7 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 	states := map[e2e.State]string{e2e.Ready: "approved", e2e.Waiting: "waiting for approval", e2e.Revoked: "removed"}
 	r := Result{Title: "Your devices"}
 	for _, x := range devices {
-		if isSignedOut(x) {
+		if x.SignedOut {
 			continue
 		}
 		parts := []string{handle(x), deviceName(x), cmp.Or(states[x.State], "not approved")}
@@ -167,14 +167,11 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 	return r, err
 }
 
-// isSignedOut reports whether a device has signed out, and hasn't been removed since.
-func isSignedOut(x e2e.DeviceInfo) bool { return x.SignedOut && x.State != e2e.Revoked }
-
 // signedOutLines lists the devices that have signed out, with one line for all that have the same name.
 func signedOutLines(devices []e2e.DeviceInfo) (lines []string) {
 	handles := make(map[string][]string)
 	for _, x := range devices {
-		if isSignedOut(x) {
+		if x.SignedOut {
 			handles[deviceName(x)] = append(handles[deviceName(x)], handle(x))
 		}
 	}

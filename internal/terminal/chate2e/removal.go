@@ -44,36 +44,25 @@ func (c *call) leave(ctx context.Context) (Result, error) {
 	return c.takeOut(ctx, []string{welcome.User}, shown, question, done)
 }
 
-// takeOut removes users from the room. If that vouches for members whom they added, it completes a question instead,
-// unless shown is the fingerprint of exactly those, or a script gives none.
+// takeOut removes users from the room. If that vouches for other members or removes them, it completes a question
+// instead, unless shown is the fingerprint of exactly those, or a script gives none.
 func (c *call) takeOut(
 	ctx context.Context, users []string, shown string, question Result, done string,
 ) (Result, error) {
-	var (
-		plans []*e2e.Removal
-		stays []string
-	)
+	var plans []*e2e.Removal
 	for _, user := range users {
 		plan, err := c.d.PlanRemoval(ctx, c.conv, user)
 		if err != nil {
 			return Result{}, err
 		}
 		plans = append(plans, plan)
-		for _, x := range plan.Stays {
-			if !slices.Contains(users, x.User) {
-				stays = append(stays, addedBy(x))
-			}
-		}
 	}
-	slices.Sort(stays)
-	stays = slices.Compact(stays)
-	list := fingerprint(c.conv.String() + strings.Join(stays, "\n"))
-	if stays != nil {
-		stays = slices.Insert(stays, 0, "These members are in the room through "+strings.Join(users, ", ")+
-			", and will still read new messages. Remove any whom you don't expect.")
-	}
-	if shown != list && (shown != "" || stays != nil && !c.cfg.IsScript) {
-		if question.Lines = stays; stays == nil {
+	effects := sideEffects(plans, users)
+	list := fingerprint(c.conv.String() + strings.Join(effects, "\n"))
+	mustAsk := shown != "" || (effects != nil && !c.cfg.IsScript)
+	if mustAsk && shown != list {
+		question.Lines = effects
+		if effects == nil {
 			question.Lines = []string{"Nobody else is in the room through " + strings.Join(users, ", ") + "."}
 		}
 		question.Confirm, question.IsUnfinished = append(question.Confirm, list, confirmed), true
@@ -87,7 +76,31 @@ func (c *call) takeOut(
 	if shown != "" {
 		return Result{Title: done}, nil
 	}
-	return Result{Title: done, Warnings: stays}, nil
+	return Result{Title: done, Warnings: effects}, nil
+}
+
+// sideEffects returns the lines that say who else stays or goes when some users are removed.
+func sideEffects(plans []*e2e.Removal, users []string) []string {
+	var stays, goes []e2e.Member
+	for _, plan := range plans {
+		stays, goes = append(stays, plan.Stays...), append(goes, plan.Goes...)
+	}
+	section := func(members []e2e.Member, heading string) (lines []string) {
+		for _, x := range members {
+			if !slices.Contains(users, x.User) {
+				lines = append(lines, addedBy(x))
+			}
+		}
+		if lines == nil {
+			return nil
+		}
+		slices.Sort(lines)
+		return append([]string{heading}, slices.Compact(lines)...)
+	}
+	return append(
+		section(stays, "These members are in the room through "+strings.Join(users, ", ")+
+			", and will still read new messages. Remove any whom you don't expect."),
+		section(goes, "These members also lose access until someone admits them again.")...)
 }
 
 func (c *call) revoke(ctx context.Context) (Result, error) {

@@ -150,6 +150,9 @@ func (s *Session) explain(err error) error {
 		hint = s.use("do that", "setup")
 	case e2e.CodeKeyChanged:
 		hint = s.use("do that", "verify", failure.Users[0])
+	case e2e.CodeInDoubt:
+		hint = s.use("review and admit them", "admit") + " " +
+			s.use("send without them", "skip", strings.Join(failure.Users, " "))
 	case e2e.CodeNotMember:
 		hint = s.use("do that", "admit", "USER")
 	default:

@@ -84,8 +84,8 @@ func TestUserIsToldToAskOnlyIfSomeoneCanAdmitThem(t *testing.T) {
 func TestSignedOutDevicesShareALine(t *testing.T) {
 	devices := []e2e.DeviceInfo{
 		{ID: "a", Name: "laptop", State: e2e.Ready, SignedOut: true},
-		{ID: "b", Name: "laptop", State: e2e.Ready, SignedOut: true},
-		{ID: "c", Name: "laptop", State: e2e.Revoked, SignedOut: true},
+		{ID: "b", Name: "laptop", State: e2e.Revoked, SignedOut: true}, // with its approver
+		{ID: "c", Name: "laptop", State: e2e.Revoked},
 		{ID: "d", Name: "laptop", State: e2e.Ready},
 	}
 	want := handle(devices[0]) + " " + handle(devices[1]) + ` · "laptop" · signed out`
@@ -98,4 +98,19 @@ func TestRevokeIsConfirmedOnlyForTheDevicesThatWereShown(t *testing.T) {
 	require.Len(t, before.Lines, 1)
 	require.Contains(t, after.Lines, handle(thief)+` · "thief"`)
 	require.NotEqual(t, before.Confirm, after.Confirm)
+}
+
+func TestRemovalNamesWhoElseGoes(t *testing.T) {
+	plan := &e2e.Removal{Goes: []e2e.Member{{User: "bob", AddedBy: "dave"}, {User: "erin"}}}
+	lines := sideEffects([]*e2e.Removal{plan}, []string{"dave", "erin"})
+	require.Len(t, lines, 2)
+	require.Contains(t, lines[0], "also lose access")
+	require.Equal(t, "bob · added by dave", lines[1])
+	require.Nil(t, sideEffects([]*e2e.Removal{{}}, []string{"dave"}))
+}
+
+func TestDoubtOffersBothChoices(t *testing.T) {
+	s := &Session{cfg: Config{Prefix: "/encryption"}}
+	err := s.explain(&e2e.Error{Code: e2e.CodeInDoubt, Users: []string{"bob", "dave"}})
+	require.Regexp(t, "/encryption admit.*/encryption skip bob dave", err.Error())
 }

@@ -116,6 +116,7 @@ var memberStates = map[e2e.MemberState]string{
 	e2e.MemberNoKeys:       "hasn't set up encryption",
 	e2e.MemberKeyChanged:   "key has changed",
 	e2e.MemberNoGeneration: "must go online to renew their key",
+	e2e.MemberErased:       "account was erased",
 }
 
 // memberState says who has added a member, and whether they get new messages.
