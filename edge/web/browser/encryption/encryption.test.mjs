@@ -458,6 +458,43 @@ step('members are added and banned with signed records, and can leave', async ()
   await removes('bob', 'bob');
 });
 
+step('accepting a key admits nobody, and a message asks about members in doubt', async () => {
+  await alice.closeDetails();
+  await bob.page.reload();
+  await create(carol, 'alice', 'Trip');
+  await carol.details('Members');
+  await carol.page.getByRole('textbox', { name: 'Add people' }).fill('bob');
+  await click(carol, 'Add');
+  await bob.choose('Trip');
+  await bob.send('secret tickets');
+  await alice.choose('Trip');
+  await alice.receives('secret tickets');
+  await alice.send('secret hotel');
+  await bob.receives('secret hotel');
+  await carol.settings('Account');
+  await click(carol, 'Manage encryption');
+  await click(carol, 'Reset your keys');
+  await click(carol, 'Reset keys');
+  await saveCode(carol);
+  await carol.page.reload();
+
+  for (const member of [bob, alice]) { // for Bob, only Carol is waiting
+    await sees(member, /Your safety number with carol changed/i);
+    await click(member, 'Review');
+    await click(member, 'Accept new number');
+    await member.page.getByRole('list', { name: 'Waiting to be admitted' }).getByText(/^carol/).waitFor();
+    await member.page.keyboard.press('Escape');
+  }
+  await alice.send('secret route');
+  await sees(alice, 'Send without them');
+  await inspect(alice, 'in-doubt');
+  await alice.answer('Admit and send');
+  await bob.receives('secret route');
+  await sees(carol, 'once a member admits you');
+  await alice.choose('Plans');
+  await alice.details('Members');
+});
+
 step('after a reset on a new phone, the laptop asks, and the earlier code unlocks the history', async () => {
   const newPhone = await open('alice', PHONE);
   await chooseDirect(newPhone, 'bob');

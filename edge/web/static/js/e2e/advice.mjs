@@ -28,6 +28,7 @@ export const ACCESS = {
   no_keys: 'Hasn’t set up encryption',
   key_changed: 'Safety number changed',
   no_generation: 'Needs to open Parley',
+  erased: 'Account erased',
   unlisted: 'Admitted, but no longer listed',
 };
 
@@ -50,7 +51,8 @@ export const MISMATCH = {
  * pending only because whoever added them is gone.
  * @param {Member} member
  */
-export const canAdmit = ({ state, addedBy }) => Boolean(addedBy) || !['pending', 'no_keys', 'unlisted'].includes(state);
+export const canAdmit = ({ state, addedBy }) => state !== 'erased'
+  && (Boolean(addedBy) || !['pending', 'no_keys', 'unlisted'].includes(state));
 
 /**
  * @param {string} status of this device
@@ -77,6 +79,9 @@ export function adviceFor(status, members, { me, isDirect, nameOf }) {
   if (pending.length > 0) {
     const text = `${subject(pending, 'is', 'are')} waiting to be admitted, and can’t read messages until then.`;
     return { text, action: 'Review', opens: 'admission', isBlocking: false };
+  }
+  if (isDirect && having('erased').length > 0) {
+    return { text: 'This account was erased, so you can’t send messages here.', isBlocking: true };
   }
   const outcome = isDirect ? 'You can send messages' : 'They can read only what’s sent';
   if (keyless.length > 0) {

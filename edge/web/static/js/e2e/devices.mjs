@@ -35,14 +35,15 @@ export function manageDevices(client, keyring, onReset) {
   const row = {
     face: (/** @type {Device} */ device) => ({ key: device.id, device }),
     make: (/** @type {{device: Device}} */ { device }) => {
-      const { name, ts, current, revoked, code } = device;
+      const { name, ts, current, revoked, signedOut, code } = device;
+      const isRemoved = revoked && !signedOut;
       const action = code ? button('Review', () => reviewRequest(client, keyring, device))
         : button('Remove', () => remove(device), 'link danger');
       action.setAttribute('aria-label', `${action.textContent} ${name}`);
       return h('li', {},
         h('span', { class: 'member' }, h('strong', {}, h('bdi', {}, name)),
           h('span', { class: 'meta' }, code ? 'Waiting for approval' : `Added ${when(ts)}`)),
-        current || revoked ? h('span', { class: 'hint' }, revoked ? 'Removed' : 'This device') : action);
+        current || isRemoved ? h('span', { class: 'hint' }, isRemoved ? 'Removed' : 'This device') : action);
     },
   };
   const [list, pastList] = ['Devices', 'Signed-out devices']
@@ -73,12 +74,12 @@ export function manageDevices(client, keyring, onReset) {
   const update = () => {
     if (e2e.status !== 'ready') box.close();
     const devices = inListOrder(e2e.devices());
-    const signedOut = devices.filter((device) => device.signedOut && !device.revoked);
+    const signedOut = devices.filter((device) => device.signedOut);
     rows.update([...e2e.requests(), ...devices.filter((device) => !signedOut.includes(device))]);
     pastRows.update(signedOut);
     past.hidden = signedOut.length === 0;
     setText(summary, count(signedOut.length, 'signed-out device'));
-    advice.hidden = !devices.some(({ revoked }) => revoked);
+    advice.hidden = !devices.some((device) => device.revoked && !device.signedOut);
   };
   update();
   box.addEventListener('close', client.onChange(update));

@@ -122,7 +122,11 @@ export class Keyring {
       files: kind === 'edit' ? target?.files : files, // pins show an edit in place of its message
       forwarded,
     };
-    const sealing = this.e2e.seal({ conv, key, kind, ref, target, thread, in_thread: inThread, ...content });
+    const seal = () => this.e2e.seal({ conv, key, kind, ref, target, thread, in_thread: inThread, ...content });
+    const sealing = seal().catch(async (error) => {
+      if (error.code === 'in_doubt' && await this.screens?.reviewDoubted(conv, error.users)) return seal();
+      throw error;
+    });
     const { frame } = await this.noting(sealing).catch(rethrow);
     this.reader.remember({ conv, key, kind, from: this.#client.me, data: frame.data }, content);
     return frame;

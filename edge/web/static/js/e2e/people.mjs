@@ -122,6 +122,33 @@ export async function reviewPending(client, keyring, c) {
 }
 
 /**
+ * Asks whether to admit the members whom a message would leave out, or to send without them. It resolves with whether
+ * the user has chosen either.
+ * @param {Client} client
+ * @param {Keyring} keyring
+ * @param {Conversation} c
+ * @param {string[]} users
+ * @returns {Promise<boolean>}
+ */
+export async function reviewDoubted(client, keyring, c, users) {
+  const doubted = (await keyring.roster.list(c)).filter(({ user }) => users.includes(user));
+  const choose = async (/** @type {Promise<void>} */ work) => {
+    await keyring.noting(work);
+    box.close('chosen');
+  };
+  const admit = () => choose(keyring.e2e.admit(c.id, users));
+  const skip = () => choose(keyring.e2e.sendWithout(c.id, users)).catch((error) => client.on.notice(error.message));
+  const box = dialog('Who can read your message?', form('Admit and send', admit,
+    h('p', {}, 'These members joined ', h('strong', {}, h('bdi', {}, c.name)), ' through someone who has since been ',
+      'removed or reset their keys. They can read your message only if you admit them.'),
+    memberList('Waiting to be admitted', client, c, doubted),
+    h('p', { class: 'hint' }, 'Don’t expect them here? ', button('Send without them', skip))));
+  return new Promise((resolve) => {
+    box.addEventListener('close', () => resolve(box.returnValue === 'chosen'));
+  });
+}
+
+/**
  * Shows the safety number with a user. If it has changed, the user can accept the new one.
  * @param {Client} client
  * @param {Keyring} keyring
@@ -137,17 +164,14 @@ export async function compareSafetyNumber(client, keyring, c, user, onVerified =
   if (keyChanged) {
     const accept = async () => {
       await e2e.acceptKey(user, key);
-      const waiting = await waitingIn(client, keyring, c);
-      const hasOthers = waiting.some((member) => member.user !== user); // this dialog hasn't shown them
-      if (waiting.length > 0 && !hasOthers) await keyring.noting(e2e.admit(c.id, [user]));
-      if (hasOthers) await reviewPending(client, keyring, c);
+      await reviewPending(client, keyring, c);
       box.close();
     };
     const box = dialog('Safety number changed',
       h('p', {}, who, ' has new keys. They may have reset them, or someone may be impersonating them.'),
       number,
       h('p', { class: 'hint' }, 'To be sure, compare this number with theirs in person or on a call. ',
-        'If you accept it, whoever has the new keys can read new messages here.'),
+        `If you accept it, whoever has the new keys can read new messages here${c.direct ? '' : ' once admitted'}.`),
       form('Accept new number', accept));
     return;
   }

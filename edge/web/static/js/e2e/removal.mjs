@@ -20,10 +20,15 @@ import { confirmed, listOf, memberList } from './parts.mjs';
 export async function removeMember(client, { e2e }, c, user, isBan) {
   const plan = await e2e.planRemoval(c.id, user);
   const stays = plan.stays.length > 0 && memberList('Members who stay', client, c, plan.stays);
+  const goes = plan.goes.length === 0 ? [] : [
+    'These members will also lose access until someone admits them again.',
+    memberList('Members who lose access', client, c, plan.goes),
+  ];
   if (user === client.me) {
     return confirmed('Leave this room?', [
       'To come back, you’ll need to be added or invited.',
       ...stays ? ['These members are here through you, and will stay.', stays] : [],
+      ...goes,
     ], 'Leave room', async () => {
       await plan.remove();
       c.member = false;
@@ -34,7 +39,9 @@ export async function removeMember(client, { e2e }, c, user, isBan) {
   return confirmed(isBan ? 'Ban from this room?' : 'Remove from this room?', [
     `${client.profiles.name(user, c.id)} won’t be able to read new messages in this room.${rejoin}`,
     ...stays ? ['These members are here through them, and will stay. Also remove anyone whom you don’t expect.', stays]
-      : ['No other member is here through them.'],
+      : [],
+    ...goes,
+    ...stays || goes.length > 0 ? [] : ['No other member is here through them.'],
   ], isBan ? 'Ban' : 'Remove', () => (isBan ? plan.ban() : plan.remove()));
 }
 

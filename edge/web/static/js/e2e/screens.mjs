@@ -6,7 +6,7 @@ import { confirmSignOut, manageDevices, reviewRequest } from './devices.mjs';
 import { Keyring } from './keyring.mjs';
 import { hasNote, setNote } from './notes.mjs';
 import { button } from './parts.mjs';
-import { compareSafetyNumber, fillTab, reviewPending } from './people.mjs';
+import { compareSafetyNumber, fillTab, reviewDoubted, reviewPending } from './people.mjs';
 import { indexedDBStore } from './protocol.mjs';
 import { removeMember } from './removal.mjs';
 import { enterEarlierCode, explainFullStorage } from './rescue.mjs';
@@ -69,6 +69,8 @@ class Banner {
 export class Screens {
   #client;
   #keyring;
+  /** @type {Map<string, Promise<boolean>>} the open questions about members in doubt, by room */
+  #reviews = new Map();
   #page;
   #request = new Banner('request');
   #advice = new Banner('advice');
@@ -228,6 +230,19 @@ export class Screens {
     const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
     return adviceFor(status, (c.id === open && members.get(c.id)) || [], { me, isDirect: c.direct, nameOf })
       ?? (c.id === open && this.#hasLockedMessages(c) ? LOCKED : null);
+  }
+
+  /**
+   * Asks about the members whom a message would leave out, and resolves with whether it can be sent now.
+   * @param {string} conv
+   * @param {string[]} users
+   */
+  reviewDoubted(conv, users) {
+    if (!this.#reviews.has(conv)) { // a reconnect sends the message again while the dialog is open
+      const review = reviewDoubted(this.#client, this.#keyring, this.#client.get(conv), users);
+      this.#reviews.set(conv, review.finally(() => this.#reviews.delete(conv)));
+    }
+    return this.#reviews.get(conv);
   }
 
   /**
