@@ -156,8 +156,8 @@ func (r *Region) RecoveryError() error {
 	return n.running.Start(t.Context())
 }
 
-// Recover follows the manual's steps for a destroyed region: the first node starts from a backup, and the others become
-// voters again.
+// Recover follows the manual's steps for a destroyed region: the first node starts from a backup, the others become
+// voters again, and the old commit logs are deleted.
 func (r *Region) Recover(backup string) {
 	r.world.t.Helper()
 	r.Nodes[0].recovery = node.Recovery{Requested: true, Backup: backup}
@@ -168,5 +168,12 @@ func (r *Region) Recover(backup string) {
 			_, err := r.Admin().AddVoter(ctx, n.Name)
 			return err
 		})
+	}
+	for _, n := range r.Nodes {
+		oldLogs, err := filepath.Glob(filepath.Join(n.dir(), "void-*"))
+		require.NoError(r.world.t, err)
+		for _, dir := range oldLogs {
+			require.NoError(r.world.t, os.RemoveAll(dir))
+		}
 	}
 }
