@@ -35,7 +35,8 @@ func (a *absences) update(table *logpb.Placement, present []gossip.Node, now tim
 			since[v.GetName()] = earlier
 		}
 	}
-	if a.since = since; margin <= 0 {
+	a.since = since
+	if margin <= 0 {
 		a.since = nil
 	}
 }

@@ -169,7 +169,8 @@ func (q *appendQueue) sendNextLocked(ctx context.Context) {
 	q.mu.Unlock()
 	err := leader.Append(ctx, command, q.onResult)
 	q.mu.Lock()
-	if q.sendErr = err; err != nil {
+	q.sendErr = err
+	if err != nil {
 		q.unanswered.Done()
 	}
 }

@@ -189,7 +189,8 @@ func (f *servedFeed) divert(b *clusterpb.Batch) (isDiverted bool) {
 		return false
 	}
 	f.batches++
-	if b.Number = f.batches; len(b.GetAttached()) == 0 {
+	b.Number = f.batches
+	if len(b.GetAttached()) == 0 {
 		return false
 	}
 	fits := b.SizeVT() <= maxDivertedBytes

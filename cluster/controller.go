@@ -99,7 +99,8 @@ func (p *controller) check(ctx context.Context) (wait time.Duration, err error) 
 	case table.GetMove() != nil:
 		return p.continueMove(ctx, table)
 	default:
-		if err = p.plan(ctx, table); c.Placement().GetMove() != nil {
+		err = p.plan(ctx, table)
+		if c.Placement().GetMove() != nil {
 			return 0, err
 		}
 	}
@@ -154,7 +155,8 @@ func (p *controller) plan(ctx context.Context, before *logpb.Placement) error {
 	for number, r := range p.survey(ctx) {
 		if r != nil && !slices.Equal(namesOf(r), table.GetShards()[number].GetVoters()) {
 			// This removes the target of a move that was given up, unless it has got its vote.
-			if r, _ = p.step(ctx, before, number); r != nil && !hasStray(r, table.GetShards()[number]) {
+			r, _ = p.step(ctx, before, number)
+			if r != nil && !hasStray(r, table.GetShards()[number]) {
 				adoptVoters(table, number, namesOf(r))
 			} else {
 				r = nil
@@ -195,7 +197,8 @@ func (p *controller) chooseMove(ctx context.Context, table *logpb.Placement, obs
 	defer cancel()
 	var blocked error
 	for {
-		if table.Move = placement.Next(table, observed); table.GetMove() == nil {
+		table.Move = placement.Next(table, observed)
+		if table.GetMove() == nil {
 			return blocked
 		}
 		number, to := int(table.GetMove().GetShard()), table.GetMove().GetTo()
@@ -222,7 +225,8 @@ func hasStray(r *clusterpb.VotersReply, s *logpb.PlacedShard) bool {
 // adoptVoters makes the table list the members of a shard's Raft group.
 func adoptVoters(table *logpb.Placement, number int, members []string) {
 	s := table.GetShards()[number]
-	if s.Voters = members; !slices.Contains(members, s.GetLeader()) {
+	s.Voters = members
+	if !slices.Contains(members, s.GetLeader()) {
 		s.Leader = ""
 	}
 	for _, name := range members {

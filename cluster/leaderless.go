@@ -50,7 +50,8 @@ func pollLeaderless(
 		case seesLeader:
 			return false
 		case seesNoLeader:
-			if responses++; responses == needed {
+			responses++
+			if responses == needed {
 				time.AfterFunc(lateViewsWait, cancel)
 			}
 		case noResponse:

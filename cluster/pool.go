@@ -77,7 +77,8 @@ func (c *Cluster) editPool(ctx context.Context, local *commitlog.Shard, add, rem
 		addToPool(table, add).Leaving = false
 	}
 	if v := table.Voter(remove); v != nil && !v.GetLeaving() {
-		if v.Leaving = true; countStaying(table) < table.GetReplicas() {
+		v.Leaving = true
+		if countStaying(table) < table.GetReplicas() {
 			return status.Errorf(codes.InvalidArgument,
 				"removing %s would leave %d voters, but each shard needs %d (log.replicas): add a voter first",
 				remove, countStaying(table), table.GetReplicas())

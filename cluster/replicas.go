@@ -164,7 +164,8 @@ func (c *Cluster) dropIfRemoved(ctx context.Context, log *commitlog.Log, number 
 func (c *Cluster) progressOf(s *commitlog.Shard) *clusterpb.ProgressReply {
 	// After a snapshot, the state may be ahead of the log.
 	p := &clusterpb.ProgressReply{Applied: min(s.Status().Applied, s.LastEntry())}
-	if p.HasCopy = p.GetApplied() >= s.AdmittedAt(); p.GetHasCopy() { // before that, there is little to index
+	p.HasCopy = p.GetApplied() >= s.AdmittedAt()
+	if p.GetHasCopy() { // before that, there is little to index
 		p.Indexed = 1
 		if c.cfg.IndexProgress != nil {
 			p.Indexed = c.cfg.IndexProgress(s.Number())

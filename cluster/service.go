@@ -96,7 +96,8 @@ func (s *service) Append(stream grpc.BidiStreamingServer[clusterpb.AppendRequest
 	for {
 		select {
 		case <-a.ready:
-			if answers = a.take(answers); len(answers) == 0 {
+			answers = a.take(answers)
+			if len(answers) == 0 {
 				continue // the previous reply included them
 			}
 			out := &clusterpb.AppendReply{}

@@ -57,7 +57,8 @@ func (c *Cluster) followTable(ctx context.Context) {
 	for source := ""; ; {
 		if c.isRegionPlaced() {
 			var err error
-			if source, err = c.refreshTable(ctx, source); ctx.Err() == nil {
+			source, err = c.refreshTable(ctx, source)
+			if ctx.Err() == nil {
 				failures.Record(err)
 			}
 		}

@@ -167,7 +167,8 @@ func (m *voterManager) balanceLeaders(
 		m.leaderChecks[number] = 0
 		return nil
 	}
-	if m.leaderChecks[number]++; m.leaderChecks[number] <= minLeaderChecks {
+	m.leaderChecks[number]++
+	if m.leaderChecks[number] <= minLeaderChecks {
 		return nil
 	}
 	m.leaderChecks[number] = 0

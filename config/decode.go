@@ -174,7 +174,8 @@ func ParseDuration(text string) (time.Duration, error) {
 		return time.ParseDuration(text)
 	}
 	hours, _ := strconv.ParseFloat(parts[1], 64) // it has matched
-	if hours *= 24; parts[2] == "w" {
+	hours *= 24
+	if parts[2] == "w" {
 		hours *= 7
 	}
 	return time.ParseDuration(strconv.FormatFloat(hours, 'f', -1, 64) + "h" + parts[3])

@@ -73,8 +73,10 @@ func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration,
 	way := time.Duration(0)
 	if objective.Within.OneWay {
 		known := false
-		if way, known = o.Distance(from, to); !known {
-			if way = o.DefaultOneWay; way == 0 {
+		way, known = o.Distance(from, to)
+		if !known {
+			way = o.DefaultOneWay
+			if way == 0 {
 				return 0, false
 			}
 		}

@@ -199,8 +199,11 @@ func (r *objectivesReader) readObjective(d sloObjective) {
 	r.readIndicator(d.Spec.Indicator, &o)
 	if w := d.Spec.TimeWindow; len(w) != 1 || !w[0].IsRolling {
 		r.fail("spec.timeWindow", "want a single rolling window, such as [ { duration: 30d, isRolling: true } ]")
-	} else if o.Window = Days(w[0].Duration); o.Window < time.Hour || o.Window > 30*24*time.Hour {
-		r.fail("spec.timeWindow[0].duration", "%q: want 1h to 30d, such as 7d or 4w", w[0].Duration)
+	} else {
+		o.Window = Days(w[0].Duration)
+		if o.Window < time.Hour || o.Window > 30*24*time.Hour {
+			r.fail("spec.timeWindow[0].duration", "%q: want 1h to 30d, such as 7d or 4w", w[0].Duration)
+		}
 	}
 	if t := d.Spec.Objectives; len(t) != 1 {
 		r.fail("spec.objectives", "%d objectives: want exactly one, such as [ { target: 0.99 } ]", len(t))

@@ -54,7 +54,8 @@ func (r *objectivesReader) readPrices(d sloPrices) {
 		return
 	}
 	prices := &r.result.Prices
-	if prices.Currency = cmp.Or(d.Currency, "USD"); !currencyCode.MatchString(prices.Currency) {
+	prices.Currency = cmp.Or(d.Currency, "USD")
+	if !currencyCode.MatchString(prices.Currency) {
 		r.fail(pricesKey+".currency", "%q: want a code of three capital letters, such as USD", d.Currency)
 	}
 	add := func(key, from, to, text string) {

@@ -110,7 +110,8 @@ func (s *Server) readHello(conn connection.Conn, entry entryPoint) (h clientHell
 			})
 		}
 		h = clientHello{hello: hello, receivedAt: s.cfg.Latency.Now()}
-		if h.isProbe = isProbe(conn, hello); h.isProbe {
+		h.isProbe = isProbe(conn, hello)
+		if h.isProbe {
 			return errHelloRead
 		}
 		msg = resolveCookie(entry.cookie, hello, msg)
@@ -158,7 +159,8 @@ func (s *Server) authenticate(ctx context.Context, h *clientHello) *helloRefusal
 
 // findHome determines the user's home region. It refuses a client that this region must not relay to that region.
 func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint) *helloRefusal {
-	if h.home = h.identity.Home; h.scope == nil || !h.scope.IsUnchecked {
+	h.home = h.identity.Home
+	if h.scope == nil || !h.scope.IsUnchecked {
 		var err error
 		h.home, err = s.region.Homes.SignIn(ctx, h.identity.User, h.identity.Home)
 		if errors.Is(err, shard.ErrUnavailable) || err == nil && s.isUnserved(h.home, entry) {

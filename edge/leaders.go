@@ -54,7 +54,8 @@ func (s *Server) watchLeaders() {
 		for i := range s.leaders {
 			c := &s.leaders[i]
 			wasLost := c.isLost
-			if c.update(s.hub.HasFeed(i), maxMissed); c.isLost != wasLost {
+			c.update(s.hub.HasFeed(i), maxMissed)
+			if c.isLost != wasLost {
 				s.setShardLost(i, c.isLost)
 			}
 			if c.isLost {
@@ -90,12 +91,14 @@ func (c *leaderCheck) update(hasFeed bool, maxMissed int) {
 	}
 	select {
 	case err := <-c.answer:
-		if c.answer = nil; err == nil && hasFeed {
+		c.answer = nil
+		if err == nil && hasFeed {
 			c.missed, c.verdict, c.isLeaderless = 0, nil, false
 		}
 	default:
 	}
-	if c.doubted++; c.isLeaderless || !c.isLost {
+	c.doubted++
+	if c.isLeaderless || !c.isLost {
 		c.doubted = 0
 	}
 	c.isLost = c.missed >= maxMissed && (c.isLeaderless || c.isLost && c.doubted < maxMissed)

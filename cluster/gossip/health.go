@@ -126,7 +126,8 @@ func (h *health) check(self, unreaching string) {
 func (h *health) countSilence() (silent []string) {
 	limit := minSilence + silentRounds*time.Duration(len(h.silences))*probeInterval
 	for node := range h.silences {
-		if h.silences[node] += healthInterval; h.silences[node] > limit {
+		h.silences[node] += healthInterval
+		if h.silences[node] > limit {
 			silent = append(silent, node)
 		}
 	}
@@ -138,7 +139,8 @@ func (h *health) countSilence() (silent []string) {
 func (h *health) findFlapping() (flapping []string) {
 	for node, joins := range h.joins {
 		joins = slices.DeleteFunc(joins, func(at time.Time) bool { return time.Since(at) > flapWindow })
-		if h.joins[node] = joins; len(joins) == 0 {
+		h.joins[node] = joins
+		if len(joins) == 0 {
 			delete(h.joins, node)
 		} else if len(joins) > flapReturns && time.Since(joins[len(joins)-1]) < flapQuiet {
 			flapping = append(flapping, node)

@@ -215,7 +215,8 @@ func (m *Members) answersToName(address string) bool {
 		if _, err := m.list.Join([]string{address}); err != nil {
 			return false
 		}
-		if m.roster.locked(func() { after = m.roster.echoes }); after != before {
+		m.roster.locked(func() { after = m.roster.echoes })
+		if after != before {
 			continue
 		}
 		if _, err := m.list.Ping(m.roster.selfNode().Name, to); err == nil { // only a node with that name answers

@@ -115,7 +115,8 @@ func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 			return c.Find(ctx, q)
 		})
 	slices.Sort(ids)
-	if ids = slices.Compact(ids); len(ids) > maxFiles {
+	ids = slices.Compact(ids)
+	if len(ids) > maxFiles {
 		ids = ids[:maxFiles]
 		why := fmt.Sprintf("only %d of the files were checked", maxFiles)
 		result.Problems = append(result.Problems, Problem{s.Region.Name(), why})
@@ -194,7 +195,8 @@ func noAnswerReason(err error) string {
 
 // begin waits for the turn of a request. Unless it fails, end must be called.
 func (x *Inventory) begin(ctx context.Context) (s *Sources, end func(), err error) {
-	if s = x.sources.Load(); s == nil {
+	s = x.sources.Load()
+	if s == nil {
 		return nil, nil, status.Error(codes.Unavailable, "starting")
 	}
 	if err := x.requests.Acquire(ctx, 1); err != nil {

@@ -104,7 +104,8 @@ func (rec *Recorder) readShard(shard int, from, before int64, handle func(*logpb
 func readMeasurements(view commitlog.LeaderView, from, before int64, handle func(*logpb.Measurements) error) error {
 	m := &logpb.Measurements{}
 	err := view.Measurements(from, before, func(minute *logpb.Minute) error {
-		if m.Minutes = append(m.Minutes, minute); len(m.GetMinutes()) < maxSentMinutes {
+		m.Minutes = append(m.Minutes, minute)
+		if len(m.GetMinutes()) < maxSentMinutes {
 			return nil
 		}
 		full := m

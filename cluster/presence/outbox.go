@@ -111,7 +111,8 @@ func (o *outbox[U]) take(ctx context.Context, log *slog.Logger) (updates []U, si
 				signals, size = append(signals, q.signal), size+len(q.signal.GetPayload())
 			}
 		}
-		if o.signals = o.signals[n:]; len(o.signals) == 0 {
+		o.signals = o.signals[n:]
+		if len(o.signals) == 0 {
 			o.signals = nil
 		}
 		o.mu.Unlock()

@@ -87,7 +87,8 @@ func (s *Session) unwatchLocked(user string) {
 		return
 	}
 	delete(s.watching, user)
-	if delete(u.watchers, s); len(u.watchers) == 0 {
+	delete(u.watchers, s)
+	if len(u.watchers) == 0 {
 		u.lastKnown = Update{} // outdated from now on, without a watcher
 		s.tracker.publishLocked(u)
 	}

@@ -165,7 +165,8 @@ func sumRotations(answers []*reportpb.Encryption, primary uint32) []EncryptedSto
 	want, parts := make(map[string]int64), make(map[string]map[int64]*reportpb.RotationPart)
 	for _, x := range answers {
 		for _, s := range x.GetStores() {
-			if want[s.GetStore()] = s.GetParts(); parts[s.GetStore()] == nil {
+			want[s.GetStore()] = s.GetParts()
+			if parts[s.GetStore()] == nil {
 				parts[s.GetStore()] = make(map[int64]*reportpb.RotationPart)
 			}
 			for _, p := range s.GetLed() {

@@ -133,7 +133,8 @@ func printProgress(cmd *cobra.Command) func(activity string, done, all int) {
 		if time.Since(printedAt) < interval {
 			return
 		}
-		if printedAt = time.Now(); done == 0 {
+		printedAt = time.Now()
+		if done == 0 {
 			notef(cmd, "%s", escape.Line(activity))
 		} else {
 			notef(cmd, "%d%%: %d of %d messages: %s", 100*done/all, done, all, escape.Line(activity))

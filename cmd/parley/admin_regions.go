@@ -48,7 +48,8 @@ func regionRow(r admin.RegionSummary) []string {
 	}
 	ready, sessions, working, standby := 0, 0, 0, ""
 	for _, n := range s.Nodes {
-		if sessions += n.Sessions; n.Ready {
+		sessions += n.Sessions
+		if n.Ready {
 			ready++
 		}
 	}

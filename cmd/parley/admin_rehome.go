@@ -131,7 +131,8 @@ func moveWithProgress(cmd *cobra.Command, api *admin.Client, c admin.MoveCandida
 			}
 		},
 		Moved: func(string) {
-			if moved++; time.Since(printedAt) > time.Second {
+			moved++
+			if time.Since(printedAt) > time.Second {
 				printedAt = time.Now()
 				notef(cmd, "%d of %d users moved", moved, total)
 			}

@@ -121,7 +121,8 @@ func checkDevFlags(cfg *dev.Config) error {
 	}
 	for i, origin := range cfg.Origins {
 		var isValid bool
-		if cfg.Origins[i], isValid = config.Origin(origin); !isValid {
+		cfg.Origins[i], isValid = config.Origin(origin)
+		if !isValid {
 			return usagef("--origins %q: want a URL without a path, such as http://localhost:5173", origin)
 		}
 	}

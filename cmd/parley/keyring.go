@@ -170,7 +170,8 @@ func findKey(file, text string) (keys keyring.Keys, i int, err error) {
 	if keys, err = keyring.ReadKeys(file); err != nil {
 		return nil, 0, err
 	}
-	if i = keys.Index(id); i < 0 {
+	i = keys.Index(id)
+	if i < 0 {
 		err = fmt.Errorf("KEY: %s is not in %s: see parley keyring list", id, file)
 	}
 	return keys, i, err

@@ -112,7 +112,8 @@ func addObjectivesFlag(c *cobra.Command, file *string) {
 // writerFor returns the function that writes a report in a format.
 func writerFor(format, out string) (func(*sloreport.Report, io.Writer) error, error) {
 	if format == "" {
-		if format = strings.TrimPrefix(filepath.Ext(out), "."); format == "" {
+		format = strings.TrimPrefix(filepath.Ext(out), ".")
+		if format == "" {
 			format = "md"
 		}
 	}

@@ -277,7 +277,8 @@ func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err e
 		return nil, isConnected && mayBeBlocked(resp), err
 	}
 	ws.SetReadLimit(readLimit)
-	if l.binary = ws.Subprotocol() == wire.SubprotocolProto; l.binary {
+	l.binary = ws.Subprotocol() == wire.SubprotocolProto
+	if l.binary {
 		return socket{ws, websocket.BinaryMessage}, false, nil
 	}
 	return socket{ws, websocket.TextMessage}, false, nil

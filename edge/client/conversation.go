@@ -50,7 +50,8 @@ func (c *Client) conversation(id event.Conv) *conversation {
 // update changes the fields of s that other goroutines may read.
 func (c *Client) update(s *conversation, have event.Cursor, left bool) {
 	c.mu.Lock()
-	if s.delivered, s.hasLeft, s.isStartKnown = have, left, true; left {
+	s.delivered, s.hasLeft, s.isStartKnown = have, left, true
+	if left {
 		delete(c.marked, s.id)
 	}
 	c.mu.Unlock()
@@ -183,7 +184,8 @@ func (c *Client) resume(maxBytes int) []wire.ConvCursor {
 		if !s.isStartKnown || s.hasLeft {
 			continue
 		}
-		if maxBytes -= len(`"00000000-0000-0000-0000-000000000000":"",`) + len(s.delivered.String()); maxBytes >= 0 {
+		maxBytes -= len(`"00000000-0000-0000-0000-000000000000":"",`) + len(s.delivered.String())
+		if maxBytes >= 0 {
 			s.live, s.isLiveKnown = s.delivered, true
 			out = append(out, wire.ConvCursor{Conv: s.id, Cursor: s.delivered})
 		}

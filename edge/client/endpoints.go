@@ -99,7 +99,8 @@ func (l *endpointList) moveTo(url string) {
 	defer l.mu.Unlock()
 	l.wait = min(2*l.wait, maxCheckDelay)
 	i := slices.Index(l.others, url)
-	if l.hasMoved = i >= 0; l.hasMoved {
+	l.hasMoved = i >= 0
+	if l.hasMoved {
 		l.next = maxTries*len(l.configured) + i
 	} else {
 		l.next = max(slices.Index(l.configured, url), 0)

@@ -158,7 +158,8 @@ func (q *queue) giveUp(r *request) bool {
 	if i < 0 {
 		return false
 	}
-	if r.answer = nil; !r.isInFlight { // a request in flight stays: later messages must wait for its answer
+	r.answer = nil
+	if !r.isInFlight { // a request in flight stays: later messages must wait for its answer
 		q.list = slices.Delete(q.list, i, i+1)
 	}
 	return true

@@ -16,7 +16,8 @@ func FitActivity(items []ActivityItem) []ActivityItem {
 	var one []byte
 	for i, item := range items {
 		one = appendActivityItem(one[:0], item)
-		if size += len(one) + 1; size > PageBytes && i > 0 {
+		size += len(one) + 1
+		if size > PageBytes && i > 0 {
 			return items[:i]
 		}
 	}

@@ -308,7 +308,8 @@ func (r *reader) container(name string, value []byte, start byte) []byte {
 // object reads value, the JSON object in a field, with the function read. It returns the zero value if value is nil.
 func object[T any](r *reader, name string, value []byte, read func(*reader) T) T {
 	var none T
-	if value = r.container(name, value, '{'); value == nil {
+	value = r.container(name, value, '{')
+	if value == nil {
 		return none
 	}
 	in := reader{fields: fieldsOf(value)}

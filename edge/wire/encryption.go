@@ -25,7 +25,8 @@ func (r *reader) hash(name string) string {
 func (r *reader) checkAddRecords(f *AddRecords) {
 	size := 0
 	for _, record := range f.Records {
-		if size += len(record); len(record) > event.MaxRecord {
+		size += len(record)
+		if len(record) > event.MaxRecord {
 			r.fail("records", CodeTooLarge, "one has %d bytes: want at most %d", len(record), event.MaxRecord)
 		} else if err := event.CheckRecord(record); err != nil {
 			r.bad("records", err)

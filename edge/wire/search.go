@@ -14,7 +14,8 @@ func FitFound(results []FoundMessage) []FoundMessage {
 	var one []byte
 	for i, m := range results {
 		one = appendFoundMessage(one[:0], m)
-		if size += len(one) + 1; size > PageBytes && i > 0 {
+		size += len(one) + 1
+		if size > PageBytes && i > 0 {
 			return results[:i]
 		}
 	}

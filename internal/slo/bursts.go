@@ -52,7 +52,8 @@ func joinBursts(seconds map[burstKey]Burst) []Burst {
 	var all []Burst
 	for _, key := range keys {
 		b := seconds[key]
-		if key.second--; seconds[key].Count == 0 {
+		key.second--
+		if seconds[key].Count == 0 {
 			all = append(all, b)
 			continue
 		}

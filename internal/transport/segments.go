@@ -71,7 +71,8 @@ func (s *Segments) Take() (sent, retransmitted uint64) {
 			delete(s.conns, conn)
 			continue
 		}
-		if s.conns[conn] = now; now.bytesAcked > before.bytesAcked {
+		s.conns[conn] = now
+		if now.bytesAcked > before.bytesAcked {
 			sent += uint64(now.sent - before.sent)
 			retransmitted += uint64(now.retransmitted - before.retransmitted)
 		}

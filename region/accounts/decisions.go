@@ -29,7 +29,8 @@ func (a *Accounts) decide(
 	}
 	basis.SkipsSpareGrants = author != nil && bootstrap.GetInUse() >= state.VersionSpareGrants
 	for _, c := range changes {
-		if c.User = user; c.GetRight() == logpb.Right_ACTIVE_ACCOUNT {
+		c.User = user
+		if c.GetRight() == logpb.Right_ACTIVE_ACCOUNT {
 			c.WasHeld = !state.IsDeactivated(account)
 		}
 	}

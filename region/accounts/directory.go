@@ -140,7 +140,8 @@ func (d *Directory) Contacts(ctx context.Context, user string, others []string) 
 	numbers, isLost := fanout.Numbers(len(d.shards)), make([]bool, len(d.shards))
 	found, err := fanout.All(ctx, shard.Timeout, numbers, func(ctx context.Context, i int) ([]state.Contact, error) {
 		contacts, err := d.shards[i].Contacts(ctx, user, others)
-		if isLost[i] = errors.Is(err, shard.ErrLost); isLost[i] {
+		isLost[i] = errors.Is(err, shard.ErrLost)
+		if isLost[i] {
 			err = nil
 		}
 		return contacts, err

@@ -66,7 +66,8 @@ func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (event
 		}
 		for i, name := range others {
 			n, err := er.eraseIn(ctx, name, accounts[0], onlyCount)
-			if events += n; err != nil && errs[1+i] == nil {
+			events += n
+			if err != nil && errs[1+i] == nil {
 				errs[1+i] = fmt.Errorf("the erasure in %s is incomplete: %w", name, err)
 			}
 		}
@@ -176,7 +177,8 @@ func (x *erasure) eraseConversation(ctx context.Context, sh shard.Shard, c *logp
 	withTopics := !x.onlyCount && (hasReplica || len(homes) == 0)
 	if len(homes) == 0 || slices.Min(homes) == x.name {
 		err := x.erasePages(ctx, sh, c, false, withTopics)
-		if x.note(err); err == nil {
+		x.note(err)
+		if err == nil {
 			return
 		}
 	}
@@ -213,7 +215,8 @@ func (x *erasure) erasePages(
 			}
 		}
 		// Every command also erases the user's thread marks, so the last page has one even without events.
-		if more = page.More; len(erase.Events) == 0 && more || x.onlyCount {
+		more = page.More
+		if len(erase.Events) == 0 && more || x.onlyCount {
 			continue
 		}
 		if _, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase}); err != nil {
@@ -263,7 +266,8 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 			if e.From == x.user || x.onlyCount && event.RegionOf(e.Origin) != x.name {
 				continue // erasePages or another region has it
 			}
-			if x.events++; x.onlyCount {
+			x.events++
+			if x.onlyCount {
 				continue
 			}
 			erase := &logpb.EraseEvents{Conv: e.Conv[:], User: x.user, Events: logpb.FromIDs([]event.ID{e.ID()})}

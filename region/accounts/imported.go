@@ -52,7 +52,8 @@ func (ls *Logins) BeginImport(ctx context.Context, u ImportedUser) error {
 		_, err := ls.changeIn(ctx, ls.name, c)
 		return err
 	}
-	if c.Handle = NewHandle(); u.Email != "" {
+	c.Handle = NewHandle()
+	if u.Email != "" {
 		c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldEmail, Address: u.Email})
 	}
 	_, err := ls.create(ctx, c, func() error { return nil })

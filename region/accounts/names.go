@@ -44,7 +44,8 @@ func (bs *Bindings) ResolveUser(ctx context.Context, name string) (string, error
 	for _, b := range append(known, others...) {
 		users = append(users, b.GetUser())
 	}
-	switch users = MatchUsers(name, users); {
+	users = MatchUsers(name, users)
+	switch {
 	case len(users) == 0 && err != nil && name != strings.ToLower(name):
 		return "", fmt.Errorf("%w: user: can't tell whether %s exists until all shards respond: did you mean %s?",
 			shard.ErrUnavailable, name, strings.ToLower(name))

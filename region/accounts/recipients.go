@@ -78,7 +78,8 @@ func (r *Recipients) ServeLocal(ctx context.Context, q *querypb.RecipientRequest
 		return reply, err
 	}
 	subscription := subscriptionWith(settings, q.GetSecret())
-	switch reply.Accepted = subscription != nil; {
+	reply.Accepted = subscription != nil
+	switch {
 	case subscription == nil:
 	case q.GetRenewed() != nil:
 		err = r.renew(ctx, q.GetUser(), subscription, q.GetRenewed())

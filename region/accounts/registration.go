@@ -51,7 +51,8 @@ func NormalizeName(name string) (string, error) {
 	if err := event.CheckUser(name); err != nil { // first, because ToLower maps some other letters to ASCII
 		return "", fmt.Errorf("%w: %w", ErrBadName, err)
 	}
-	switch name = strings.ToLower(name); {
+	name = strings.ToLower(name)
+	switch {
 	case strings.ContainsAny(name[:1], "._@-") || strings.Contains(name, ":"):
 		return "", fmt.Errorf("%w: user %q: want a letter or digit first, and no colon", ErrBadName, name)
 	case strings.HasPrefix(name, state.ProbePrefix):

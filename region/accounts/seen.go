@@ -40,7 +40,8 @@ func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Dur
 		for some := range slices.Chunk(seen, state.MaxSeen) {
 			x := &logpb.Seen{DayLength: day.Milliseconds(), IsCalm: some[0].IsCalm}
 			for _, s := range some {
-				if x.Users = append(x.Users, s.User); s.Via != "" {
+				x.Users = append(x.Users, s.User)
+				if s.Via != "" {
 					x.Via = append(x.Via, s.Via)
 				}
 			}

@@ -33,7 +33,8 @@ func readRecordSet(
 			return nil, err
 		}
 		set := page.GetSets()[0]
-		if all = append(all, set.GetRecords()...); !set.GetMore() {
+		all = append(all, set.GetRecords()...)
+		if !set.GetMore() {
 			return all, nil
 		}
 		wanted.After = all[len(all)-1].GetHash()

@@ -69,7 +69,8 @@ func (s Source) check(ctx context.Context, stored fs.FS, address string, wantsFi
 	if err != nil {
 		return nil, err
 	}
-	if s.Region = cmp.Or(s.Region, b.Region); b.Region != s.Region {
+	s.Region = cmp.Or(s.Region, b.Region)
+	if b.Region != s.Region {
 		return nil, fmt.Errorf("backup of region %s: want a backup of %s", b.Region, s.Region)
 	}
 	if len(b.Shards) == 0 {
@@ -170,7 +171,8 @@ func (s Source) checkFiles(ctx context.Context, r *Report, used []string, wantsF
 			continue
 		}
 		r.Files.Intact++
-		if r.Files.Bytes += v.Bytes; v.Bytes > 0 { // empty content is never encrypted
+		r.Files.Bytes += v.Bytes
+		if v.Bytes > 0 { // empty content is never encrypted
 			r.addKey(v.Keys[0])
 		}
 		r.addKey(v.Keys[1])

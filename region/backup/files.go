@@ -170,7 +170,8 @@ func findFiles(ctx context.Context, target Target, region, address string) (foun
 		if errors.Is(err, fs.ErrNotExist) {
 			ids, err = files.InBackup(ctx, pool)
 		}
-		if found = (foundFiles{pool, ids, isListed}); err != nil || len(ids) > 0 {
+		found = (foundFiles{pool, ids, isListed})
+		if err != nil || len(ids) > 0 {
 			return found, err
 		}
 	}

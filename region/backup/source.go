@@ -57,7 +57,8 @@ func (s Source) Find(ctx context.Context) (files fs.FS, address string, err erro
 			}
 			logs = addToSeries(logs, b, log, err)
 		}
-		if logs = joinAncestors(logs); len(logs) > 1 || logs[0].Err != nil {
+		logs = joinAncestors(logs)
+		if len(logs) > 1 || logs[0].Err != nil {
 			return nil, "", &AmbiguousError{Target: s.Target, Logs: logs}
 		}
 	}

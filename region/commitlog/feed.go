@@ -113,7 +113,8 @@ func (f *Feed) signal() {
 // are none until the next heartbeat, which a decision brings forward in a feed for another region.
 func (f *Feed) Next(ctx context.Context) (Batch, error) {
 	b, err := f.next(ctx)
-	if b.Tenure = f.shard.state.Tenure(); err == nil && f.region != "" {
+	b.Tenure = f.shard.state.Tenure()
+	if err == nil && f.region != "" {
 		err = f.leader.CheckRollback()
 	}
 	if err == nil && f.clients != nil {
@@ -194,7 +195,8 @@ func (f *Feed) poll() (Batch, error) {
 	}
 	if len(rows) > 0 {
 		f.after = rows[len(rows)-1].N
-		if rows = f.selectRows(rows); len(rows) == 0 {
+		rows = f.selectRows(rows)
+		if len(rows) == 0 {
 			f.signal()
 		}
 	}

@@ -181,7 +181,8 @@ func (t *batchingTransport) AppendEntries(id raft.ServerID, to raft.ServerAddres
 		if err != nil || !answer.Success {
 			return err
 		}
-		if sent += len(part.Entries); sent == len(q.Entries) {
+		sent += len(part.Entries)
+		if sent == len(q.Entries) {
 			return nil
 		}
 	}

@@ -76,7 +76,8 @@ func (cfg Config) checkOmitted(logs []string, ofBackup *logpb.Placement) error {
 		}
 	}
 	omitted := slices.DeleteFunc(needed, func(name string) bool { return slices.Contains(accounted, name) })
-	if slices.Sort(omitted); len(omitted) > 0 {
+	slices.Sort(omitted)
+	if len(omitted) > 0 {
 		return &OmittedVotersError{Voters: slices.Compact(omitted), Dir: filepath.Join(cfg.Dir, survivorsDir)}
 	}
 	return nil

@@ -100,7 +100,8 @@ func (l *Leader) proposeWaitingLocked() {
 			l.invalidate()
 			return
 		}
-		if p.waiting = p.waiting[n:]; len(p.waiting) == 0 {
+		p.waiting = p.waiting[n:]
+		if len(p.waiting) == 0 {
 			p.waiting = nil // the array must not keep answered requests in memory
 		}
 		e := inflightEntry{data: data, requests: requests, proposedAt: time.Now()}
@@ -113,7 +114,8 @@ func (l *Leader) proposeWaitingLocked() {
 func entryLength(requests []request) int {
 	n, size := 1, requests[0].size
 	for ; n < min(len(requests), knob.EntryCommands.Or(maxEntryCommands)) && requests[0].replicated == nil; n++ {
-		if size += requests[n].size; size > maxEntryBytes || requests[n].replicated != nil {
+		size += requests[n].size
+		if size > maxEntryBytes || requests[n].replicated != nil {
 			break
 		}
 	}

@@ -40,7 +40,8 @@ func (r Replica) Rows(after uint64, limit int) (rows []*state.Row, last uint64, 
 		last = r.s.tail.lastRow()
 		r.s.tail.keepAfter(after)
 		var isCached bool
-		if rows, isCached = r.s.tail.rowsAfter(after, limit); isCached {
+		rows, isCached = r.s.tail.rowsAfter(after, limit)
+		if isCached {
 			return nil
 		}
 		rows, err = reader.Rows(after, limit)

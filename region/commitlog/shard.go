@@ -243,7 +243,8 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 	if s.raft, err = raft.NewRaft(c, fsm{s, snapshots}, store, stable, snapshots, s.transport); err != nil {
 		return err
 	}
-	if s.started.Store(s.raft); cfg.isOwnerKnown {
+	s.started.Store(s.raft)
+	if cfg.isOwnerKnown {
 		return nil
 	}
 	if err := checkVoter(cfg, s.raft.GetConfiguration().Configuration()); err != nil {

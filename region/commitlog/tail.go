@@ -180,7 +180,8 @@ func (t *tail) rowsAfter(n uint64, limit int) ([]*state.Row, bool) {
 	rows := t.rows[n-first:]
 	rows = rows[:min(limit, len(rows))]
 	for i, size := 0, 0; i < len(rows); i++ {
-		if size += rows[i].Size(); size >= state.MaxRowsBytes {
+		size += rows[i].Size()
+		if size >= state.MaxRowsBytes {
 			rows = rows[:i+1]
 		}
 	}

@@ -105,7 +105,8 @@ func (t *commitTick) endWindow() {
 func (t *commitTick) hold(release func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.held = append(t.held, release); len(t.held) == 1 {
+	t.held = append(t.held, release)
+	if len(t.held) == 1 {
 		time.AfterFunc(t.wait+t.extra, t.fire)
 	}
 }

@@ -92,7 +92,8 @@ func (s *Shard) countTrailing(trailingEntries uint64) (keep uint64, unapplied in
 		if err := s.store.get(i, &l); err != nil {
 			return 0, 0, err
 		}
-		if size += int64(len(l.Data)); i > meta.GetApplied() {
+		size += int64(len(l.Data))
+		if i > meta.GetApplied() {
 			unapplied = size
 		} else if keep >= trailingEntries || size > s.store.maxWritten {
 			break

@@ -75,7 +75,8 @@ func (f *Feed) takeConversations() ([]conversationsAtRow, error) {
 	}
 	n := min(len(q.results), knob.FeedUsers.Or(maxUsersPerBatch))
 	results := q.results[:n:n]
-	if q.results = q.results[n:]; len(q.results) > 0 {
+	q.results = q.results[n:]
+	if len(q.results) > 0 {
 		f.signal()
 	}
 	for _, a := range results {

@@ -33,7 +33,8 @@ func GroupOf(members []Member) (Conv, error) {
 		users[i] = m.User
 	}
 	slices.Sort(users)
-	if users = slices.Compact(users); len(users) < MinGroupMembers || len(users) > MaxGroupMembers {
+	users = slices.Compact(users)
+	if len(users) < MinGroupMembers || len(users) > MaxGroupMembers {
 		return Conv{}, invalid("members: want %d to %d other users in a group", MinGroupMembers-1, MaxGroupMembers-1)
 	}
 	return Group(users...), nil

@@ -62,7 +62,8 @@ func (r *reader) copyConversation(ctx context.Context, conv event.Conv, since in
 				after = after.With(e.Origin, e.Seq-1)
 			}
 		}
-		if more = page.More && page.Events[0].Stamp.TS >= since; more {
+		more = page.More && page.Events[0].Stamp.TS >= since
+		if more {
 			q.Before = page.Events[0].ID()
 		}
 	}

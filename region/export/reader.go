@@ -156,7 +156,8 @@ func (r *reader) readPosition(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.stored = stored; stored == nil {
+	r.stored = stored
+	if stored == nil {
 		r.sentUpTo.Store(end)
 	} else {
 		r.sentUpTo.Store(stored.GetRow())

@@ -55,7 +55,8 @@ func (c *calls) run(ctx context.Context, call func() error, undo func()) error {
 func (c *calls) cleanUp(call func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.cleanups = append(c.cleanups, call); len(c.cleanups) == 1 {
+	c.cleanups = append(c.cleanups, call)
+	if len(c.cleanups) == 1 {
 		go c.runCleanups(call)
 	}
 }
@@ -64,7 +65,8 @@ func (c *calls) runCleanups(call func()) {
 	for call != nil {
 		call()
 		c.mu.Lock()
-		if call, c.cleanups = nil, c.cleanups[1:]; len(c.cleanups) > 0 {
+		call, c.cleanups = nil, c.cleanups[1:]
+		if len(c.cleanups) > 0 {
 			call = c.cleanups[0]
 		}
 		c.mu.Unlock()

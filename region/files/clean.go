@@ -304,7 +304,8 @@ func (f *Files) cleanCopies(ctx context.Context) error {
 		if err != nil {
 			return f.bucketError(err)
 		}
-		if o.Name = strings.TrimPrefix(o.Name, copyDir); HomeOf(o.Name) == "" { // a description
+		o.Name = strings.TrimPrefix(o.Name, copyDir)
+		if HomeOf(o.Name) == "" { // a description
 			continue
 		}
 		if o.Bytes > limit { // the limit was lowered: this copy goes first, so that it does not displace all others

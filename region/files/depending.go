@@ -109,7 +109,8 @@ func (f *Files) usedFiles(ctx context.Context) (ids []string, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if ids = append(ids, page...); len(page) < pageSize {
+			ids = append(ids, page...)
+			if len(page) < pageSize {
 				break
 			}
 		}
@@ -172,7 +173,8 @@ func (c *dependenceCount) add(ctx context.Context, x *findings) error {
 	switch {
 	case len(c.keepers(x, owner)) == 0: // no region that may store it has a user who could open it
 	case len(x.holdings) == 0 && (c.q.GetIsGone() || HomeOf(x.id) != leaving || !x.isUnsupported(leaving)):
-		if c.reply.Lost++; len(c.reply.GetLostExamples()) < maxLostExamples {
+		c.reply.Lost++
+		if len(c.reply.GetLostExamples()) < maxLostExamples {
 			c.reply.LostExamples = append(c.reply.LostExamples, x.uses[c.cfg.Region][0])
 		}
 	case !c.q.GetIsGone(): // otherwise the cached copy stays until a keeper has it

@@ -189,7 +189,8 @@ func (f *Files) ask(ctx context.Context, names []string, q *filespb.LocateReques
 		case err != nil:
 			s.failures[name] = fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 		default:
-			if s.replies[name] = a.Value; a.Value.GetStorageFailed() {
+			s.replies[name] = a.Value
+			if a.Value.GetStorageFailed() {
 				s.failures[name] = fmt.Errorf("%w: file storage in %s is not responding", shard.ErrUnavailable, name)
 			}
 		}

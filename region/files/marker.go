@@ -71,7 +71,8 @@ func (f *Files) readMarker(ctx context.Context) (m marker, err error) {
 	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	key, err := f.vault().readJSON(ctx, markerName, &m)
-	if m.storedWith = key; err == nil && (m.ID == "" || len(m.Key) < 32) {
+	m.storedWith = key
+	if err == nil && (m.ID == "" || len(m.Key) < 32) {
 		err = fmt.Errorf("%w: %s in %s is corrupt", shard.ErrUnavailable, markerName, f.cfg.Bucket)
 	}
 	return m, f.bucketError(err)

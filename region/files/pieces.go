@@ -93,7 +93,8 @@ func (r *pieceReader) Read(p []byte) (int, error) {
 		if !errors.Is(err, io.EOF) {
 			return n, err
 		}
-		if r.Close(); n > 0 {
+		r.Close()
+		if n > 0 {
 			return n, nil
 		}
 	}

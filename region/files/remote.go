@@ -159,7 +159,8 @@ func (r *remoteFile) Read(into []byte) (n int, err error) {
 		}
 	}
 	n, err = r.content.Read(into)
-	if r.offset += int64(n); errors.Is(err, io.EOF) { // before the size
+	r.offset += int64(n)
+	if errors.Is(err, io.EOF) { // before the size
 		err = io.ErrUnexpectedEOF
 	}
 	return n, err

@@ -91,7 +91,8 @@ func (c *Census) Count(ctx context.Context, b Bucket, keys *keyring.Keyring, pri
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if p.counts[key]++; key == primary {
+		p.counts[key]++
+		if key == primary {
 			current[hash] = struct{}{}
 		} else if !strings.HasPrefix(o.Name, uploadDir) { // a rewrite could revive an upload, which ends within a day
 			name := contentName(o.Name)
@@ -177,7 +178,10 @@ func (p *Pass) Leave(isLeft func(id string) bool) (left int) {
 		for _, key := range keys {
 			if p.vault.keys.Keys().Has(key) {
 				left++
-			} else if p.counts[key]--; p.counts[key] == 0 {
+				continue
+			}
+			p.counts[key]--
+			if p.counts[key] == 0 {
 				delete(p.counts, key)
 			}
 		}

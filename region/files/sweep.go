@@ -97,7 +97,8 @@ func (s *sweeper) step(ctx context.Context) error {
 	s.watchRegions(ctx)
 	err := s.sending.run(func() error { return s.settleSent(ctx) })
 	interval := min(cleanInterval, s.holdTime()/2)
-	if s.isDue = s.homesChanged.Swap(false) || s.isDue || time.Since(s.sweptAt) >= interval; !s.isDue {
+	s.isDue = s.homesChanged.Swap(false) || s.isDue || time.Since(s.sweptAt) >= interval
+	if !s.isDue {
 		return err
 	}
 	return errors.Join(err, s.sweeping.run(func() error {
@@ -121,7 +122,8 @@ func (s *sweeper) watchRegions(ctx context.Context) {
 	found, answering := s.ask(ctx, names, &filespb.LocateRequest{}), make(map[string]bool)
 	for _, name := range names {
 		reply := found.replies[name]
-		if answering[name] = reply != nil && !reply.GetStorageFailed(); answering[name] {
+		answering[name] = reply != nil && !reply.GetStorageFailed()
+		if answering[name] {
 			generation := reply.GetGeneration() + " " + strings.Join(reply.GetZones(), " ")
 			isStale = isStale || generation != s.generations[name]
 			s.generations[name] = generation

@@ -148,7 +148,8 @@ func (f *Files) checkUse(ctx context.Context, conv event.Conv, id string, askedR
 		if isUsed {
 			return nil
 		}
-		if askedRegions = append(askedRegions, name); slices.Contains(likely, name) {
+		askedRegions = append(askedRegions, name)
+		if slices.Contains(likely, name) {
 			errs = append(errs, err)
 		}
 	}

@@ -201,7 +201,8 @@ func (s *source) ReadAt(into []byte, offset int64) (n int, err error) {
 			}
 		}
 		more, err := io.ReadFull(s.Object, into[n:][:rest])
-		if n, s.offset = n+more, offset+int64(more); err != nil {
+		n, s.offset = n+more, offset+int64(more)
+		if err != nil {
 			return n, err
 		}
 	}

@@ -100,7 +100,8 @@ func writeBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page
 		case result.Refusal != nil:
 			return result.Refusal
 		}
-		if remaining = remaining[:first]; first == 0 {
+		remaining = remaining[:first]
+		if first == 0 {
 			return nil
 		}
 	}
@@ -110,7 +111,8 @@ func writeBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page
 func startOfNewest(events []*event.Event) int {
 	changes := 0
 	for i, e := range slices.Backward(events) {
-		if changes += 1 + len(e.Members); changes > maxBackfillChanges && i < len(events)-1 {
+		changes += 1 + len(e.Members)
+		if changes > maxBackfillChanges && i < len(events)-1 {
 			return i + 1
 		}
 	}

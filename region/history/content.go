@@ -78,7 +78,8 @@ func (h *History) pageWithContent(ctx context.Context, page Page, q Query) (Page
 	}
 	size := 0
 	for i, e := range events {
-		if size += e.Size(); size > q.Bytes && i > 0 {
+		size += e.Size()
+		if size > q.Bytes && i > 0 {
 			events, page.More = events[:i], true
 			break
 		}

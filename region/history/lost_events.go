@@ -41,7 +41,8 @@ func addLostEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query, 
 		}
 	}
 	for _, e := range page.Events {
-		if addLost(e.Origin, e.Seq-1, e.Stamp.Plus(-1)); len(events) == q.Limit {
+		addLost(e.Origin, e.Seq-1, e.Stamp.Plus(-1))
+		if len(events) == q.Limit {
 			return Page{Events: events, More: true}, nil
 		}
 		events, have, last = append(events, e), have.With(e.Origin, e.Seq), last.Max(e.Stamp)

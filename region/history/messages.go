@@ -36,7 +36,8 @@ func (h *History) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.V
 			if e == nil {
 				continue
 			}
-			if size += e.Size(); q.Bytes > 0 && size > q.Bytes && len(page.Events) > 0 {
+			size += e.Size()
+			if q.Bytes > 0 && size > q.Bytes && len(page.Events) > 0 {
 				page.More = true
 				return page, nil
 			}

@@ -100,7 +100,8 @@ func (h *History) page(ctx context.Context, sh shard.Shard, c *state.View, q Que
 		CountReplies: q.CountReplies,
 	}
 	var older *Page
-	if local.Before = q.BeforeAt; !q.Before.IsZero() && q.BeforeAt.Origin == "" {
+	local.Before = q.BeforeAt
+	if !q.Before.IsZero() && q.BeforeAt.Origin == "" {
 		before, err := sh.Event(ctx, conv, q.Before)
 		switch {
 		case err != nil:
@@ -237,13 +238,15 @@ func mergePages(a, b Page, q Query) Page {
 	end = min(end, q.Limit)
 	size := 0
 	for i, e := range events[:end] {
-		if size += e.Size(); q.Bytes > 0 && size > q.Bytes && i > 0 {
+		size += e.Size()
+		if q.Bytes > 0 && size > q.Bytes && i > 0 {
 			end = i
 			break
 		}
 	}
 	more := a.More || b.More || end < len(events)
-	if events = events[:end]; !q.Forward {
+	events = events[:end]
+	if !q.Forward {
 		slices.Reverse(events)
 	}
 	replies := make(map[event.ID]int, len(a.Replies)+len(b.Replies))

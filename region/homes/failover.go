@@ -50,7 +50,8 @@ func (fs *Failovers) Watch(ctx context.Context) {
 	for ctx.Err() == nil {
 		queryCtx, cancel := context.WithTimeout(ctx, 5*failoverInterval)
 		own, err := fs.shards[0].Failovers(queryCtx)
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			fs.decisions.Store(&own)
 		} // otherwise the shard has no leader, and the last decisions hold
 		lost := fs.Lost()

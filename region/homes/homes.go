@@ -62,7 +62,8 @@ func (l *local) eachUserOf(ctx context.Context, home string, number int, visit f
 			return err
 		}
 		for _, u := range page {
-			if after = u.GetUser(); u.GetHome() == home && event.UserShard(after, len(l.shards)) == number {
+			after = u.GetUser()
+			if u.GetHome() == home && event.UserShard(after, len(l.shards)) == number {
 				visit(u)
 			}
 		}

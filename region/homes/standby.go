@@ -167,7 +167,8 @@ func (s *Standby) Progress(ctx context.Context) (*StandbyProgress, error) {
 	p := &StandbyProgress{Region: s.standby}
 	for number := range s.shards {
 		err := s.eachUserOf(ctx, s.name, number, func(u *logpb.UserHome) {
-			if p.Users++; u.GetNextHome() == s.standby {
+			p.Users++
+			if u.GetNextHome() == s.standby {
 				p.Prepared++
 			}
 		})

@@ -43,7 +43,8 @@ func ReportProgress(ctx context.Context) {
 func (h *health) record(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.progressedAt = (time.Time{}); err == nil {
+	h.progressedAt = (time.Time{})
+	if err == nil {
 		h.succeededAt = time.Now()
 	}
 }

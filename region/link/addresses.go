@@ -73,7 +73,8 @@ func (r *addressRotation) Dial(ctx context.Context, _ string) (net.Conn, error) 
 				return a.conn, nil
 			}
 			errs = append(errs, a.err)
-			if waiting--; waiting == 0 && len(addresses) == 0 {
+			waiting--
+			if waiting == 0 && len(addresses) == 0 {
 				r.setUnreachable()
 				return nil, errors.Join(errs...)
 			}
@@ -103,7 +104,8 @@ func (r *addressRotation) setConnected(conn net.Conn, address string) {
 func (r *addressRotation) setUnreachable() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.unreachable = true; r.reachable != nil {
+	r.unreachable = true
+	if r.reachable != nil {
 		r.endReachable()
 		r.reachable = nil
 	}

@@ -50,7 +50,8 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		if err != nil {
 			return err
 		}
-		if more = page.More; more && len(page.Events) == 0 {
+		more = page.More
+		if more && len(page.Events) == 0 {
 			return fmt.Errorf("%s sent an empty page but indicated that there are more", r.peer.name)
 		}
 		var items []*logpb.ReplicationItem

@@ -125,7 +125,8 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 	}
 	peers, added := make(map[string]*peer, len(addresses)), []*peer(nil)
 	for name, peerAddresses := range addresses {
-		if peers[name] = l.peers[name]; peers[name] != nil {
+		peers[name] = l.peers[name]
+		if peers[name] != nil {
 			continue
 		}
 		p, err := newPeer(name, peerAddresses, l)

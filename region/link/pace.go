@@ -85,7 +85,8 @@ func (p *pace) Alert() {
 func (p *pace) pin(isPinned bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.isPinned = isPinned; isPinned {
+	p.isPinned = isPinned
+	if isPinned {
 		p.wakeLocked()
 	}
 }

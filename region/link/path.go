@@ -120,7 +120,8 @@ func (p *path) probe(ctx context.Context, from string, padding int) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.hasFailed, p.offers = err != nil, reply.GetOffers(); err == nil {
+	p.hasFailed, p.offers = err != nil, reply.GetOffers()
+	if err == nil {
 		p.answeredAt, p.hasFailed = time.Now(), len(p.samples) > 0 && p.isOverdueLocked()
 		p.samples = append(p.samples[max(len(p.samples)+1-roundTripSamples, 0):], time.Since(p.askedAt))
 		p.roundTrip = slices.Sorted(slices.Values(p.samples))[(len(p.samples)-1)/2]
@@ -201,7 +202,8 @@ func racePaths(ctx context.Context, paths []*path, from string) (winner *path, e
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			if errs = append(errs, err); err == nil && winner == nil {
+			errs = append(errs, err)
+			if err == nil && winner == nil {
 				winner = p
 				cancel()
 			}

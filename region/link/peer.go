@@ -111,7 +111,8 @@ func (p *peer) watchURL() {
 		switch {
 		case err == nil:
 			p.update(func() {
-				if p.url = reply.GetUrl(); route.via == "" { // a detour says nothing about the distance
+				p.url = reply.GetUrl()
+				if route.via == "" { // a detour says nothing about the distance
 					p.roundTrip = smoothRoundTrip(p.roundTrip, time.Since(start))
 				}
 			})

@@ -45,15 +45,19 @@ func (q *quality) add(answeredAt time.Time, roundTrip time.Duration) {
 		}
 		q.stalls++
 	}
-	if q.isStalled = isStall; isStall {
+	q.isStalled = isStall
+	if isStall {
 		q.lastStall = answeredAt
 	}
 	if answeredAt.Sub(q.answeredAt) >= downAfter || q.isSlow() {
 		q.stalls, q.lastStall = 0, time.Time{} // that is an incident of its own
 	}
-	if !isClearlyFaster(q.usual, roundTrip) {
+	if isClearlyFaster(q.usual, roundTrip) {
+		q.slowProbes++
+	} else {
 		q.slowProbes = 0
-	} else if q.slowProbes++; q.slowProbes == 1 {
+	}
+	if q.slowProbes == 1 {
 		q.slowSince = q.answeredAt
 	}
 	q.answeredAt, q.usual = answeredAt, min(roundTrip, q.usual+(roundTrip-q.usual)/usualDrift)
@@ -104,7 +108,8 @@ func (p *peer) watchQuality(ctx context.Context) {
 		}
 		if kind, since := q.judge(time.Now()); kind != current {
 			end()
-			if current, end = kind, func() {}; kind != "" {
+			current, end = kind, func() {}
+			if kind != "" {
 				end = p.onIncident(slo.Incident{Kind: kind, Peer: p.name}, time.Since(since))
 			}
 		}

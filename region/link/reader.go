@@ -85,7 +85,8 @@ func (r *reader) read(ctx context.Context) {
 			route.noteStall() // not every node probes
 		}
 		if route != r.peer.conn.route() { // resume on the new path at once
-			if delays.Reset(); wasUp {
+			delays.Reset()
+			if wasUp {
 				r.lastUp = time.Now()
 			}
 			continue
@@ -96,7 +97,8 @@ func (r *reader) read(ctx context.Context) {
 				r.log.Error("the regions' configurations are incompatible", "err", why)
 			}
 		}
-		if unavailable++; wasUp || status.Code(err) != codes.Unavailable {
+		unavailable++
+		if wasUp || status.Code(err) != codes.Unavailable {
 			unavailable = 0
 		}
 		if unavailable > 1 || errors.Is(err, errSilent) {
@@ -275,7 +277,8 @@ func (r *reader) writeItems(ctx context.Context, rows *linkpb.Rows, upto uint64,
 		}
 		batch := &logpb.ReplicationBatch{Origin: rows.GetOrigin(), Shard: uint32(r.shard), After: rows.GetAfter(), Upto: rows.GetAfter(), Items: items[:n]}
 		batch.Tenure = rows.GetTenure()
-		if items = items[n:]; len(items) == 0 {
+		items = items[n:]
+		if len(items) == 0 {
 			batch.Upto = upto
 		}
 		result, err := r.localShard().Replicate(ctx, batch)

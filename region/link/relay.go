@@ -189,7 +189,8 @@ func (r *Relay) send(m *linkpb.RelayedFrames) error {
 // Receive waits for frames to the client. After the home region has ended the connection, the error is a *CloseError.
 // It is ErrRerouted if a new relay would take another path.
 func (r *Relay) Receive() (frames [][]byte, err error) {
-	if frames, r.firstFrames = r.firstFrames, nil; frames != nil {
+	frames, r.firstFrames = r.firstFrames, nil
+	if frames != nil {
 		return frames, nil
 	}
 	if frames, err = receivedFrames(receiveMessage(r.stream.Recv, r.onCheckpoint)); err == nil {

@@ -59,7 +59,8 @@ func (p *peer) retireRelayConn(conn *relayConn) error {
 		p.mu.Unlock()
 		return nil
 	}
-	if conn.retired = true; p.relayConn == conn {
+	conn.retired = true
+	if p.relayConn == conn {
 		p.relayConn = nil
 	}
 	conn.stopWatching()

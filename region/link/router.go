@@ -120,7 +120,8 @@ func (r *router) reroutedAt() time.Time {
 
 func (r *router) run(ctx context.Context) {
 	for {
-		if r.pace.wait(ctx, probeInterval, r.route().quietInterval()); ctx.Err() != nil {
+		r.pace.wait(ctx, probeInterval, r.route().quietInterval())
+		if ctx.Err() != nil {
 			return
 		}
 		r.decide(ctx)

@@ -129,7 +129,8 @@ func (s *tunnelService) acquire(region string) bool {
 func (s *tunnelService) release(region string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.open[region]--; s.open[region] == 0 {
+	s.open[region]--
+	if s.open[region] == 0 {
 		delete(s.open, region)
 	}
 }

@@ -72,7 +72,8 @@ func (w *worker) notify(ctx context.Context, q *question, o *outcome, names map[
 		next.Notified = logpb.FromCursor(n.chat.Head)
 		var onlyDevices []string
 		if q.dueNotice != nil {
-			if onlyDevices, next.Attempts = q.dueNotice.GetDevices(), q.dueNotice.GetAttempts(); len(onlyDevices) > 0 {
+			onlyDevices, next.Attempts = q.dueNotice.GetDevices(), q.dueNotice.GetAttempts()
+			if len(onlyDevices) > 0 {
 				next.Notified = q.dueNotice.GetNotified() // other devices may not have later messages yet
 			}
 		}
@@ -102,7 +103,8 @@ func (w *worker) sendTo(ctx context.Context, x *logpb.NotificationSettings, next
 		next.Attempts = 0
 		return true
 	}
-	if next.Attempts++; next.GetAttempts() >= maxAttempts {
+	next.Attempts++
+	if next.GetAttempts() >= maxAttempts {
 		w.log.Info("cannot notify a device: giving up until the next message", "user", next.GetUser())
 		next.Devices, next.Attempts = nil, 0
 		return true

@@ -76,7 +76,8 @@ func (l *Letter) Send(ctx context.Context) error {
 			Message: "We couldn't send email to this address. Check it and try again.",
 		}
 	}
-	if n.observe(byMail, err); err != nil {
+	n.observe(byMail, err)
+	if err != nil {
 		n.cfg.Logger.Warn("cannot send an email", "user", l.user, "err", err)
 		return fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 	}

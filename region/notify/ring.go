@@ -94,7 +94,8 @@ func (w *worker) checkRings(ctx context.Context) error {
 	for _, e := range starts {
 		key := readKey{e.From, e.Conv}
 		r := w.rings[key]
-		if r.nextAt = now.Add(w.cfg.Delay); r.start == e {
+		r.nextAt = now.Add(w.cfg.Delay)
+		if r.start == e {
 			r.start = nil
 		}
 		w.rings[key] = r

@@ -75,7 +75,8 @@ func (w *worker) finishReadLocked(key readKey) {
 	if mark == nil {
 		return
 	}
-	if mark.isBusy = false; mark.markedMeanwhile {
+	mark.isBusy = false
+	if mark.markedMeanwhile {
 		mark.markedMeanwhile = false
 		return
 	}
@@ -130,7 +131,8 @@ func (w *worker) checkMessages(ctx context.Context) error {
 	for _, q := range questions {
 		w.mu.Lock()
 		x := w.convs[q.conv]
-		if x.isBusy = len(q.found) > 0; !x.isBusy {
+		x.isBusy = len(q.found) > 0
+		if !x.isBusy {
 			w.finishMessagesLocked(q.conv, x, now, q.askLater)
 		}
 		w.mu.Unlock()

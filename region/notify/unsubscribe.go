@@ -35,7 +35,8 @@ func (w *worker) unsubscribeLink(ctx context.Context, x *logpb.NotificationSetti
 			return "", err
 		}
 		stored, err := w.region.Accounts.Notifications(ctx, []string{user})
-		if key = stored[user].GetUnsubscribeKey(); key == "" || stored[user].GetEmail() != x.GetEmail() {
+		key = stored[user].GetUnsubscribeKey()
+		if key == "" || stored[user].GetEmail() != x.GetEmail() {
 			return "", err // the address may have changed meanwhile
 		}
 	}

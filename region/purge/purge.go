@@ -136,7 +136,8 @@ func (p *Purger) purge(ctx context.Context, x *part, d commitlog.Deletion, check
 	if ctx.Err() != nil || isClosed(x.shard) {
 		return
 	}
-	if x.failures.Record(err); err != nil {
+	x.failures.Record(err)
+	if err != nil {
 		x.failedAt = p.cfg.Now()
 		p.update(x, x.record, fmt.Errorf("shard %d: %w", x.number, err))
 		return

@@ -119,7 +119,8 @@ func (r *Remover) backfill(
 			convs, reply.Copied = convs[1:], reply.GetCopied()+1
 			continue
 		}
-		if reply.Again = time.Since(start) > removalWork; reply.GetAgain() {
+		reply.Again = time.Since(start) > removalWork
+		if reply.GetAgain() {
 			break
 		}
 		if err := r.own.History.BackfillPage(ctx, sh, c); err != nil {

@@ -312,7 +312,8 @@ func (a *attempt) moveInvitations(ctx context.Context) error {
 // copyHistory makes the remaining regions copy the earlier events that they would read from the removed one.
 func (a *attempt) copyHistory(ctx context.Context) error {
 	visit := func(_ string, reply *querypb.RemovalReply) error {
-		if a.result.Histories += reply.GetCopied(); reply.GetCopied() > 0 {
+		a.result.Histories += reply.GetCopied()
+		if reply.GetCopied() > 0 {
 			a.count(fmt.Sprintf("%d conversations", a.result.Histories))
 		}
 		return nil

@@ -93,7 +93,8 @@ func (w *sweep) pass(ctx context.Context, elapsed time.Duration) error {
 	if err := w.advanceClock(ctx, elapsed); err != nil {
 		return err
 	}
-	if w.nextRound -= elapsed; len(w.due) == 0 && (!w.after.IsZero() || w.nextRound <= 0) {
+	w.nextRound -= elapsed
+	if len(w.due) == 0 && (!w.after.IsZero() || w.nextRound <= 0) {
 		if err := w.findDue(ctx); err != nil {
 			return err
 		}
@@ -138,7 +139,8 @@ func (w *sweep) advanceClock(ctx context.Context, elapsed time.Duration) error {
 	seconds := float64(result.Progress) / 1000
 	w.lag.WithLabelValues(strconv.Itoa(w.number)).Set(seconds)
 	wasLagging := w.isLagging
-	if w.isLagging = seconds > state.MaxRetentionLag.Seconds(); w.isLagging && !wasLagging {
+	w.isLagging = seconds > state.MaxRetentionLag.Seconds()
+	if w.isLagging && !wasLagging {
 		w.log.Warn("retention is catching up with the clock: check the time on this node",
 			"lag_seconds", int64(seconds))
 	}

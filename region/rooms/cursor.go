@@ -47,7 +47,8 @@ func (c cursor) String() string {
 // advance returns the cursor at the end of the next page.
 func (c cursor) advance(rooms []*logpb.ListedRoom) cursor {
 	for _, room := range rooms {
-		if c.position, c.zone = room.GetPosition(), room.GetZone(); c.zone == "" {
+		c.position, c.zone = room.GetPosition(), room.GetZone()
+		if c.zone == "" {
 			c.unpinned = c.position
 		}
 	}
@@ -72,7 +73,8 @@ func (r *Rooms) listIn(ctx context.Context, region string, q *logpb.RoomsQuery, 
 		found.IsCutShort = found.GetIsCutShort() || page.GetIsCutShort()
 		for _, room := range page.GetRooms() {
 			// Earlier pages had its rooms in other zones, up to the cursor.
-			if q.After = room.GetPosition(); bytes.Compare(q.GetAfter(), c.position) > 0 {
+			q.After = room.GetPosition()
+			if bytes.Compare(q.GetAfter(), c.position) > 0 {
 				found.Rooms = append(found.Rooms, room)
 			}
 		}

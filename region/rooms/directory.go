@@ -69,7 +69,8 @@ func (r *Rooms) ListAll(ctx context.Context, q Query) (all Page, err error) {
 		page, err := r.List(ctx, q)
 		all.Rooms, all.IsCutShort = append(all.Rooms, page.Rooms...), all.IsCutShort || page.IsCutShort
 		all.Unreachable = slices.Compact(slices.Sorted(slices.Values(append(all.Unreachable, page.Unreachable...))))
-		if q.After = page.Next; err != nil || q.After == "" {
+		q.After = page.Next
+		if err != nil || q.After == "" {
 			return all, err
 		}
 	}
@@ -109,7 +110,8 @@ func (r *Rooms) ListHere(ctx context.Context, q *logpb.RoomsQuery) *logpb.Listed
 func pagesOf[Target any](answers []fanout.Answer[Target, *logpb.ListedRooms]) []*logpb.ListedRooms {
 	pages := make([]*logpb.ListedRooms, len(answers))
 	for i, a := range answers {
-		if pages[i] = a.Value; a.Err != nil {
+		pages[i] = a.Value
+		if a.Err != nil {
 			pages[i] = &logpb.ListedRooms{Incomplete: true}
 		}
 	}

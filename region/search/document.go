@@ -164,7 +164,8 @@ func addPlaces(words []string, word string, places []byte) ([]string, error) {
 	}
 	for places = places[n:]; len(places) > 0; places = places[n:] {
 		var at uint64
-		if at, n = binary.Uvarint(places); n <= 0 || at >= count {
+		at, n = binary.Uvarint(places)
+		if n <= 0 || at >= count {
 			return nil, errDamaged
 		}
 		if len(word) > len(words[at]) { // of several forms of a word, the longest has the others
@@ -201,7 +202,8 @@ func appendTermKey(dst []byte, term string, conv event.Conv, place []byte) []byt
 func endOf(prefix []byte) []byte {
 	end := bytes.Clone(prefix)
 	for i := len(end) - 1; i >= 0; i-- {
-		if end[i]++; end[i] != 0 {
+		end[i]++
+		if end[i] != 0 {
 			return end[:i+1]
 		}
 	}

@@ -180,7 +180,8 @@ func (x *Indexes) startMissing(shards []*commitlog.Shard) error {
 	}
 	indexers := make([]*indexer, len(shards))
 	for i, shard := range shards {
-		if indexers[i] = x.indexerOf(shard); indexers[i] == nil {
+		indexers[i] = x.indexerOf(shard)
+		if indexers[i] == nil {
 			indexers[i] = x.startIndexer(shard)
 			shard.SetIndex(indexers[i])
 		}

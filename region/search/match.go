@@ -125,7 +125,8 @@ func toUTF16(text string, spans []Span) []Span {
 		for at < *place {
 			r, size := utf8.DecodeRuneInString(text[at:])
 			at += size
-			if units++; r > 0xffff {
+			units++
+			if r > 0xffff {
 				units++
 			}
 		}

@@ -34,7 +34,8 @@ func (p part) String() string {
 // partsOf splits a query into its parts.
 func partsOf(text string) (parts []part) {
 	for {
-		if text = strings.TrimLeftFunc(text, isBlank); text == "" {
+		text = strings.TrimLeftFunc(text, isBlank)
+		if text == "" {
 			return parts
 		}
 		var p part

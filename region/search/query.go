@@ -44,7 +44,8 @@ var operators = map[string]func(q *query, value string) error{
 		return nil
 	},
 	"in": func(q *query, value string) error {
-		if q.in = append(q.in, value); value == "" {
+		q.in = append(q.in, value)
+		if value == "" {
 			return errors.New(`a room or a username, such as in:bob or in:"book club"`)
 		}
 		return nil
@@ -63,7 +64,8 @@ var operators = map[string]func(q *query, value string) error{
 	},
 	"on": func(q *query, value string) error {
 		start, end, err := parseTime(value)
-		if q.since = max(q.since, start); q.before == 0 || end < q.before {
+		q.since = max(q.since, start)
+		if q.before == 0 || end < q.before {
 			q.before = end
 		}
 		return err
@@ -120,7 +122,8 @@ func parse(text string) (*query, error) {
 		if len(p) == 0 {
 			continue
 		}
-		if words += len(p); words > maxWords {
+		words += len(p)
+		if words > maxWords {
 			return nil, fmt.Errorf("This search is too long. Use at most %d words.", maxWords)
 		}
 		q.phrases, endsInWord = append(q.phrases, p), !part.isQuoted

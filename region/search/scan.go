@@ -182,7 +182,8 @@ func (s *scan) addConversation(conv event.Conv) error {
 			i = 0
 			continue
 		}
-		if i++; i < len(s.lists) {
+		i++
+		if i < len(s.lists) {
 			continue
 		}
 		if more, err := s.add(conv, at, nil); err != nil || !more {
@@ -212,7 +213,8 @@ func (s *scan) addDocuments(conv event.Conv, from []byte) error {
 
 // countRead counts an entry of a list or a document that is read. It fails at maxReads, and soon after the end of the request.
 func (s *scan) countRead() error {
-	if s.reads++; s.reads > maxReads {
+	s.reads++
+	if s.reads > maxReads {
 		return errTooMany
 	}
 	if s.reads%1024 == 0 {
@@ -267,7 +269,8 @@ func (s *scan) match(conv event.Conv, place []byte, d *document) (words []string
 		}
 		return s.words, s.q.matchesWords(s.words), nil
 	}
-	if s.documentsRead++; s.documentsRead > s.limits.documents && !s.isThorough {
+	s.documentsRead++
+	if s.documentsRead > s.limits.documents && !s.isThorough {
 		return nil, false, errManyDocuments
 	}
 	if d == nil {

@@ -43,7 +43,8 @@ var conversationQuery = register(query[conversationArgs, conversationResult]{
 		return conversationArgs{ToConv(r.GetConversation()), r.GetMember(), r.GetMember() != ""}, nil
 	},
 	read: func(l leader, q conversationArgs) (found conversationResult, err error) {
-		if found.asMember = q.asMember; q.asMember {
+		found.asMember = q.asMember
+		if q.asMember {
 			found.view, err = l.View(q.conv, q.user)
 		} else {
 			found.view, err = l.Conversation(q.conv)

@@ -224,7 +224,8 @@ func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
 		var kinds, names, zones, zoneRegions []string
 		var sealed [][]byte
 		for id, name := range c.convs {
-			if sealed = append(sealed, c.sealed.names[id]); c.sealed.names[id] != nil {
+			sealed = append(sealed, c.sealed.names[id])
+			if c.sealed.names[id] != nil {
 				name.name = ""
 			}
 			ids, kinds, names = append(ids, id), append(kinds, name.kind), append(names, withoutNUL(name.name))
@@ -337,7 +338,8 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		sealed                 = make([][]byte, 0, n)
 	)
 	for id, e := range c.events {
-		if sealed = append(sealed, c.sealed.events[id]); c.sealed.events[id] != nil {
+		sealed = append(sealed, c.sealed.events[id])
+		if c.sealed.events[id] != nil {
 			e = withoutContent(e)
 		}
 		convs, origins, seqs = append(convs, e.Conv), append(origins, e.Origin), append(seqs, int64(e.Seq))

@@ -182,7 +182,8 @@ func (w *writer) restoreRecords(ctx context.Context, step logpb.RestoreStep, pre
 			if err := w.appendPage(ctx, step, page); err != nil {
 				return err
 			}
-			if more = len(page) == restoreRows; more {
+			more = len(page) == restoreRows
+			if more {
 				from = slices.Concat(page[len(page)-1].key, []byte{0})
 			}
 		}
@@ -230,7 +231,8 @@ func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, reco
 		if err != nil {
 			return badDataError{err}
 		}
-		if size += len(plain); len(items) == 0 || size < restoreBytes && i+1 < len(records) {
+		size += len(plain)
+		if len(items) == 0 || size < restoreBytes && i+1 < len(records) {
 			continue
 		}
 		if err := w.appendToLog(ctx, step, items...); err != nil {

@@ -157,7 +157,8 @@ func (c storedConversation) snapshot() *logpb.ConversationSnapshot {
 
 func scanConversation(row pgx.CollectableRow) (c storedConversation, err error) {
 	var zone, regions string
-	if err = row.Scan(&c.id, &c.kind, &c.name, &zone, &regions, &c.sealed); zone != "" {
+	err = row.Scan(&c.id, &c.kind, &c.name, &zone, &regions, &c.sealed)
+	if zone != "" {
 		c.zone = &logpb.Zone{Name: zone, Regions: strings.Split(regions, ",")}
 	}
 	return c, err
@@ -200,7 +201,8 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 	}
 	events, bad := 0, error(nil)
 	if !logpb.ToCursor(own.GetHeads()).Covers(heads) || len(own.GetGaps()) > 0 {
-		if events, bad = w.restoreEvents(ctx, c.id, own); bad != nil && !isBadData(bad) {
+		events, bad = w.restoreEvents(ctx, c.id, own)
+		if bad != nil && !isBadData(bad) {
 			return events, bad
 		}
 	}

@@ -42,7 +42,8 @@ func (w *writer) restoreEvents(
 				if errors.Is(err, keyring.ErrMissingKey) {
 					return events, cmp.Or(w.appendEvents(ctx, items), err)
 				}
-				if damage = cmp.Or(damage, err); err != nil {
+				damage = cmp.Or(damage, err)
+				if err != nil {
 					continue
 				}
 				if e.Seq > max(heads.Get(e.Origin), seen.Get(e.Origin))+1 {

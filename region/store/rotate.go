@@ -100,7 +100,8 @@ func nextRun(page []scannedRow, needsRewrite func(keyring.ID) bool) (run, rest [
 	page = page[first:]
 	n := 0
 	for i, size := 0, 0; i < min(len(page), rewriteRows) && size < rewriteBytes; i++ {
-		if size += page[i].size; needsRewrite(page[i].key) {
+		size += page[i].size
+		if needsRewrite(page[i].key) {
 			n = i + 1
 		}
 	}
@@ -210,7 +211,8 @@ func (r *rewrite) accept(shard int, key keyring.ID, decrypt func() error) *chang
 		r.unreadable = cmp.Or(r.unreadable, err)
 		return nil
 	}
-	if r.done[key]++; r.changes[shard] == nil {
+	r.done[key]++
+	if r.changes[shard] == nil {
 		r.changes[shard] = newChanges(r.s.cfg.Region)
 	}
 	return r.changes[shard]

@@ -78,7 +78,8 @@ func (u *unrestoredSet) set(s subject, reason string) {
 	if u.reasons == nil {
 		u.reasons = make(map[subject]string)
 	}
-	if u.reasons[s] = reason; reason == "" {
+	u.reasons[s] = reason
+	if reason == "" {
 		delete(u.reasons, s)
 	}
 }
@@ -145,7 +146,8 @@ func (w *writer) loadMarks(ctx context.Context) error {
 		}
 		for _, r := range page {
 			s := subject{kind: r.key[1], id: string(r.key[2:])}
-			if from = append(s.markKey(), 0); w.unrestored.reason(s) == "" {
+			from = append(s.markKey(), 0)
+			if w.unrestored.reason(s) == "" {
 				w.unrestored.set(s, "an earlier attempt failed")
 			}
 		}

@@ -161,7 +161,8 @@ func (d *Device) Forget() error {
 func (d *Device) notice(f *wire.RecordsChanged) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.notices++; f == nil {
+	d.notices++
+	if f == nil {
 		d.connectedAt = d.notices
 	} else {
 		d.changedAt[setID{f.User, f.Conv}] = d.notices

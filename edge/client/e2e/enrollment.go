@@ -184,7 +184,8 @@ func (d *Device) rooms(ctx context.Context) (rooms []event.Conv) {
 			return rooms
 		}
 		for _, info := range page.Conversations {
-			if request.After = info.ID; info.ID.IsEncrypted() && !info.ID.IsEncryptedDirect() {
+			request.After = info.ID
+			if info.ID.IsEncrypted() && !info.ID.IsEncryptedDirect() {
 				rooms = append(rooms, info.ID)
 			}
 		}

@@ -249,7 +249,8 @@ func (d *Device) Admit(ctx context.Context, conv event.Conv, users ...string) er
 		return err
 	}
 	d.noteAdmission(conv, shown{seen.additions, members}.vouchedFor(), members)
-	if members = slices.DeleteFunc(members, r.isSure); len(members) > 0 {
+	members = slices.DeleteFunc(members, r.isSure)
+	if len(members) > 0 {
 		via := cmp.Or(r.sure[r.device.principal], r.room.members[r.device.principal])
 		add := r.device.record(typeAdd, d.ts(), r.room.addition(conv.String(), via, members))
 		// The receipt lets another device keep the addition when it revokes this one.

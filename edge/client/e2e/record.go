@@ -282,7 +282,8 @@ func traverse[T comparable](items []T, visit func(T) []T) {
 func settle(records []*record, accept func(*record) bool) {
 	for rest := slices.Clone(records); ; {
 		before := len(rest)
-		if rest = slices.DeleteFunc(rest, accept); len(rest) == before {
+		rest = slices.DeleteFunc(rest, accept)
+		if len(rest) == before {
 			return
 		}
 	}

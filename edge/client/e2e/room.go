@@ -166,7 +166,8 @@ func (s shown) plan(conv string, out []principal) (removals []record, stays []pr
 	})
 	isThrough, isNamed := map[string]bool{}, map[principal]bool{}
 	settle(s.additions, func(r *record) bool {
-		if isThrough[r.id] = isRemoved[r.principal] || isThrough[r.Via]; isThrough[r.id] {
+		isThrough[r.id] = isRemoved[r.principal] || isThrough[r.Via]
+		if isThrough[r.id] {
 			for _, p := range r.Members {
 				isNamed[p] = true
 			}

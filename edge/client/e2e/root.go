@@ -164,7 +164,8 @@ func (r *root) signedIn() []string {
 // the set is full takes no more room than its first attempt.
 func (r *root) signOnce(by signer, typ string, ts int64, fields record) *record {
 	for _, signed := range ofType(r.records, typ) {
-		if fields.header = signed.header; signed.By == by.id() && hash(marshal(&fields)) == signed.id {
+		fields.header = signed.header
+		if signed.By == by.id() && hash(marshal(&fields)) == signed.id {
 			return signed
 		}
 	}

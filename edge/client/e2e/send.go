@@ -173,7 +173,8 @@ func (d *Device) seal(ctx context.Context, conv event.Conv, c *content) (data []
 	if c.Kind == event.KindEdit {
 		ts = d.nextEdit(conv, c.Target, r.accounts[d.user], ts)
 	}
-	if data = c.seal(r.device, ts, recipients); len(data) > event.MaxData {
+	data = c.seal(r.device, ts, recipients)
+	if len(data) > event.MaxData {
 		return nil, nil, fail(CodeTooLarge)
 	}
 	return data, skipped, nil

@@ -289,7 +289,8 @@ func (d *Device) upload(ctx context.Context, conv event.Conv, records []*record,
 	for len(records) > 0 {
 		request, size := wire.AddRecords{Conv: conv, Replace: replace}, 0
 		for _, r := range records[:min(len(records), wire.MaxRecords)] {
-			if size += len(r.jws); size > wire.MaxRecordsBytes && len(request.Records) > 0 {
+			size += len(r.jws)
+			if size > wire.MaxRecordsBytes && len(request.Records) > 0 {
 				break
 			}
 			request.Records = append(request.Records, r.jws)

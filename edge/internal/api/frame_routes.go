@@ -35,7 +35,8 @@ func (h *handler) serveRoute(w http.ResponseWriter, r *http.Request, t *FrameRou
 	var fields frameFields
 	a, failure := h.withSession(r, t.Frame, func(s *tokenSession) (a answer, failure *wire.Error) {
 		if fields == nil {
-			if fields, failure = requestFields(r, t, s.user); failure != nil {
+			fields, failure = requestFields(r, t, s.user)
+			if failure != nil {
 				return a, failure
 			}
 		}

@@ -137,7 +137,8 @@ func (h *handler) authorize(ctx context.Context, route *Route, r *http.Request, 
 	if !route.Policy.NeedsToken() {
 		return nil
 	}
-	if c.token = bearerToken(r); route.token != nil {
+	c.token = bearerToken(r)
+	if route.token != nil {
 		c.token = route.token(r)
 	}
 	if c.token == "" {

@@ -233,7 +233,8 @@ func (s *stream) begin() {
 // open passes the welcome on, or records why there is none.
 func (s *stream) open(welcome answer) {
 	defer close(s.opened)
-	if s.failure = welcome.err(); s.failure != nil {
+	s.failure = welcome.err()
+	if s.failure != nil {
 		return
 	}
 	s.isOpen = true

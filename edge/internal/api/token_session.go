@@ -109,7 +109,8 @@ func (ts *tokenSessions) check(ctx context.Context, token string) (user string, 
 func (ts *tokenSessions) release(s *tokenSession) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
-	if s.requests--; s.requests == 0 {
+	s.requests--
+	if s.requests == 0 {
 		s.idle.Reset(idleTimeout)
 	}
 }

@@ -90,7 +90,8 @@ func (o *outlet) Write(p []byte) (int, error) {
 	if len(o.backlog) > maxBacklog {
 		return 0, errBacklog
 	}
-	if o.unsent = p; len(o.backlog) == 0 {
+	o.unsent = p
+	if len(o.backlog) == 0 {
 		_ = o.raw.Control(o.send) // fails only with the connection, as drain then does
 	}
 	o.backlog, o.unsent = append(o.backlog, o.unsent...), nil
@@ -118,7 +119,8 @@ func (o *outlet) drain() error {
 		o.mu.Unlock()
 		n, err := o.Conn.Write(backlog)
 		o.mu.Lock()
-		if o.backlog = o.backlog[n:]; err != nil {
+		o.backlog = o.backlog[n:]
+		if err != nil {
 			return err
 		}
 	}

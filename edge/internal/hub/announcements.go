@@ -76,7 +76,8 @@ func (s *Subscriber) CancelAnnouncement(conv event.Conv, id uint64, hasSucceeded
 	if i < 0 || hasSucceeded && s.local.conversations[conv] == nil {
 		return false
 	}
-	if s.awaited[conv] = slices.Delete(s.awaited[conv], i, i+1); len(s.awaited[conv]) == 0 {
+	s.awaited[conv] = slices.Delete(s.awaited[conv], i, i+1)
+	if len(s.awaited[conv]) == 0 {
 		delete(s.awaited, conv)
 	}
 	return true
@@ -165,7 +166,8 @@ func addSettings(c *wire.Conversation, x *logpb.RoomSettings) {
 // addEncryption marks an encrypted conversation. It presents a direct one as a room with a name, because released
 // clients expect one direct conversation with each user, and must keep the plain one.
 func addEncryption(c *wire.Conversation) {
-	if c.Encrypted, c.Direct = c.ID.IsEncrypted(), c.ID.IsEncryptedDirect(); !c.Direct {
+	c.Encrypted, c.Direct = c.ID.IsEncrypted(), c.ID.IsEncryptedDirect()
+	if !c.Direct {
 		return
 	}
 	var users []string
@@ -177,7 +179,8 @@ func addEncryption(c *wire.Conversation) {
 
 // addGroup marks a group. It presents it as a room, because released clients expect two users in a direct conversation.
 func addGroup(c *wire.Conversation) {
-	if c.Group = c.ID.IsGroup(); c.Group {
+	c.Group = c.ID.IsGroup()
+	if c.Group {
 		c.Kind = event.ConvRoom
 	}
 }

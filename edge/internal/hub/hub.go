@@ -248,7 +248,8 @@ func (h *Hub) removeMembersLocked(id event.Conv, info *state.ConversationInfo) {
 	for _, name := range info.Left {
 		if u := h.users[name]; u != nil && u.conversations[lc.id] != nil {
 			for _, s := range u.sessions {
-				if s.endConversationLocked(lc); info.Settings.IsDeleted() || info.Settings.IsHidden() {
+				s.endConversationLocked(lc)
+				if info.Settings.IsDeleted() || info.Settings.IsHidden() {
 					s.announceDeletionLocked(id)
 				}
 				go s.watches.reviewAll() // ends with the session at the latest

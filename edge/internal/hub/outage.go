@@ -37,7 +37,8 @@ func (h *Hub) LoseShard(shard int) {
 func (h *Hub) RestoreShard(shard int, end func(*sendqueue.Queue)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.isLost[shard] = false; !slices.Contains(h.isLost, true) {
+	h.isLost[shard] = false
+	if !slices.Contains(h.isLost, true) {
 		close(h.outageOver)
 		h.outageOver = nil
 	}

@@ -67,7 +67,8 @@ func (w *WatchList) Watch(users []string, accept func(map[string]state.Contact) 
 	w.hub.mu.Lock()
 	count := len(w.hidden)
 	w.hub.mu.Unlock()
-	if count += w.presence.CountWatchedWith(users); count > maxWatched {
+	count += w.presence.CountWatchedWith(users)
+	if count > maxWatched {
 		return &state.Refusal{
 			Code:    wire.CodeTooLarge,
 			Message: fmt.Sprintf("users: would watch %d, want at most %d: unwatch some first", count, maxWatched),

@@ -68,7 +68,8 @@ func (a *Addresses) admit(at channel, limit int) (release func(), err error) {
 	return func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if conns[at]--; conns[at] == 0 {
+		conns[at]--
+		if conns[at] == 0 {
 			delete(conns, at)
 		}
 		if len(conns) == 0 {

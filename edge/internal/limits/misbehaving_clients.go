@@ -44,12 +44,14 @@ type FloodDetector struct {
 // for a client that does not wait.
 func (f *FloodDetector) NextRetry(now time.Time, wait time.Duration) (_ time.Duration, ok bool) {
 	if passed := now.Sub(f.currentSecond); passed >= time.Second {
-		if f.floodedSeconds++; f.frames < floodFrames || passed >= 2*time.Second {
+		f.floodedSeconds++
+		if f.frames < floodFrames || passed >= 2*time.Second {
 			f.floodedSeconds = 0
 		}
 		f.currentSecond, f.frames = now, 0
 	}
-	if f.frames++; f.floodedSeconds >= floodWindow && f.frames >= floodFrames {
+	f.frames++
+	if f.floodedSeconds >= floodWindow && f.frames >= floodFrames {
 		return 0, false
 	}
 	wait = max(wait, f.lastRetryAt.Add(floodRetryInterval).Sub(now))

@@ -90,7 +90,8 @@ func (o *loadLevel) observe(answers, writes, limit time.Duration) (isExhausted b
 	step := int32(max(min(float64(excess)/float64(limit), 1), -1) * maxLevelStep)
 	former := o.level.Load()
 	level := min(max(former+step, 0), max(highest, former-maxLevelStep))
-	if o.ineffective++; excess <= 0 || level < highest || hasRefusedMessages {
+	o.ineffective++
+	if excess <= 0 || level < highest || hasRefusedMessages {
 		o.ineffective = 0
 	}
 	if o.ineffective == maxIneffective {

@@ -62,7 +62,8 @@ func (l *roomLoads) resize(conv event.Conv, members int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := l.rooms[conv]
-	if r.members = members; members < LargeRoom {
+	r.members = members
+	if members < LargeRoom {
 		r.members = 0
 	}
 	l.putLocked(conv, r)
@@ -118,7 +119,8 @@ func (l *roomLoads) hasLoad() bool {
 func (l *roomLoads) update(elapsed, limit time.Duration, isOverloaded bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.burst = 0; limit > 0 {
+	l.burst = 0
+	if limit > 0 {
 		l.burst = maxRoomRate * max(limit, LoadInterval).Seconds()
 	}
 	var sum, squares float64
@@ -132,7 +134,8 @@ func (l *roomLoads) update(elapsed, limit time.Duration, isOverloaded bool) {
 		r.rate *= max(1-elapsed.Seconds()/loadMemory.Seconds(), 0)
 		r.accepted, r.delivered = max(r.accepted-drained, 0), max(r.delivered-drained, 0)
 		l.hasBusyRooms = l.hasBusyRooms || r.isBusy
-		if l.rooms[conv] = r; r.rate < 1 && r.members == 0 && !r.isBusy {
+		l.rooms[conv] = r
+		if r.rate < 1 && r.members == 0 && !r.isBusy {
 			delete(l.rooms, conv)
 		}
 	}

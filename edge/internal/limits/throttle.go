@@ -35,7 +35,8 @@ func (t *Throttle) Take(key string, cost time.Duration, now time.Time) (wait tim
 		full = now
 	}
 	full = full.Add(min(cost, t.burst))
-	if wait = full.Sub(now) - t.burst; wait > 0 {
+	wait = full.Sub(now) - t.burst
+	if wait > 0 {
 		return wait
 	}
 	t.full.Add(key, full)

@@ -59,7 +59,8 @@ func (h *Handler) describeAccount(c *call) (_ any, err error) {
 	if a.CanInvite, err = h.mayInviteNewcomers(c, a.User); err != nil {
 		return nil, err
 	}
-	if a.IsBuiltIn = accounts.IsDeviceID(c.identity.TokenID); !a.IsBuiltIn {
+	a.IsBuiltIn = accounts.IsDeviceID(c.identity.TokenID)
+	if !a.IsBuiltIn {
 		return a, nil
 	}
 	l, err := h.region.Logins.Latest(c.ctx, a.User)

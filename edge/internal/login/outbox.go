@@ -93,14 +93,16 @@ func (o *outbox) attempt(ctx context.Context, e *envelope) {
 	if e.letter == nil {
 		return
 	}
-	if e.letter.Close(ctx); o.latest[e.letter.Topic()] == e.letter {
+	e.letter.Close(ctx)
+	if o.latest[e.letter.Topic()] == e.letter {
 		delete(o.latest, e.letter.Topic())
 	}
 }
 
 func (o *outbox) send(ctx context.Context, e *envelope) (err error) {
 	if e.letter == nil {
-		if e.letter, err = e.write(ctx); e.letter == nil {
+		e.letter, err = e.write(ctx)
+		if e.letter == nil {
 			return err
 		}
 		o.latest[e.letter.Topic()] = e.letter

@@ -57,7 +57,8 @@ func (h *Handler) register(c *call) (any, error) {
 		h.log.Info("cannot sign in a user", "user", l.User, "err", err)
 		return nil, refuse(wire.CodeUnavailable, "", "Your account was created. Sign in to continue.")
 	}
-	if s.Conv = conv; !body.Token {
+	s.Conv = conv
+	if !body.Token {
 		rememberBrowser(c, l.User, l.PasswordHash)
 	}
 	return s, nil

@@ -67,7 +67,8 @@ func (h *Handler) accountsOf(ctx context.Context, who string) (found []*accounts
 	}
 	owners, err := h.region.Logins.FindByEmail(ctx, who)
 	isNamed := func(l *accounts.Login) bool { return strings.EqualFold(l.User, who) }
-	if found = append(found, slices.DeleteFunc(owners, isNamed)...); len(found) > 0 {
+	found = append(found, slices.DeleteFunc(owners, isNamed)...)
+	if len(found) > 0 {
 		err = nil // a lost shard shouldn't lock out the users of the others
 	}
 	return found, err

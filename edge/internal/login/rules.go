@@ -24,7 +24,8 @@ var namePattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{1,31}$`)
 
 // newName returns the name of a new account, in lower case.
 func newName(text string) (string, error) {
-	if text = strings.TrimSpace(text); !namePattern.MatchString(text) {
+	text = strings.TrimSpace(text)
+	if !namePattern.MatchString(text) {
 		return "", refuse(wire.CodeBadRequest, "user",
 			"Use 2 to 32 letters, numbers, periods, hyphens or underscores, starting with a letter or number.")
 	}

@@ -98,7 +98,8 @@ func (h *Handler) checkPassword(
 	}
 	wait, match := time.Duration(0), -1
 	err := h.hashes.run(c.ctx, c.addressGroup(), func() { // so that a busy node costs the user no attempt
-		if wait = h.throttle.admitGuess(counter, time.Now()); wait == 0 {
+		wait = h.throttle.admitGuess(counter, time.Now())
+		if wait == 0 {
 			hasIt := func(l *accounts.Login) bool { return matchesHash(password, l.PasswordHash) }
 			match = slices.IndexFunc(candidates, hasIt)
 		}

@@ -53,7 +53,8 @@ func (t *throttle) admitGuess(account string, now time.Time) (wait time.Duration
 		g.count = 0
 	}
 	if extra := g.count - freeGuesses; extra >= 0 {
-		if wait = g.last.Add(min(firstDelay<<min(extra, 16), maxDelay)).Sub(now); wait > 0 {
+		wait = g.last.Add(min(firstDelay<<min(extra, 16), maxDelay)).Sub(now)
+		if wait > 0 {
 			return wait
 		}
 	}

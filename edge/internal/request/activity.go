@@ -45,7 +45,8 @@ func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.S
 		item := wire.ActivityItem{Kind: x.Kind, TS: x.TS, Event: x.Event, Parent: x.Parent, Unread: x.Unread}
 		items = append(items, item)
 	}
-	if items = wire.FitActivity(items); len(items) < len(page.Items) {
+	items = wire.FitActivity(items)
+	if len(items) < len(page.Items) {
 		page.Next = page.Items[len(items)-1].Position
 	}
 	next := base64.RawURLEncoding.EncodeToString(page.Next)

@@ -165,7 +165,8 @@ func (r *listReader) readViews(
 	reads, ctx := errgroup.WithContext(ctx)
 	reads.SetLimit(parallelViews)
 	for i, conv := range convs {
-		if views[i] = known[conv]; views[i] == nil {
+		views[i] = known[conv]
+		if views[i] == nil {
 			reads.Go(func() (err error) {
 				views[i], err = r.Region.ShardOf(conv).View(ctx, conv, r.User)
 				return r.skipLost(err)

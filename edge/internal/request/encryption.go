@@ -118,7 +118,8 @@ func readRecordSets(ctx context.Context, s *Session, queries []wire.RecordQuery)
 	sets, byShard := make([]*logpb.RecordSet, len(queries)), make(map[int][]int)
 	for i, q := range queries {
 		number := event.UserShard(q.User, len(shards))
-		if sets[i] = (&logpb.RecordSet{User: q.User}); !q.Conv.IsZero() {
+		sets[i] = (&logpb.RecordSet{User: q.User})
+		if !q.Conv.IsZero() {
 			number, sets[i].Conv = q.Conv.Shard(len(shards)), q.Conv[:]
 		}
 		sets[i].Digest, _ = base64.RawURLEncoding.DecodeString(q.Digest) // package wire has checked both

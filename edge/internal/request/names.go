@@ -70,13 +70,15 @@ func (r *nameResolver) matches(ctx context.Context, name string) (users []string
 	profiles, err := r.lookUp(ctx, name)
 	var exact, folded []string // by display name
 	for _, x := range profiles {
-		if users = append(users, x.GetUser()); x.GetName() == name {
+		users = append(users, x.GetUser())
+		if x.GetName() == name {
 			exact = append(exact, x.GetUser())
 		} else {
 			folded = append(folded, x.GetUser())
 		}
 	}
-	if users = accounts.MatchUsers(name, users); len(users) == 0 && err == nil {
+	users = accounts.MatchUsers(name, users)
+	if len(users) == 0 && err == nil {
 		users, err = r.onlySpelling(ctx, name)
 	}
 	switch {
@@ -100,7 +102,8 @@ func (r *nameResolver) onlySpelling(ctx context.Context, name string) ([]string,
 	for _, b := range known {
 		users = append(users, b.GetUser())
 	}
-	if users = accounts.MatchUsers(name, users); err != nil || len(users) != 1 {
+	users = accounts.MatchUsers(name, users)
+	if err != nil || len(users) != 1 {
 		return nil, err
 	}
 	if isUser, err := r.exists(ctx, users[0]); err != nil || !isUser { // a name can be bound before its first sign-in
@@ -114,7 +117,8 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 	if r.directory == DirectoryNone || !r.Scope.Permits(policy.UnlimitedBots) {
 		return nil, nil
 	}
-	if r.lookups++; r.lookups > maxDirectoryLookups {
+	r.lookups++
+	if r.lookups > maxDirectoryLookups {
 		return nil, refusal(state.BadRequest,
 			"More than %d of these names aren't exact usernames. Enter fewer at a time.", maxDirectoryLookups)
 	}

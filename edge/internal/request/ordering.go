@@ -54,7 +54,8 @@ func (o *ordering) tryBegin() bool {
 
 // end lets the requests run that wait for a turn.
 func (o *ordering) end(t turn) {
-	if <-o.slots; t.done != nil {
+	<-o.slots
+	if t.done != nil {
 		close(t.done)
 	}
 }

@@ -119,7 +119,8 @@ func DescribeProfile(x *logpb.Profile) wire.Profile {
 	if status := x.GetStatus(); !hasExpired(status) {
 		p.Status, p.StatusUntil = status.GetText(), status.GetUntil()
 	}
-	if p.HidesTime = x.GetHidesTime(); !p.HidesTime {
+	p.HidesTime = x.GetHidesTime()
+	if !p.HidesTime {
 		p.TimeZone = x.GetTimeZone()
 	}
 	return p
@@ -143,7 +144,8 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 		byUser[x.GetUser()] = x
 	}
 	for i, user := range f.Users {
-		if response.Users[i].User = user; byUser[user] != nil {
+		response.Users[i].User = user
+		if byUser[user] != nil {
 			response.Users[i] = DescribeProfile(byUser[user])
 		}
 	}

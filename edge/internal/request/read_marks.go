@@ -90,7 +90,8 @@ func (w *MarkWriter) add(key readMarkKey, m readMark) {
 func (w *MarkWriter) flush() {
 	w.mu.Lock()
 	pending := w.pending
-	if w.pending = nil; pending != nil {
+	w.pending = nil
+	if pending != nil {
 		w.timer.Stop()
 		w.writing.Add(1)
 		defer w.writing.Done()

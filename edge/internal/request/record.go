@@ -174,7 +174,8 @@ func (r *record) request(s *Session, f wire.ClientFrame) request {
 	if r.convField != nil {
 		q.conv = *reflect.ValueOf(f).Elem().FieldByIndex(r.convField).Addr().Interface().(*event.Conv)
 	}
-	if q.room = q.conv; r.load != nil {
+	q.room = q.conv
+	if r.load != nil {
 		q.Priority, q.room = r.load(s, f)
 	}
 	if r.extraCost != nil {

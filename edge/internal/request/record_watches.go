@@ -50,7 +50,8 @@ func (w *recordWatches) removeSession(s *Session) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for set := range w.bySession[s] {
-		if delete(w.bySet[set], s); len(w.bySet[set]) == 0 {
+		delete(w.bySet[set], s)
+		if len(w.bySet[set]) == 0 {
 			delete(w.bySet, set)
 		}
 	}

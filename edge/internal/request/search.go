@@ -66,7 +66,8 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 	for _, m := range found.Messages {
 		result := wire.FoundMessage{Event: m.Event}
 		for _, span := range search.Spans(m.Text, query) {
-			if result.Spans = append(result.Spans, wire.Span(span)); len(result.Spans) == maxSpans {
+			result.Spans = append(result.Spans, wire.Span(span))
+			if len(result.Spans) == maxSpans {
 				break
 			}
 		}

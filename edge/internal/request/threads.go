@@ -89,7 +89,8 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 	response, size := &wire.Threads{Re: f.ID, Incomplete: r.isIncomplete.Load()}, 0
 	for i, v := range views {
 		thread := describeThread(v)
-		if size += len(wire.AppendServer(nil, thread)); i == f.Limit || i > 0 && size > wire.PageBytes/2 {
+		size += len(wire.AppendServer(nil, thread))
+		if i == f.Limit || i > 0 && size > wire.PageBytes/2 {
 			response.Next = views[i-1].GetSortKey()
 			break
 		}

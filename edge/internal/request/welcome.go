@@ -17,7 +17,8 @@ import (
 func (s *Session) Welcome(
 	frame *wire.Welcome, views []*state.View, hello *wire.Hello, onResumed func(clientWait time.Duration),
 ) bool {
-	if frame.Incomplete = s.Subscriber.IsIncomplete(); frame.Incomplete {
+	frame.Incomplete = s.Subscriber.IsIncomplete()
+	if frame.Incomplete {
 		frame.Now = time.Now().UnixMilli()
 	}
 	views = slices.DeleteFunc(views, func(v *state.View) bool { return v.Hidden })

@@ -102,7 +102,8 @@ func (q *Queue) SendSent(f *wire.Sent, isEventAhead bool) {
 func (d *deferred) addSent(q *Queue) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.sent = append(d.sent, q); len(d.sent) == 1 {
+	d.sent = append(d.sent, q)
+	if len(d.sent) == 1 {
 		time.AfterFunc(maxSentDelay, d.writeSent)
 	}
 }
@@ -126,7 +127,8 @@ func (d *deferred) writeSent() {
 func (q *Queue) writeInline() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.isDue = false; q.isWriting || len(q.messages) == 0 {
+	q.isDue = false
+	if q.isWriting || len(q.messages) == 0 {
 		return
 	}
 	c, isInline := q.client.(InlineClient)
@@ -150,7 +152,8 @@ func (q *Queue) writeInline() {
 		})
 		return
 	}
-	if q.finishBatchLocked(); len(q.messages) > 0 || q.wantsReplay {
+	q.finishBatchLocked()
+	if len(q.messages) > 0 || q.wantsReplay {
 		q.group.Workers.Run(q.write)
 		return
 	}

@@ -84,7 +84,8 @@ func (q *Queue) PushThreadMark(f *wire.ThreadMark) {
 func (q *Queue) PushSettings(m *Message) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.held.settings = m; !q.isFullLocked() {
+	q.held.settings = m
+	if !q.isFullLocked() {
 		q.held.settings = nil
 		q.pushLocked(m)
 	}

@@ -98,7 +98,8 @@ func flushAll(queues []*Queue, by pace) {
 	var writers []*atomic.Int64 // for each one when its present write began
 	for {
 		want, former := max(1, runtime.GOMAXPROCS(0)/2), len(writers)
-		if writers = slices.DeleteFunc(writers, isBlocked); len(writers) == 0 {
+		writers = slices.DeleteFunc(writers, isBlocked)
+		if len(writers) == 0 {
 			want = max(want, min(2*former, len(queues)))
 		}
 		for len(writers) < want {

@@ -274,7 +274,8 @@ func (q *Queue) takeBatchLocked() []*Message {
 		if n > 0 && size+m.size() > batchBytes {
 			break
 		}
-		if n, size = n+1, size+m.size(); m.IsPaced {
+		n, size = n+1, size+m.size()
+		if m.IsPaced {
 			shared += m.size()
 		}
 		if m.Waits != nil && !isMeasured {

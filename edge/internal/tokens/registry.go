@@ -219,10 +219,12 @@ func (v *Validity) removeTokensLocked(isInvalid func(Lifetime) bool, why *connec
 	if len(v.tokens) == 0 {
 		return
 	}
-	if v.tokens = slices.DeleteFunc(v.tokens, isInvalid); len(v.tokens) > 0 {
+	v.tokens = slices.DeleteFunc(v.tokens, isInvalid)
+	if len(v.tokens) > 0 {
 		return
 	}
-	if v.invalidReason.Store(why); v.onInvalid != nil {
+	v.invalidReason.Store(why)
+	if v.onInvalid != nil {
 		go v.onInvalid(why.Code, why.Reason)
 	}
 }

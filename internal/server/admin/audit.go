@@ -66,7 +66,8 @@ func (b *Backend) audit(ctx context.Context, req PageRequest) (AuditPage, error)
 		if err != nil {
 			return page, err
 		}
-		if hasMore = len(batch) > req.size(); hasMore {
+		hasMore = len(batch) > req.size()
+		if hasMore {
 			rest.After = batch[len(batch)-1].GetKey()
 		}
 		if callerOf(ctx).isAdministrator {

@@ -94,7 +94,8 @@ func (b *Backend) debug(w http.ResponseWriter, r *http.Request) {
 			return captureCall.on(ctx, b, node, duration)
 		}
 		for _, a := range fanout.Stream(r.Context(), duration+2*captureGrace, nodes, ask) {
-			if a.Value.Node = a.From; a.Err != nil {
+			a.Value.Node = a.From
+			if a.Err != nil {
 				a.Value.Why = a.Err.Error()
 			} else if duration < req.Duration {
 				a.Value.HasMore, remaining = true, append(remaining, a.From)

@@ -38,7 +38,8 @@ func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResu
 	if !req.OnlyCount {
 		// A region whose upgrade is not finalized cannot deactivate users, but can still erase.
 		err := b.deactivateAccount(ctx, req.User)
-		if result.StillActive = problem.IsUnfinalized(err); err != nil && !result.StillActive {
+		result.StillActive = problem.IsUnfinalized(err)
+		if err != nil && !result.StillActive {
 			return result, err
 		}
 	}

@@ -73,7 +73,8 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 	}
 	page := &MemberPage{Members: []Member{}}
 	for _, m := range found.List {
-		if page.Members = append(page.Members, Member{m.User, m.Home, m.Role}); found.More {
+		page.Members = append(page.Members, Member{m.User, m.Home, m.Role})
+		if found.More {
 			page.Next = m.User
 		}
 	}

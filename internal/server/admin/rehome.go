@@ -129,7 +129,8 @@ func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCa
 	bots, err := b.Region.UserShard(user).Bots(ctx, user)
 	for _, bot := range bots { // including removed ones, whose names their creator can reuse
 		home, homeErr := b.Region.Homes.Home(ctx, bot.GetUser())
-		if err = errors.Join(err, homeErr); home == b.RegionName || home == to {
+		err = errors.Join(err, homeErr)
+		if home == b.RegionName || home == to {
 			c.People = append(c.People, bot.GetUser())
 		}
 	}
@@ -228,7 +229,10 @@ func (c *Client) MoveAll(ctx context.Context, candidates MoveCandidates, to stri
 			defer mu.Unlock()
 			if err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", user, err))
-			} else if remaining--; !movedBefore[user] {
+				return nil
+			}
+			remaining--
+			if !movedBefore[user] {
 				progress.Moved(user)
 			}
 			return nil

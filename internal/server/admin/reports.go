@@ -236,7 +236,8 @@ func withReportersText(
 ) (*ReportedMessage, error) {
 	if x.GetHasText() {
 		var err error
-		if m.Text, err = reportedText(ctx, sh, x); m.Text == "" {
+		m.Text, err = reportedText(ctx, sh, x)
+		if m.Text == "" {
 			return nil, err
 		}
 	}

@@ -97,7 +97,8 @@ func (b *Backend) processes(ctx context.Context, req nodesRequest) ([]ProcessSta
 	}
 	var all []ProcessState
 	for _, a := range fanout.Each(ctx, describeTimeout, nodes, ask) {
-		if a.Value.Node = a.From; a.Err != nil {
+		a.Value.Node = a.From
+		if a.Err != nil {
 			a.Value.Why, a.Value.IsTooOld = a.From+": "+a.Err.Error(), errors.Is(a.Err, errEarlierVersion)
 		}
 		all = append(all, a.Value)

@@ -85,7 +85,8 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 		if view != nil && view.Settings.IsDeleted() {
 			continue
 		}
-		if period.Room = conv.String(); view != nil {
+		period.Room = conv.String()
+		if view != nil {
 			period.Name = view.Name
 		}
 		list.Rooms = append(list.Rooms, period)
@@ -161,7 +162,8 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 	if err != nil {
 		return result, err
 	}
-	if result.Room, result.Days = req.Room, policy.GetDays(); req.Inherit {
+	result.Room, result.Days = req.Room, policy.GetDays()
+	if req.Inherit {
 		result.Days = old.GetInstallation().GetDays()
 	}
 	if err := b.Region.Peers.CheckVersions(state.VersionRetention); err != nil && result.Days > 0 {
@@ -226,7 +228,8 @@ func (b *Backend) previewRetention(ctx context.Context, policy *logpb.Retention,
 			result.Pending = append(result.Pending, PendingRegion{Region: a.From, Why: why})
 			continue
 		}
-		if result.Messages = max(result.Messages, a.Value.Messages); a.Value.HasRoom {
+		result.Messages = max(result.Messages, a.Value.Messages)
+		if a.Value.HasRoom {
 			hasRoom, result.Name, policy.Zone = true, a.Value.Name, a.Value.Zone
 		}
 	}

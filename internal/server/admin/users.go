@@ -171,7 +171,8 @@ func (b *Backend) addActivity(ctx context.Context, users []knownUser) {
 	usages.SetLimit(parallelUsages)
 	for i := range users {
 		u := &users[i].User
-		if u.Online = online[u.User]; b.Files == nil || u.Home != b.RegionName {
+		u.Online = online[u.User]
+		if b.Files == nil || u.Home != b.RegionName {
 			continue
 		}
 		usages.Go(func() error {

@@ -53,7 +53,8 @@ func Write(ctx context.Context, w io.Writer, api *admin.Client, req admin.DebugR
 			a.gaps = append(a.gaps, Gap{cmp.Or(pending[c.Node], c.Node), c.Why})
 		}
 		a.addCapture(c)
-		if delete(pending, c.Node); c.HasMore {
+		delete(pending, c.Node)
+		if c.HasMore {
 			pending[c.Node] = "cpu.pprof of " + c.Node
 		}
 	})

@@ -80,7 +80,8 @@ func (n *Node) backupTempDir() string { return filepath.Join(n.cfg.DataDir, "bac
 
 // openBackupTarget returns the directory or object storage at an address, with the access settings in c.
 func openBackupTarget(c config.Backup, address string) (backup.Target, error) {
-	if c.To = address; !c.InS3() {
+	c.To = address
+	if !c.InS3() {
 		return backup.Folder(address), nil
 	}
 	return backup.NewS3(backup.S3Config{

@@ -71,7 +71,8 @@ func (n *Node) listen(ctx context.Context) error {
 	if err := n.startACME(l.Edge); err != nil {
 		return err
 	}
-	if l.Edge = proxied; n.loaded.hasEdgeTLS() {
+	l.Edge = proxied
+	if n.loaded.hasEdgeTLS() {
 		l.Edge = h2.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS(), headerTimeout)
 	}
 	return nil

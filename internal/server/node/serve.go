@@ -98,7 +98,8 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	_, _ = fmt.Fprintf(opts.Stdout, "%s serves %s at %s\n", cfg.Node, cfg.Region, n.url) // nobody may be reading
 	systemd.NotifyStarted(log.Logger, "Serving clients")
 	n.background.run(func(ctx context.Context) { n.printSetupLink(ctx, opts.Stdout) })
-	if r.isStarted = true; reloaded {
+	r.isStarted = true
+	if reloaded {
 		r.reload()
 	}
 	for {

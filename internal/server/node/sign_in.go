@@ -28,7 +28,8 @@ func signInPart(n *Node) part {
 	return part{
 		start: func(context.Context) error {
 			setPage(n.cfg.Auth)
-			if n.issuer = n.loaded.issuer; n.issuer != nil {
+			n.issuer = n.loaded.issuer
+			if n.issuer != nil {
 				n.issuer.Start()
 			}
 			return nil
@@ -58,7 +59,8 @@ func (n *Node) setRules(r edge.Rules) {
 		r.Issuer.Start()
 	}
 	n.edge.SetRules(r)
-	if n.issuer = r.Issuer; previous != nil && previous != n.issuer {
+	n.issuer = r.Issuer
+	if previous != nil && previous != n.issuer {
 		previous.Close()
 	}
 }

@@ -24,7 +24,8 @@ func (n *Node) publicHost() (host string, isSecure bool) {
 	if err != nil {
 		return "", false
 	}
-	if host = canonicalHost(u.Hostname()); isLoopback(host) {
+	host = canonicalHost(u.Hostname())
+	if isLoopback(host) {
 		return "localhost", true
 	}
 	return host, u.Scheme == "https" || isWithin(host, "localhost")

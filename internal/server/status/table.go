@@ -81,7 +81,8 @@ func printShards(w io.Writer, s *admin.Status) {
 		}
 		format, rows := "-", "-"
 		if f := shard.Format; f != nil {
-			if format = fmt.Sprint("v", f.InUse); f.Possible > f.InUse {
+			format = fmt.Sprint("v", f.InUse)
+			if f.Possible > f.InUse {
 				format += fmt.Sprintf(" (v%d)", f.Possible)
 			}
 		}

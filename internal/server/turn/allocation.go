@@ -116,7 +116,8 @@ func (r *relay) add(a *allocation) error {
 	case !r.hasRoomFor(a.user):
 		return errQuota
 	}
-	if a.quota = r.users[a.user]; a.quota == nil {
+	a.quota = r.users[a.user]
+	if a.quota == nil {
 		perSecond := r.rules().bytesPerSecond
 		a.quota = &quota{bytes: rate.NewLimiter(rate.Limit(perSecond), perSecond)}
 		r.users[a.user] = a.quota
@@ -130,7 +131,8 @@ func (r *relay) add(a *allocation) error {
 func (r *relay) remove(a *allocation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if a.quota.allocations--; a.quota.allocations == 0 {
+	a.quota.allocations--
+	if a.quota.allocations == 0 {
 		delete(r.users, a.user)
 	}
 	delete(r.allocations, a.port)

@@ -85,7 +85,8 @@ func (c *connections) add(conn net.Conn) (admitted, evicted *clientConn) {
 		return nil, nil
 	}
 	if len(c.open) >= c.max {
-		if evicted = c.nextToEvict(); evicted == nil {
+		evicted = c.nextToEvict()
+		if evicted == nil {
 			return nil, nil
 		}
 		c.remove(evicted)
@@ -152,7 +153,8 @@ func (c *connections) setWaiting(conn *clientConn, isWaiting bool) {
 		c.turns++
 		conn.turn, conns = c.turns, append(conns, conn)
 	}
-	if c.waiting[conn.from] = conns; len(conns) == 0 {
+	c.waiting[conn.from] = conns
+	if len(conns) == 0 {
 		delete(c.waiting, conn.from)
 	}
 }

@@ -53,7 +53,8 @@ func (f *peerFilter) ports() int { return int(f.maxPort-f.minPort) + 1 }
 // allowsAddress reports whether any port of an address may be a peer. The relay's own address always may, so that
 // both sides of a call can use one relay.
 func (f *peerFilter) allowsAddress(a netip.Addr, allowed []netip.Prefix) bool {
-	if a = a.Unmap(); a.IsUnspecified() || a.IsMulticast() || slices.Contains(f.broadcast, a) {
+	a = a.Unmap()
+	if a.IsUnspecified() || a.IsMulticast() || slices.Contains(f.broadcast, a) {
 		return false // these reach the machine itself
 	}
 	return a == f.public || transport.IsPublic(a) ||

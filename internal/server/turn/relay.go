@@ -97,7 +97,8 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 // from them.
 func (r *relay) listen(ctx context.Context, c Config) (net.PacketConn, error) {
 	tcp := "tcp4"
-	if r.local = netip.AddrFrom4([4]byte{127, 0, 0, 1}); r.peers.public.Is6() {
+	r.local = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	if r.peers.public.Is6() {
 		r.network, tcp, r.local = "udp6", "tcp6", netip.IPv6Loopback()
 	}
 	var network net.ListenConfig
@@ -117,7 +118,8 @@ func (r *relay) listen(ctx context.Context, c Config) (net.PacketConn, error) {
 		}
 		r.streams = append(r.streams, tls.NewListener(r.clients.limit(secure), c.TLS))
 	}
-	if r.bind = addrPortOf(udp.LocalAddr()).Addr(); !r.bind.IsUnspecified() {
+	r.bind = addrPortOf(udp.LocalAddr()).Addr()
+	if !r.bind.IsUnspecified() {
 		r.local = r.bind
 	}
 	for _, a := range []net.Addr{udp.LocalAddr(), plain.Addr()} {

@@ -80,7 +80,8 @@ func (s *Service) Update(t config.TURN, secret string) {
 // knows no relay.
 func (s *Service) Credentials(user string) (urls []string, username, password string, expires time.Time) {
 	r := s.rules.Load()
-	if urls = r.urls; len(urls) == 0 && s.relay != nil {
+	urls = r.urls
+	if len(urls) == 0 && s.relay != nil {
 		urls = s.relay.urls
 	}
 	expires = time.Now().Add(credentialLife).Truncate(time.Second)

@@ -232,7 +232,8 @@ func (m *Monitor) record(start time.Time, o *outcome, kind string) {
 		m.kinds[o.region] = kind
 	}
 	isNew := o.err != nil && m.logged[o.region] != kind
-	if m.logged[o.region] = kind; o.err == nil {
+	m.logged[o.region] = kind
+	if o.err == nil {
 		delete(m.logged, o.region)
 	}
 	m.mu.Unlock()

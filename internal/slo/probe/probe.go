@@ -174,7 +174,8 @@ func (p *Prober) probeFrom(
 		if r.Err != nil {
 			continue
 		}
-		if r.Err = err; err != nil {
+		r.Err = err
+		if err != nil {
 			continue
 		}
 		if at, hasArrived := waitArrival(ctx, received[r.To]); hasArrived {

@@ -33,7 +33,8 @@ func (r *Report) faults() []*fault {
 		if i.End != nil {
 			f.end = *i.End
 		}
-		if f.root = f; i.Kind != slo.KindDatabase && !f.end.Before(r.From) { // nothing waits for the database
+		f.root = f
+		if i.Kind != slo.KindDatabase && !f.end.Before(r.From) { // nothing waits for the database
 			all = append(all, f)
 		}
 	}

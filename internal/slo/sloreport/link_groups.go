@@ -34,7 +34,8 @@ func groupLinks(records []slo.Incident, regions int) (grouped []slo.Incident) {
 				i := records[n+m]
 				group.End, peers[i.Region], peers[i.Peer] = later(group.End, i.End), true, true
 			}
-			if delete(peers, region); 2*len(peers) < regions || members[0] != 0 {
+			delete(peers, region)
+			if 2*len(peers) < regions || members[0] != 0 {
 				continue
 			}
 			for _, m := range members {

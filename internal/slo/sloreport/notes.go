@@ -95,7 +95,8 @@ func (r *Report) Notes() []Note {
 	for _, o := range r.Objectives {
 		switch o.State {
 		case Spent:
-			if spent++; spent > maxSeparateRows {
+			spent++
+			if spent > maxSeparateRows {
 				continue
 			}
 			text := o.missedText()
@@ -123,7 +124,8 @@ func (r *Report) Notes() []Note {
 			if days >= 7 || r.age > 0 { // a period that is over needs no forecast
 				continue
 			}
-			if burning++; burning <= maxSeparateRows {
+			burning++
+			if burning <= maxSeparateRows {
 				notes = append(notes, Note{false, fmt.Sprintf("%s: %s of the error budget is left. "+
 					"It will run out in %.1f\u00a0days at the burn rate of the last %v\u00a0h.",
 					o.placeText(), formatPercent(o.BudgetLeft), days, over)})

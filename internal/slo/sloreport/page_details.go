@@ -72,7 +72,8 @@ func (p page) Waterfalls() []waterfall {
 	spare := leastTraces - len(linked)
 	for _, t := range p.Traces {
 		if !linked[t.ID] {
-			if spare--; spare < 0 {
+			spare--
+			if spare < 0 {
 				continue
 			}
 		}

@@ -60,7 +60,8 @@ func (p probeCounts) add(c slo.Aggregate, minute int) error {
 	}
 	path := p[pair]
 	if c.What != slo.Probe && c.What != slo.ProbeStandby {
-		if path.skipped += c.Bad; !c.Minute.Before(path.lastSkippedAt) {
+		path.skipped += c.Bad
+		if !c.Minute.Before(path.lastSkippedAt) {
 			path.skipReason, path.lastSkippedAt = slo.SkipReason(c.What), c.Minute
 		}
 		return nil

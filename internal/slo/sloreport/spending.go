@@ -100,7 +100,8 @@ func (b *Builder) addSlow(a account, n uint64, c slo.Aggregate, others []slo.Agg
 	}
 	bursts := slices.DeleteFunc(slices.Clone(c.Bursts), func(x slo.Burst) bool { return x.Longest == 0 })
 	slices.SortStableFunc(bursts, func(x, y slo.Burst) int { return cmp.Compare(y.Longest, x.Longest) })
-	if n = b.addBursts(a, n, c.Minute, bursts); n == 0 {
+	n = b.addBursts(a, n, c.Minute, bursts)
+	if n == 0 {
 		return
 	}
 	if c.What == slo.Delivery {

@@ -125,7 +125,8 @@ func (w *Waits) describe() string {
 	}
 	text := fmt.Sprintf("In %s, %s %s to be acknowledged", w.Region, messages, formatWait(*w.LongestMS))
 	if len(w.Nodes) > 0 && w.Nodes[0].Reported > w.Reported/2 {
-		if text += ","; w.Nodes[0].Reported < w.Reported {
+		text += ","
+		if w.Nodes[0].Reported < w.Reported {
 			text += " mostly"
 		}
 		text += " from clients of node " + w.Nodes[0].Node

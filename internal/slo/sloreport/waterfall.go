@@ -20,7 +20,8 @@ func (l TraceList) Table(out io.Writer) error {
 	for _, t := range l.Traces {
 		slowest := "unknown"
 		if s := t.slowestStage(0); s.What != "" {
-			if slowest = s.Name(); s.Where() != "" {
+			slowest = s.Name()
+			if s.Where() != "" {
 				slowest += " (" + s.Where() + ")"
 			}
 		}

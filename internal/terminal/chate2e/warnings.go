@@ -27,7 +27,8 @@ func (s *Session) news() string {
 		return ""
 	}
 	before := s.status
-	switch s.status = status; {
+	s.status = status
+	switch {
 	case before.State == e2e.Waiting && status.State == e2e.Ready:
 		return "This device is approved, and can read your encrypted conversations."
 	case !before.KeyChanged && status.KeyChanged, before.State == e2e.Ready && status.State == e2e.Revoked:

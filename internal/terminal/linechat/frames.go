@@ -117,7 +117,8 @@ func (c *Chat) handleState(s client.State) {
 
 // forgetFrame removes the record of a frame. The caller holds mu.
 func (c *Chat) forgetFrame(id uint64) {
-	if c.pendingFrames[id] = c.pendingFrames[id][1:]; len(c.pendingFrames[id]) == 0 {
+	c.pendingFrames[id] = c.pendingFrames[id][1:]
+	if len(c.pendingFrames[id]) == 0 {
 		delete(c.pendingFrames, id)
 	}
 	<-c.slots

@@ -86,7 +86,8 @@ func (m *model) findPeople(ctx context.Context, name string) (people []wire.Prof
 	if err != nil {
 		return nil, ""
 	}
-	if people = found.Users; found.Incomplete {
+	people = found.Users
+	if found.Incomplete {
 		remark = "Keep typing to find more people."
 	}
 	if i := slices.IndexFunc(people, func(p wire.Profile) bool { return p.User == name }); i > 0 {

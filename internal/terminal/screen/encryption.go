@@ -60,7 +60,8 @@ func (m *model) handleKeysChanged(news keysChangedMsg) {
 // startEncryption applies what a new connection says about encryption.
 func (m *model) startEncryption(w *wire.Welcome) tea.Cmd {
 	m.encryption.changes++
-	if m.encryption.isOffered = w.Encryption; !w.Encryption {
+	m.encryption.isOffered = w.Encryption
+	if !w.Encryption {
 		return nil
 	}
 	return func() tea.Msg {
@@ -94,7 +95,8 @@ func (m *model) fetchWarning(t *thread) tea.Cmd {
 	return m.request(func(ctx context.Context) answerMsg {
 		warning, err := m.encryption.Warning(ctx, t.conv)
 		return func(*model) tea.Cmd {
-			if s.isChecking = false; err != nil {
+			s.isChecking = false
+			if err != nil {
 				return retryLater(err, func() { s.checkedAt = 0 })
 			}
 			s.warning = warning
@@ -113,7 +115,8 @@ func (m *model) warning() string {
 
 // markedTitle returns the name of a conversation, after a lock if it is encrypted.
 func markedTitle(conv event.Conv, title string) string {
-	if title = withoutLocks.Replace(title); conv.IsEncrypted() {
+	title = withoutLocks.Replace(title)
+	if conv.IsEncrypted() {
 		return lock + " " + title
 	}
 	return title

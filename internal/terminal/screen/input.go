@@ -232,7 +232,8 @@ func (m *model) recallKey(name string) bool {
 		r.current = in.Value()
 	}
 	text := r.current
-	if r.offset += by; r.offset > 0 {
+	r.offset += by
+	if r.offset > 0 {
 		text = r.texts[len(r.texts)-r.offset]
 	}
 	in.SetValue(text)

@@ -59,7 +59,8 @@ func (m *model) send(o *outgoing) error {
 	}
 	f := o.Send
 	if o.draft != nil {
-		if o.awaitsSeal = o.sealed == nil; o.awaitsSeal {
+		o.awaitsSeal = o.sealed == nil
+		if o.awaitsSeal {
 			return nil // sealNext takes it from here
 		}
 		f = *o.sealed

@@ -59,7 +59,8 @@ func (m *model) openNext(t *thread) tea.Cmd {
 			batch = append(batch, e)
 		}
 	}
-	if s.isOpening = batch != nil; !s.isOpening {
+	s.isOpening = batch != nil
+	if !s.isOpening {
 		return nil
 	}
 	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
@@ -157,10 +158,12 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 	for _, r := range rows {
 		o := results[r.ID()]
 		r.remark = joinRemarks(remarks[r.ID()], quotes[r.ID()])
-		if r.aside = asides[r.ID()]; o.Err == nil && keyLabels[o.Warning] != "" {
+		r.aside = asides[r.ID()]
+		if o.Err == nil && keyLabels[o.Warning] != "" {
 			r.keyWarning = o.Warning
 		}
-		if r.fileKeys, r.unreadable = o.Files, o.Err; o.Err != nil {
+		r.fileKeys, r.unreadable = o.Files, o.Err
+		if o.Err != nil {
 			r.text, r.mentions, r.edited, r.remark = "", nil, false, ""
 		}
 	}
@@ -220,7 +223,8 @@ func (t *thread) draftOf(o *outgoing) (*e2e.Draft, error) {
 	if r == nil || r.unreadable != nil {
 		return nil, userError("That message isn't available anymore. Press Esc, and select it again.")
 	}
-	if d.Ref = r.Event; o.Kind == event.KindEdit {
+	d.Ref = r.Event
+	if o.Kind == event.KindEdit {
 		d.Files, d.Forwarded = r.fileKeys, r.Forwarded // a pin shows only the latest edit
 	}
 	return d, nil
@@ -238,7 +242,8 @@ func (m *model) sealNext(t *thread) tea.Cmd {
 	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
 		f, skipped, err := m.encryption.Seal(m.ctx, draft)
 		return answerMsg(func(m *model) tea.Cmd {
-			if t.sealed.isSealing, o.awaitsSeal = false, false; len(skipped) > 0 {
+			t.sealed.isSealing, o.awaitsSeal = false, false
+			if len(skipped) > 0 {
 				t.sealed.checkedAt = 0
 			}
 			if err == nil {
@@ -264,7 +269,8 @@ func (m *model) searchSealed(t *thread, words []string) tea.Cmd {
 			if err != nil {
 				return errorAnswer(err)
 			}
-			if more = page.More && len(page.Events) > 0; more {
+			more = page.More && len(page.Events) > 0
+			if more {
 				next.Before = page.Events[0].ID()
 			}
 			events = slices.Concat(page.Events, events)

@@ -108,7 +108,8 @@ func (m *model) startUpload(o *outgoing) {
 		}
 		return func(m *model) tea.Cmd {
 			for _, file := range done {
-				if o.Files = append(o.Files, file.ID); o.draft != nil {
+				o.Files = append(o.Files, file.ID)
+				if o.draft != nil {
 					o.draft.Files = append(o.draft.Files, file)
 				}
 			}

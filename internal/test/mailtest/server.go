@@ -98,7 +98,8 @@ func (s *Server) serve(conn net.Conn) {
 		}
 		switch verb {
 		case "RCPT":
-			if to = strings.Trim(line[len("RCPT TO:"):], "<> "); strings.HasPrefix(to, "unknown") {
+			to = strings.Trim(line[len("RCPT TO:"):], "<> ")
+			if strings.HasPrefix(to, "unknown") {
 				answer("550 no such mailbox")
 				continue
 			}

@@ -163,7 +163,8 @@ func (a *authority) isVoid(d *decision, knows knowledge) bool {
 			case x.value == no && a.isFirm(x) && knows(x.decision) && a.areConcurrent(d, x.decision):
 				return true
 			case x.value == yes && !a.cannotHaveSeen(d, x.decision):
-				if grants++; x.start < d.start && a.isVoid(x.decision, knows) {
+				grants++
+				if x.start < d.start && a.isVoid(x.decision, knows) {
 					voidGrants++
 				}
 			}

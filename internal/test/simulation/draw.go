@@ -113,7 +113,8 @@ func (d *drawer) drawWorld() {
 	}
 	d.homes = make(map[string]string)
 	for i, name := range []string{"ann", "ben", "cid", "dan", "eve", "fay"}[:oneOf(d, 3, 4, 5, 5, 6)] {
-		if d.homes[name], d.users = regions[i%2], append(d.users, name); i > 1 && d.chance(45) {
+		d.homes[name], d.users = regions[i%2], append(d.users, name)
+		if i > 1 && d.chance(45) {
 			d.homes[name] = oneOf(d, regions...)
 		}
 		d.s.Users = append(d.s.Users, User{Name: name, Home: d.homes[name]})
@@ -242,12 +243,14 @@ func (d *drawer) addOneOf(names ...string) {
 	for total, drafted := 0.0, 0; drafted < candidates; {
 		if s := d.draft(oneOf(d, names...)); s != nil {
 			weight := d.taste.weigh(d.sketch, s.plan)
-			if total, drafted = total+weight, drafted+1; d.rand.Float64()*total <= weight {
+			total, drafted = total+weight, drafted+1
+			if d.rand.Float64()*total <= weight {
 				winner = s
 			}
 		}
 	}
-	if d.adopt(winner); d.chance(d.taste.retries) {
+	d.adopt(winner)
+	if d.chance(d.taste.retries) {
 		d.addRetry(winner)
 	}
 }
@@ -309,11 +312,13 @@ func (d *drawer) draft(name string) *stepDraft {
 	for _, kind := range v.args {
 		s.Args = append(s.Args, s.drawArgument(kind))
 	}
-	if s.Actor = s.drawActor(v.by); slices.Contains(s.Args, "") || s.Actor == "" && v.by != byNobody {
+	s.Actor = s.drawActor(v.by)
+	if slices.Contains(s.Args, "") || s.Actor == "" && v.by != byNobody {
 		return nil
 	}
 	if s.Actor != "" {
-		if s.Region = d.entryOf(s.Actor); v.by == byAdministrator && d.chance(50) {
+		s.Region = d.entryOf(s.Actor)
+		if v.by == byAdministrator && d.chance(50) {
 			s.Region = d.entryOf(operator) // any region takes their commands
 		}
 	}

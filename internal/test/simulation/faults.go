@@ -122,7 +122,8 @@ func (r *run) cut(a, b string) {
 	if a == b {
 		return
 	}
-	if r.faults.cuts[[2]string{a, b}], r.faults.cuts[[2]string{b, a}] = true, true; !r.isSketch() {
+	r.faults.cuts[[2]string{a, b}], r.faults.cuts[[2]string{b, a}] = true, true
+	if !r.isSketch() {
 		r.world.Cut(a, b)
 	}
 }

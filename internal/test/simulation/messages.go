@@ -223,7 +223,8 @@ func (c *call) post(conv string, source *post, f wire.Send) error {
 
 // record stores a response, and returns its error.
 func (p *post) record(a answer) error {
-	if p.answers = nil; a.err == nil {
+	p.answers = nil
+	if a.err == nil {
 		p.id, p.servedBy = a.sent.ID, event.RegionOf(a.sent.ID.Origin)
 	}
 	return a.err

@@ -76,7 +76,8 @@ func (r *run) observeAsOperator(ctx context.Context, o observations, region *wor
 	}
 	for name, d := range r.devices {
 		err := r.usesToken(d.token)(ctx, region.URL())
-		if w.sees(signedIn(name), valueOf(err == nil)); outcomeOf(err) == unknown {
+		w.sees(signedIn(name), valueOf(err == nil))
+		if outcomeOf(err) == unknown {
 			errs = append(errs, fmt.Errorf("device %s: %w", name, err))
 		}
 	}

@@ -57,7 +57,8 @@ func rollBack(c *call) error {
 	region.Start()
 	c.outgrow(region, ends)
 	c.world.Heal()
-	if c.noteIf(isEvident, stakeRolledBack); isEvident {
+	c.noteIf(isEvident, stakeRolledBack)
+	if isEvident {
 		err := worldtest.Poll(c.t.Context(), func(ctx context.Context) error {
 			s, err := region.Admin().Status(ctx)
 			if !slices.ContainsFunc(s.Shards, func(x report.Shard) bool { return x.Rollback != "" }) {

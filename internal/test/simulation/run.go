@@ -210,7 +210,8 @@ func (r *run) take(step Step) {
 		err = v.run(&call{run: r, decision: d, ctx: ctx})
 		cancel()
 	}
-	if d.outcome, d.end = outcomeOf(err), r.now; d.outcome == unknown {
+	d.outcome, d.end = outcomeOf(err), r.now
+	if d.outcome == unknown {
 		d.end = never
 	}
 	r.decisions = append(r.decisions, d)
@@ -355,7 +356,8 @@ func (r *run) observeCommand(_ string, command *logpb.Command) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range names {
-		if r.result.Commands[name] = true; !slices.Contains(periodicCommands, name) {
+		r.result.Commands[name] = true
+		if !slices.Contains(periodicCommands, name) {
 			r.accepted++
 		}
 	}

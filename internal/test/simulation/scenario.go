@@ -122,7 +122,8 @@ func (s *Scenario) parseLine(first string, rest []string) (err error) {
 	case "regions":
 		s.Regions = rest
 	case "voters":
-		if s.Voters, _ = strconv.Atoi(strings.Join(rest, " ")); s.Voters != 1 && s.Voters != 3 {
+		s.Voters, _ = strconv.Atoi(strings.Join(rest, " "))
+		if s.Voters != 1 && s.Voters != 3 {
 			return errors.New("want 1 or 3")
 		}
 	case "delay":

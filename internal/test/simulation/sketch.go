@@ -62,7 +62,8 @@ func (s *sketch) try(step Step) *plan {
 	r.invitations, r.devices = maps.Clone(old.invitations), maps.Clone(old.devices)
 	r.passwords, r.faults.cuts = maps.Clone(old.passwords), maps.Clone(old.faults.cuts)
 	p := &plan{decision: &decision{step: step, outcome: acknowledged}, index: len(s.plans), after: r}
-	if p.region = s.deciderOf(step); p.region == "" && v.by != byNobody || !r.knowsNames(v, step) {
+	p.region = s.deciderOf(step)
+	if p.region == "" && v.by != byNobody || !r.knowsNames(v, step) {
 		return p
 	}
 	c := &call{run: r, decision: p.decision}
@@ -117,7 +118,8 @@ func (s *sketch) adopt(p *plan) {
 		s.adoptFault(p)
 		return
 	}
-	if s.run = p.after; !p.isValid {
+	s.run = p.after
+	if !p.isValid {
 		return
 	}
 	for _, other := range s.plans {
@@ -139,7 +141,8 @@ func (s *sketch) adoptFault(p *plan) {
 	if len(s.sides) == 1 || p.step.Verb == "repair" {
 		s.known = len(s.plans)
 	}
-	switch s.run = p.after; p.step.Verb {
+	s.run = p.after
+	switch p.step.Verb {
 	case "repair":
 		clear(s.run.faults.cuts)
 		s.stopped, s.hasWaited = nil, false

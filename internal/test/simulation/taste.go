@@ -72,7 +72,8 @@ func novelty(s *sketch, p *plan) float64 {
 	factor := 3.0
 	for _, earlier := range s.plans {
 		if earlier.step.Verb == p.step.Verb {
-			if factor = min(factor, 1); earlier.index >= s.known {
+			factor = min(factor, 1)
+			if earlier.index >= s.known {
 				factor *= 0.6
 			}
 			if earlier.index >= s.known && earlier.step.String() == p.step.String() {

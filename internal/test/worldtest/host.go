@@ -82,7 +82,8 @@ func (h *host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if conn = h.adopt(conn, address); conn == nil {
+	conn = h.adopt(conn, address)
+	if conn == nil {
 		return nil, syscall.ENETDOWN
 	}
 	return conn, nil
@@ -110,7 +111,8 @@ func (l hostListener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if conn = l.host.adopt(conn, ""); conn != nil {
+		conn = l.host.adopt(conn, "")
+		if conn != nil {
 			return conn, nil
 		}
 	}

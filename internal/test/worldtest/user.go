@@ -136,7 +136,8 @@ func (u *User) ReadAll(ctx context.Context, conv event.Conv) (all []*event.Event
 		if err != nil {
 			return nil, err
 		}
-		if all = slices.Concat(page.Events, all); !page.More || len(page.Events) == 0 {
+		all = slices.Concat(page.Events, all)
+		if !page.More || len(page.Events) == 0 {
 			return all, nil
 		}
 		query.Before = all[0].ID()

@@ -142,7 +142,8 @@ func codeBlock(lines []string, fence, first string) (block node, used int) {
 	}
 	block.tag = "pre"
 	hasCode := !isBlank(strings.Join(code, ""))
-	switch first = strings.TrimSpace(first); {
+	first = strings.TrimSpace(first)
+	switch {
 	case hasCode && language.MatchString(first):
 		block.attr = first
 	case first != "":

@@ -22,7 +22,8 @@ var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 // Lines returns the lines of a text, except for blank ones and comments, whose first visible character is #.
 func Lines(text string) (lines []Line) {
 	for i, line := range strings.Split(lineEnds.Replace(text), "\n") {
-		if line = trim(line); line != "" && line[0] != '#' {
+		line = trim(line)
+		if line != "" && line[0] != '#' {
 			lines = append(lines, Line{Number: i + 1, Text: line})
 		}
 	}

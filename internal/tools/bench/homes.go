@@ -193,7 +193,8 @@ func (r *homesRun) result() *Result {
 	homes := &HomesResult{Relayed: r.relayed.Total(), After: r.after.Total(), Stayed: r.stayed.Total()}
 	for _, u := range r.users {
 		if u.isAtHome.Load() {
-			if homes.AtHome++; u.wasRelayed.Load() {
+			homes.AtHome++
+			if u.wasRelayed.Load() {
 				homes.Moved++
 			}
 		}

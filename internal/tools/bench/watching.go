@@ -86,7 +86,8 @@ func (c *parleyConn) noteStatus(user []byte) {
 	if _, ok := c.unknownStatuses[string(user)]; !ok {
 		return
 	}
-	if delete(c.unknownStatuses, string(user)); len(c.unknownStatuses) == 0 {
+	delete(c.unknownStatuses, string(user))
+	if len(c.unknownStatuses) == 0 {
 		close(c.statusesKnown)
 	}
 }

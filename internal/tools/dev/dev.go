@@ -37,7 +37,8 @@ var places = [...]string{
 func RegionNames(count int) []string {
 	names := make([]string, count)
 	for i := range names {
-		if names[i] = places[i%len(places)]; i >= len(places) {
+		names[i] = places[i%len(places)]
+		if i >= len(places) {
 			names[i] += wan.TwinSuffix
 		}
 	}
@@ -165,7 +166,8 @@ func (d *Deployment) createSetupLink(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var err error
-	if d.SetupURL, err = d.Regions[0].Nodes[0].Running.SetupLink(ctx); d.hasOldData {
+	d.SetupURL, err = d.Regions[0].Nodes[0].Running.SetupLink(ctx)
+	if d.hasOldData {
 		return nil
 	}
 	return err

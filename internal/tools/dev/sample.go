@@ -118,7 +118,8 @@ func (d *Deployment) postSample(ctx context.Context, clients []*client.Client) e
 		if err != nil {
 			return err
 		}
-		if head = head.With(sent.ID.Origin, sent.ID.Seq); line.name != "" {
+		head = head.With(sent.ID.Origin, sent.ID.Seq)
+		if line.name != "" {
 			named[line.name] = sent.ID
 		}
 	}

@@ -159,7 +159,8 @@ func (c *conversation) sendMessages(ctx context.Context, rate float64, random *r
 			}
 			c.update(func() {
 				m.answeredAt = time.Since(c.began)
-				if m.isRefused = err != nil; m.isRefused {
+				m.isRefused = err != nil
+				if m.isRefused {
 					c.violations = append(c.violations, fmt.Sprintf("message %d from %s was rejected: %v",
 						number, t.name, err))
 				}

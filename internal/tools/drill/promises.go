@@ -25,7 +25,8 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 	for _, m := range c.messages {
 		for _, t := range c.users {
 			if m.isAcknowledged() && !m.isReceivedBy(t) {
-				if missing++; missing <= maxListed {
+				missing++
+				if missing <= maxListed {
 					c.violations = append(c.violations, fmt.Sprintf("lost: %s did not receive message %d from %s",
 						t.name, m.number, m.from.name))
 				}

@@ -29,7 +29,8 @@ func placedNode(ctx context.Context, w *world, _ *rand.Rand) (place, error) {
 	r := w.regions[0]
 	var leader int
 	err := r.awaitVoters(ctx, admin.VotersChange{}, func(shards admin.Voters) error {
-		if leader = slices.IndexFunc(r.nodes, func(n *node) bool { return n.Name == shards[0].Leader }); leader < 0 {
+		leader = slices.IndexFunc(r.nodes, func(n *node) bool { return n.Name == shards[0].Leader })
+		if leader < 0 {
 			return fmt.Errorf("%q leads shard 0, want one of the region's nodes", shards[0].Leader)
 		}
 		return nil

@@ -45,7 +45,8 @@ func FreeAddresses(ctx context.Context, n int) ([]string, error) {
 		if err := l.Close(); err != nil {
 			return nil, err
 		}
-		if addrs = append(addrs, addr); len(addrs) == n {
+		addrs = append(addrs, addr)
+		if len(addrs) == n {
 			return addrs, nil
 		}
 	}

@@ -111,7 +111,8 @@ func linesOf(events []Event) (lines []*line) {
 			l.From, l.Action, l.Text = "", undone, ""
 		case e.Kind == event.KindMessage:
 			l.RepliesTo, messages[e.ID] = about, l
-			if l.IsEdited = e.LatestText != nil; l.IsEdited {
+			l.IsEdited = e.LatestText != nil
+			if l.IsEdited {
 				l.Text = *e.LatestText
 			}
 			l.Text = readable(l.Text, cmp.Or(e.Forwarded, e.From))
@@ -120,7 +121,8 @@ func linesOf(events []Event) (lines []*line) {
 				continue
 			}
 		case e.Kind == event.KindEdit && about != nil && about.From == e.From:
-			if about.IsEdited = true; about.LatestText == nil {
+			about.IsEdited = true
+			if about.LatestText == nil {
 				about.Text = readable(e.Text, cmp.Or(about.Forwarded, e.From))
 			}
 			continue

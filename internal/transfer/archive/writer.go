@@ -151,7 +151,8 @@ func (w *Writer) addPage(
 // addFile copies a file unless the archive has it, and sets its path. Only a failed write is an error.
 func (w *Writer) addFile(ctx context.Context, f *File) error {
 	var isKnown bool
-	if f.Path, isKnown = w.paths[f.ID]; isKnown {
+	f.Path, isKnown = w.paths[f.ID]
+	if isKnown {
 		return nil
 	}
 	path := pathOf(*f)

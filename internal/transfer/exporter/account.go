@@ -125,7 +125,8 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 		addLogin(&a.Account, login)
 	}
 	for _, bot := range bots {
-		if a.Authors = append(a.Authors, bot.GetUser()); !bot.GetRemoved() {
+		a.Authors = append(a.Authors, bot.GetUser())
+		if !bot.GetRemoved() {
 			created := time.UnixMilli(bot.GetCreated()).UTC()
 			a.Account.Bots = append(a.Account.Bots, archive.Item{Name: bot.GetUser(), Created: created})
 		}

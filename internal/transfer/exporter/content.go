@@ -53,7 +53,8 @@ func (x *export) addMembers(ctx context.Context, c *archive.Conversation, from s
 		call, cancel := progress.WithTimeout(ctx, pageTimeout)
 		page, next, err := x.sources.Members(call, from, c.ID, after)
 		cancel()
-		if c.Members, after = append(c.Members, page...), next; err != nil || after == "" {
+		c.Members, after = append(c.Members, page...), next
+		if err != nil || after == "" {
 			return err
 		}
 	}

@@ -146,7 +146,8 @@ func (ex *Exporter) describeReplica(ctx context.Context, v *state.View, req repl
 		return r, nil
 	}
 	own, err := sh.View(ctx, v.ID, req.Recipient)
-	if r.IsOpen = own != nil; !r.IsOpen {
+	r.IsOpen = own != nil
+	if !r.IsOpen {
 		r.Name, r.Topic = "", "" // a former member must not learn the current ones
 	}
 	return r, err

@@ -43,7 +43,8 @@ func (im *Importer) findMessage(ctx context.Context, m messageQuery) (found Mess
 		}
 		for _, e := range page.Events {
 			if e.Imported && e.Key == m.Key {
-				if found.Message = e.ID().String(); e.InThread {
+				found.Message = e.ID().String()
+				if e.InThread {
 					found.Thread = e.Root().String()
 				}
 				return found, nil

@@ -81,7 +81,8 @@ func openFolder(root string) (*archive, error) {
 
 // add adds a file, unless macOS has made it for its own use.
 func (a *archive) add(name string, size int64, open func() (io.ReadCloser, error)) {
-	if name = normalPath(name); !strings.HasPrefix(path.Base(name), "._") {
+	name = normalPath(name)
+	if !strings.HasPrefix(path.Base(name), "._") {
 		a.entries[name] = entry{name, size, open}
 	}
 }

@@ -155,11 +155,13 @@ func (c *conversation) scan(ctx context.Context, now timestamp, onMessage func(*
 			if c.messages%runLength == 0 {
 				c.floors = append(c.floors, math.MaxInt64)
 			}
-			if c.messages++; m.whySkipped(now) != "" {
+			c.messages++
+			if m.whySkipped(now) != "" {
 				return ctx.Err()
 			}
 			c.floors[len(c.floors)-1] = min(c.floors[len(c.floors)-1], m.TS)
-			if c.first = min(c.first, m.TS); m.isReply() {
+			c.first = min(c.first, m.TS)
+			if m.isReply() {
 				c.threads[m.ThreadTS] = true
 			}
 			onMessage(m)

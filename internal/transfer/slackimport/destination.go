@@ -59,7 +59,8 @@ func (r *run) findDestination(
 	d := &series
 	for n := 0; ; n++ {
 		d.id = c.roomID(d.before, n)
-		if d.isSeparate = n > 0 || d.before != ""; c.kind == directMessages && !d.isSeparate {
+		d.isSeparate = n > 0 || d.before != ""
+		if c.kind == directMessages && !d.isSeparate {
 			d.id = event.Direct(members[0].user, members[len(members)-1].user)
 		}
 		isOpen := true
@@ -147,7 +148,8 @@ func (r *run) roomName(c *conversation, d *destination) string {
 	label := cleanName(r.labelOf(c), event.MaxName-longestSuffix)
 	name := label
 	for n := 1; d.isSeparate && n == 1 || d.isPublic && r.isNameTaken(name, d.id); n++ {
-		if name = label + " (Slack history)"; n > 1 {
+		name = label + " (Slack history)"
+		if n > 1 {
 			name = fmt.Sprintf("%s (Slack history %d)", label, n)
 		}
 	}

@@ -104,7 +104,8 @@ func (s *fileSources) upload(
 		return file, err
 	}
 	defer func() { _ = content.Close() }() // it was only read
-	if file.Size = size; s.isDryRun {
+	file.Size = size
+	if s.isDryRun {
 		return file, nil
 	}
 	file, err = api.Upload(ctx, region, user, file, content)

@@ -115,7 +115,8 @@ type timestamp int64
 func (t *timestamp) UnmarshalJSON(text []byte) error {
 	seconds, fraction, _ := strings.Cut(strings.Trim(string(text), `"`), ".")
 	micros, _ := strconv.ParseUint(seconds+(fraction + "000000")[:6], 10, 53)
-	if *t = 0; micros >= 1e6 && len(seconds) <= 10 {
+	*t = 0
+	if micros >= 1e6 && len(seconds) <= 10 {
 		*t = timestamp(micros)
 	}
 	return nil

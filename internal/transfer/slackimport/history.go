@@ -50,7 +50,8 @@ func (r *run) importSeries(
 ) (d *destination, err error) {
 	done := c.done
 	for range maxAttempts {
-		if d, err = r.findDestination(ctx, c, members, series); d == nil {
+		d, err = r.findDestination(ctx, c, members, series)
+		if d == nil {
 			if err == nil {
 				r.report.skip(deletedHere, r.labelOf(c))
 			}
@@ -121,7 +122,8 @@ func (w *writer) writeAll(ctx context.Context) error {
 		if !w.covers(m) {
 			return ctx.Err()
 		}
-		if w.setDone(w.c, w.c.done+1); w.done%runLength == 0 {
+		w.setDone(w.c, w.c.done+1)
+		if w.done%runLength == 0 {
 			w.progress(w.line.Name)
 		}
 		if err := w.add(ctx, m); err != nil {
@@ -156,7 +158,8 @@ func (w *writer) covers(m *slackMessage) bool {
 // flush writes the batch, and starts the next one.
 func (w *writer) flush(ctx context.Context) error {
 	if !w.hasFlushed {
-		if w.c.rooms[w.to.id] = w.to.region; w.batch.GetPublic() {
+		w.c.rooms[w.to.id] = w.to.region
+		if w.batch.GetPublic() {
 			w.target.PublicRooms[w.to.id.String()] = w.batch.GetName()
 		}
 		addMembers(w.batch, w.c, w.members, w.to.region)

@@ -39,7 +39,8 @@ func (r *run) prepareLinks() {
 		if r.whySkipped(c, r.membersOf(c)) != "" {
 			continue
 		}
-		if r.linkable[strings.ToLower(c.ID)] = c; c.kind == publicChannel {
+		r.linkable[strings.ToLower(c.ID)] = c
+		if c.kind == publicChannel {
 			r.linkable[strings.ToLower(c.Name)] = c // as in links before 2017
 			r.workspace.RoomURLs[c.ID] = r.urlOf(c.roomID("", 0))
 		}
@@ -65,7 +66,8 @@ func (r *run) importConversations(ctx context.Context) (err error) {
 			if err != nil {
 				return fmt.Errorf("%s: %w", r.labelOf(c), err)
 			}
-			if c.isImported, c = !isPaused, awaited; !isPaused {
+			c.isImported, c = !isPaused, awaited
+			if !isPaused {
 				c = first
 			}
 		}

@@ -91,7 +91,8 @@ func (r *run) checkFilesOf(ctx context.Context, c *conversation, lost *Report) e
 			return err
 		}
 	}
-	if c.isDenied = check.denied != "" && !check.isGranted; c.isDenied {
+	c.isDenied = check.denied != "" && !check.isGranted
+	if c.isDenied {
 		for range check.downloads {
 			lost.skip(signInPage, check.denied)
 		}
@@ -109,7 +110,8 @@ func (r *run) pendingIn(ctx context.Context, c *conversation, members []*person)
 			return nil, err
 		}
 		if d == nil {
-			if floor = series.before; floor == "" {
+			floor = series.before
+			if floor == "" {
 				return func(timestamp) bool { return false }, nil
 			}
 			break
@@ -143,7 +145,8 @@ func (c *fileCheck) add(ctx context.Context, f slackFile) error {
 	why := c.whySkipped(f)
 	_, isStored := c.stored[f.ID]
 	if why == "" && !isStored {
-		if c.downloads++; c.isGranted || c.samples == maxSamples {
+		c.downloads++
+		if c.isGranted || c.samples == maxSamples {
 			return nil
 		}
 	}

@@ -35,7 +35,8 @@ func (r *run) mailLinks(ctx context.Context, people []*person) (rest []*person, 
 			r.report.MailedLinks++
 			continue
 		}
-		if rest = append(rest, people[i]); outcome.Failure != "" {
+		rest = append(rest, people[i])
+		if outcome.Failure != "" {
 			failures = append(failures, people[i].user+": "+outcome.Failure)
 		}
 	}

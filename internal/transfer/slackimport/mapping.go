@@ -43,7 +43,8 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 		if row.line <= header.line || slices.Equal(cells, header.cells) {
 			continue
 		}
-		if cells = inColumnOrder(cells, header.cells); strings.Join(cells, "") == "" {
+		cells = inColumnOrder(cells, header.cells)
+		if strings.Join(cells, "") == "" {
 			continue
 		}
 		c := choice{user: cells[1], home: strings.ToLower(cells[2]), line: fmt.Sprintf("%s:%d", name, row.line)}

@@ -147,7 +147,8 @@ func cleanName(name string, limit int) string {
 		}
 		return r
 	}, strings.Join(strings.Fields(name), " "))
-	if name = strings.ToValidUTF8(name[:min(len(name), limit)], ""); lookalike.IsInvisible(name) {
+	name = strings.ToValidUTF8(name[:min(len(name), limit)], "")
+	if lookalike.IsInvisible(name) {
 		return ""
 	}
 	return strings.TrimSpace(name)

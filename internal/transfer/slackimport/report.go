@@ -117,7 +117,8 @@ func (r *Report) skip(why reason, example string) {
 		i, r.Skipped = len(r.Skipped), append(r.Skipped, Skipped{Reason: string(why)})
 	}
 	s := &r.Skipped[i]
-	if s.Count++; len(s.Examples) < maxExamples && !slices.Contains(s.Examples, example) {
+	s.Count++
+	if len(s.Examples) < maxExamples && !slices.Contains(s.Examples, example) {
 		s.Examples = append(s.Examples, example)
 	}
 }

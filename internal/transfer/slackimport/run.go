@@ -121,7 +121,8 @@ func (r *run) plan(ctx context.Context, a *archive) (err error) {
 
 func (r *run) completeOptions() error {
 	t := r.target
-	if r.Home = cmp.Or(r.Home, t.Region); !slices.Contains(t.Regions, r.Home) {
+	r.Home = cmp.Or(r.Home, t.Region)
+	if !slices.Contains(t.Regions, r.Home) {
 		return fmt.Errorf("--home %q: want one of %s", r.Home, strings.Join(t.Regions, ", "))
 	}
 	switch {

@@ -187,7 +187,8 @@ func (r *run) issueLinks(ctx context.Context) error {
 		return p.standing != member || p.origin != created && p.origin != importedBefore
 	})
 	if all := len(people); !r.RenewsLinks {
-		if people = slices.DeleteFunc(people, func(p *person) bool { return p.hasLink }); len(people) < all {
+		people = slices.DeleteFunc(people, func(p *person) bool { return p.hasLink })
+		if len(people) < all {
 			r.report.warnf("kept %s from an earlier run: to replace lost ones, add --new-links",
 				count(all-len(people), "claim link"))
 		}

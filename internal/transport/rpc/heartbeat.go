@@ -111,7 +111,8 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		if queue.mayBeRetransmitting() {
 			left = max(left, 2) // for one more interval
 		}
-		switch left--; {
+		left--
+		switch {
 		case hasRead && isQuiet:
 			left = maxQuietBeats
 			if stopHeartbeats != nil {

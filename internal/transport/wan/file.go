@@ -94,7 +94,8 @@ func delaysBetween(
 ) (map[routeKey]time.Duration, error) {
 	place := make(map[string]string)
 	for _, region := range regions {
-		if place[region] = region; !known[region] {
+		place[region] = region
+		if !known[region] {
 			place[region] = strings.TrimSuffix(region, TwinSuffix)
 		}
 		if !known[place[region]] {

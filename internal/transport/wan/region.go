@@ -51,7 +51,8 @@ func (r *region) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	destination := w.regionOf(addr)
 	if destination == "" || destination == r.name {
 		c, err := w.base.Dial(ctx, addr)
-		if destination = w.regionOf(addr); err != nil || destination == "" || destination == r.name {
+		destination = w.regionOf(addr)
+		if err != nil || destination == "" || destination == r.name {
 			return c, err
 		}
 		_ = c.Close() // another region has just begun to listen there, and this connection would escape delays and cuts

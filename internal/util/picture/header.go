@@ -124,7 +124,8 @@ func avifSize(head []byte) (size image.Point, isSideways bool) {
 	used := propertiesOf(bigEndian(primary[versionBytes:]), findBox(itemProperties, "ipma"))
 	index := 0
 	for name, content := range boxes(findBox(itemProperties, "ipco")) {
-		switch index++; {
+		index++
+		switch {
 		case !used[index]:
 		case name == "ispe" && len(content) >= 12:
 			size = image.Pt(bigEndian(content[4:8]), bigEndian(content[8:12]))

@@ -163,7 +163,8 @@ func (t *txn) applyAccount(a *logpb.Account, isNewDeactivation, isReplicated boo
 				return err
 			}
 		}
-		if t.basis = nil; user == a.GetUser() { // the user's bots have ended for good
+		t.basis = nil
+		if user == a.GetUser() { // the user's bots have ended for good
 			t.actForDeactivation(a)
 		}
 		return t.applyAccountToRoom(c, membership, a, isReplicated)

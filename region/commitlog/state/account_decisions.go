@@ -148,7 +148,8 @@ func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, 
 		if t.version < VersionDecisions || isKnown || !isReplicated && event.RegionOf(d.GetOrigin()) != t.s.region {
 			continue
 		}
-		if d = proto.CloneOf(d); !isReplicated {
+		d = proto.CloneOf(d)
+		if !isReplicated {
 			if d.Rows, err = t.readPositions(); err != nil {
 				return nil, err
 			}

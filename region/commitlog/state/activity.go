@@ -137,7 +137,8 @@ func (m *activityMerge) addLists(in *activityConversation) (err error) {
 		{kind: activityReaction, prefix: activityPrefix(in.c.id, in.user, listReactions)},
 		{kind: activityReaction, prefix: activityPrefix(in.c.id, unknownUser, listReactions)},
 	} {
-		if c.in, c.position = in, m.after; m.includes(c.kind) {
+		c.in, c.position = in, m.after
+		if m.includes(c.kind) {
 			err = errors.Join(err, m.addNext(c))
 		}
 	}

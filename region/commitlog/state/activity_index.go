@@ -55,7 +55,8 @@ func (r Reader) activityKeys(e *event.Event) (keys [][]byte, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if users, list = []string{unknownUser}, listReactions; message != nil {
+		users, list = []string{unknownUser}, listReactions
+		if message != nil {
 			users[0] = message.From
 		}
 	case e.Kind != event.KindMessage && e.Kind != event.KindEdit:

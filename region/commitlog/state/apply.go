@@ -159,7 +159,8 @@ func (t *txn) assignSeq(c *conversation, e *event.Event) {
 	t.recordIssuedID()
 	e.Conv, e.Origin = c.id, t.origin()
 	e.Seq = c.heads.Get(e.Origin) + 1
-	if e.Imported = t.importedAt != 0; e.Imported {
+	e.Imported = t.importedAt != 0
+	if e.Imported {
 		e.Stamp = event.Stamp{TS: t.importedAt}.Max(c.latestStamp.Next())
 	} else {
 		e.Stamp = t.nextStamp(c.latestStamp)

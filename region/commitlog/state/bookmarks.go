@@ -96,7 +96,8 @@ func (t *txn) changeBookmarks(
 		changed.Saved = slices.DeleteFunc(changed.Saved, func(other *logpb.Bookmark) bool { return proto.Equal(b, other) })
 	}
 	if x.GetSaved() {
-		if changed.Saved = append(changed.Saved, b); len(changed.GetSaved()) > maxSaved {
+		changed.Saved = append(changed.Saved, b)
+		if len(changed.GetSaved()) > maxSaved {
 			return nil, refuse(Conflict, "You can save up to %d messages. Remove one first.", maxSaved).Refusal
 		}
 	}

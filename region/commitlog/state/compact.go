@@ -133,7 +133,8 @@ func (t *txn) setReaderPosition(x *logpb.ReaderPosition) (Result, error) {
 	if _, err := t.get(readerKey(x.GetRegion()), p); err != nil {
 		return Result{}, err
 	}
-	if p.Region, p.Row = x.GetRegion(), x.GetRow(); x.GetReconciles() {
+	p.Region, p.Row = x.GetRegion(), x.GetRow()
+	if x.GetReconciles() {
 		p.ReconciledAt = t.s.meta.GetRows()
 	}
 	return Result{}, t.put(readerKey(x.GetRegion()), p)

@@ -198,7 +198,8 @@ func (t *txn) withholdVoidJoins(c *conversation, info *ConversationInfo) (hasWit
 	info.Joined = slices.DeleteFunc(info.Joined, func(user string) bool {
 		right := authority.Right{Kind: logpb.Right_MEMBERSHIP, User: user}
 		want, differs, compareErr := u.compare(right)
-		if err = errors.Join(err, compareErr); want || !differs {
+		err = errors.Join(err, compareErr)
+		if want || !differs {
 			return false
 		}
 		info.Left, pending.rights, pending.hasWithheld = append(info.Left, user), append(pending.rights, right), true

@@ -124,7 +124,8 @@ func (s *contactSearch) examineDirect(conv event.Conv, other *candidate) error {
 	contact := other.share(membership)
 	if c.hasBlocks {
 		hasBlocked, isBlocked, err := s.blocksBetween(conv, s.user)
-		if contact.IsBlocked = hasBlocked || isBlocked; err != nil || contact.IsBlocked {
+		contact.IsBlocked = hasBlocked || isBlocked
+		if err != nil || contact.IsBlocked {
 			return err
 		}
 	}
@@ -133,7 +134,8 @@ func (s *contactSearch) examineDirect(conv event.Conv, other *candidate) error {
 
 // examineRooms examines rooms until no other user is undecided.
 func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
-	if s.dropDecided(); len(s.undecided) == 0 || len(rooms) == 0 {
+	s.dropDecided()
+	if len(s.undecided) == 0 || len(rooms) == 0 {
 		return nil
 	}
 	// One iterator for all rooms: it only moves forward, which is much faster than a new search for each member.
@@ -221,7 +223,8 @@ func DecideContacts(user string, members []*Contact, isRoom, hasEarlier bool, ev
 	}
 	examined := 0
 	for e := range events {
-		if examined++; examined > MaxContactEvents {
+		examined++
+		if examined > MaxContactEvents {
 			hasEarlier = true
 			break
 		}

@@ -79,7 +79,8 @@ func (r Reader) eachThreadEvent(c *conversation, q Query, f func(*event.Event) (
 	resolve := func(e *event.Event) bool {
 		if e.ID() != roots[0] && e.Ref != roots[0] {
 			e.Ref, err = r.originalID(c.id, e.Ref)
-			if e.Thread = roots[0]; e.Ref == roots[0] {
+			e.Thread = roots[0]
+			if e.Ref == roots[0] {
 				e.Thread = event.ID{}
 			}
 		}
@@ -102,7 +103,8 @@ func (r Reader) eachThreadEvent(c *conversation, q Query, f func(*event.Event) (
 			return err
 		}
 	}
-	if slices.SortFunc(events, event.Order); !q.Forward {
+	slices.SortFunc(events, event.Order)
+	if !q.Forward {
 		slices.Reverse(events)
 	}
 	for _, e := range events {

@@ -58,7 +58,8 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 	}
 	members, hasCreator := uniqueMembers(m.GetMembers()), false
 	for i := range members {
-		if members[i].Role = event.RoleMember; members[i].User == m.GetBy() {
+		members[i].Role = event.RoleMember
+		if members[i].User == m.GetBy() {
 			hasCreator = true
 			if m.GetKind() == event.ConvRoom {
 				members[i].Role = event.RoleOwner

@@ -160,7 +160,8 @@ func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err err
 			continue // an earlier call has returned it, or conversationRecords does
 		}
 		err := r.scan(from, end, func(key, value []byte) (bool, error) {
-			if keys++; keys > knob.ReconciledKeys.Or(maxReconcileKeys) || size >= maxReconcileBytes {
+			keys++
+			if keys > knob.ReconciledKeys.Or(maxReconcileKeys) || size >= maxReconcileBytes {
 				next = bytes.Clone(key)
 				return false, nil
 			}

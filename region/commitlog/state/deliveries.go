@@ -48,7 +48,8 @@ func (t *txn) removeRevoked(x *logpb.NotificationSettings, revocation *logpb.Rev
 
 // removeEmail removes the address for digests from settings.
 func (t *txn) removeEmail(x *logpb.NotificationSettings) {
-	if x.Email, x.EmailCode, x.EmailIssued = "", nil, 0; t.version >= VersionEpochs {
+	x.Email, x.EmailCode, x.EmailIssued = "", nil, 0
+	if t.version >= VersionEpochs {
 		x.EmailEpoch = nil
 	}
 }

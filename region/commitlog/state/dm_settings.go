@@ -166,7 +166,8 @@ func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSe
 	if err != nil {
 		return nil, err
 	}
-	if settings = t.mergeDMSettings(m.GetDmSettings(), settings); settings == nil {
+	settings = t.mergeDMSettings(m.GetDmSettings(), settings)
+	if settings == nil {
 		return nil, nil
 	}
 	m.User, m.DmSettings = user, settings

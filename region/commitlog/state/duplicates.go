@@ -139,7 +139,8 @@ func (t *txn) updateLastListed(c *conversation) error {
 			return err
 		}
 		for i := len(events) - 1; i >= 0; i-- {
-			if before = events[i].Place(); isListed(events[i], t.version) {
+			before = events[i].Place()
+			if isListed(events[i], t.version) {
 				c.lastListed, c.lastListedAt = events[i].ID(), before
 				return nil
 			}

@@ -94,7 +94,8 @@ func (r Reader) JoinedConversations(user string, afterConv event.Conv, limit int
 			return false, err
 		}
 		wasMember, err := r.has(membershipKey(id, user))
-		if examined++; wasMember || examined == maxJoinedKeys {
+		examined++
+		if wasMember || examined == maxJoinedKeys {
 			convs = append(convs, id)
 		}
 		return examined < maxJoinedKeys && len(convs) < limit, err

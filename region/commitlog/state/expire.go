@@ -65,7 +65,8 @@ func (t *txn) expireIn(id event.Conv, installation *logpb.Retention, limit int) 
 				return 0, err
 			}
 		}
-		if c.expired = c.expired.With(e.Origin, e.Seq); e.Stamp.TS < before {
+		c.expired = c.expired.With(e.Origin, e.Seq)
+		if e.Stamp.TS < before {
 			c.expiredBefore = max(c.expiredBefore, e.Stamp.TS+1)
 		}
 	}
@@ -145,7 +146,8 @@ func (r Reader) ExpiringConversations(after event.Conv, limit int) (found []Expi
 		if x.Before > 0 {
 			found = append(found, x)
 		}
-		if limit--; limit == 0 {
+		limit--
+		if limit == 0 {
 			next = event.Conv(key[1:])
 		}
 		return limit > 0, err

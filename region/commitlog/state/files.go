@@ -158,7 +158,8 @@ func (r Reader) FileUses(files []string) (uses []*logpb.FileUse, err error) {
 			}
 			conv := event.Conv(key[len(prefix):])
 			use := &logpb.FileUse{Id: file, Conv: conv[:], Message: id.String(), Deleted: len(value) > 0}
-			if uses = append(uses, use); use.GetDeleted() {
+			uses = append(uses, use)
+			if use.GetDeleted() {
 				return true, nil
 			}
 			return true, r.describeFileUse(use, conv, id)

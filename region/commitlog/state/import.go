@@ -245,7 +245,8 @@ func (t *txn) strangersAmong(c *conversation, users []*logpb.Member) (strangers 
 		if err != nil {
 			return nil, err
 		}
-		if m.Role = event.RoleMember; membership == nil {
+		m.Role = event.RoleMember
+		if membership == nil {
 			strangers = append(strangers, m)
 		}
 	}

@@ -131,7 +131,8 @@ func (t *txn) addInvitation(x *logpb.Invitation, w *logpb.Warrant) error {
 		return err
 	}
 	if w != nil && t.version >= VersionDecisions {
-		if x.Warrant = w; isVoid {
+		x.Warrant = w
+		if isVoid {
 			return t.auditVoidInvitation(x)
 		}
 		err = t.addRevocation(invitationRevocation(x, 0)) // the row by which other regions have read the invitation
@@ -230,7 +231,8 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	if err != nil || result.Refusal != nil {
 		return result, err
 	}
-	if x.Used += uint32(len(admitted)); len(admitted) < len(joining) {
+	x.Used += uint32(len(admitted))
+	if len(admitted) < len(joining) {
 		result = ended
 	}
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))

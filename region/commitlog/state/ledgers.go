@@ -27,7 +27,8 @@ func (s *State) addToLedger(conv event.Conv, d *logpb.Decision) {
 
 // countChanges records that the ledger of a room has grown. If the cache is full, it drops all others.
 func (s *State) countChanges(conv event.Conv, n int) {
-	if s.changeCount += n; s.changeCount > maxCachedChanges {
+	s.changeCount += n
+	if s.changeCount > maxCachedChanges {
 		ledger := s.ledgers[conv]
 		s.ledgers, s.changeCount = map[event.Conv]*authority.Ledger{conv: ledger}, ledger.CountChanges()
 	}
@@ -36,7 +37,8 @@ func (s *State) countChanges(conv event.Conv, n int) {
 // judge brings the verdicts on a room's decisions up to date, and stores them. It returns the room's ledger, and the
 // rights of the changes that have a new verdict. The caller must make the room agree with those.
 func (t *txn) judge(c *conversation) (ledger *authority.Ledger, flipped []authority.Right, err error) {
-	if ledger = t.s.ledgers[c.id]; ledger == nil {
+	ledger = t.s.ledgers[c.id]
+	if ledger == nil {
 		decisions, err := t.allDecisions(c.id)
 		if err != nil {
 			return nil, nil, err
@@ -53,7 +55,8 @@ func (t *txn) judge(c *conversation) (ledger *authority.Ledger, flipped []author
 	}
 	var stored *logpb.Decision
 	for _, x := range ledger.Resolve(needsOf) {
-		if flipped = append(flipped, authority.RightOf(x.RightChange)); x.Of != stored {
+		flipped = append(flipped, authority.RightOf(x.RightChange))
+		if x.Of != stored {
 			stored, err = x.Of, errors.Join(err, t.put(decisionKey(c.id, x.Of), x.Of))
 		}
 	}

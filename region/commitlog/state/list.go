@@ -79,7 +79,8 @@ func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) 
 		}
 		var names []string
 		err := r.scanAfter(tableUserHome, after, func(key, _ []byte) (bool, error) {
-			if after = string(key[1:]); isListed(after) {
+			after = string(key[1:])
+			if isListed(after) {
 				names = append(names, after)
 			}
 			return len(names) < listChunk, nil
@@ -104,7 +105,8 @@ func (r Reader) appendKnownUsers(page []*logpb.Listed, names []string, q *logpb.
 			known = append(known, user)
 			return nil
 		})
-		if slices.Sort(known); err == nil {
+		slices.Sort(known)
+		if err == nil {
 			page, err = r.appendUsers(page, known, q)
 		}
 		if err != nil || len(page) == int(q.GetLimit()) {

@@ -83,7 +83,8 @@ func (r Reader) currentLogin(user string) (*logpb.Login, error) {
 	if _, err := r.dropEndedFields(l, account); err != nil {
 		return nil, err
 	}
-	if l.Deactivated = IsDeactivated(account); l.GetDeactivated() {
+	l.Deactivated = IsDeactivated(account)
+	if l.GetDeactivated() {
 		l.Fields = slices.DeleteFunc(l.Fields, isGrant) // later ones stay stored: a reactivation may be on its way
 	}
 	if HasLostRole(account) { // it stays stored: the verdict may change

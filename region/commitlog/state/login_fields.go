@@ -139,12 +139,14 @@ func applyLoginChange(l *logpb.Login, c *logpb.LoginChange, stamp int64) {
 		}
 	}
 	for name, f := range changed {
-		if f.Stamp = stamp; IsDeviceID(name) {
+		f.Stamp = stamp
+		if IsDeviceID(name) {
 			f.Epoch = epoch
 		}
 		l.Fields = append(l.Fields, f)
 	}
-	if l.Fields = latestLoginFields(l.Fields); c.GetErases() {
+	l.Fields = latestLoginFields(l.Fields)
+	if c.GetErases() {
 		l.Erased = stamp
 	}
 }

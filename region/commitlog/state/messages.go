@@ -60,7 +60,8 @@ func (r Reader) messagesWith(after []byte, limit int, has func(*logpb.Event) boo
 			}
 			messages = append(messages, e)
 		}
-		if examined++; examined == limit {
+		examined++
+		if examined == limit {
 			next = append([]byte(nil), key[1:]...)
 		}
 		return examined < limit, nil

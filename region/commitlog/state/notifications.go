@@ -130,7 +130,8 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 		settings.Level = x.GetLevel()
 	}
 	if x.GetQuiet() != nil {
-		if settings.Quiet = x.GetQuiet(); x.GetQuiet().GetZone() == "" {
+		settings.Quiet = x.GetQuiet()
+		if x.GetQuiet().GetZone() == "" {
 			settings.Quiet = nil
 		}
 	}
@@ -213,7 +214,8 @@ func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.
 			continue
 		}
 		isLimited := *change.on || t.version < versionFields // a merge may have exceeded the limit
-		if setListed(change.list, conv, *change.on); isLimited && len(*change.list)/len(conv) > maxConvsWithSetting {
+		setListed(change.list, conv, *change.on)
+		if isLimited && len(*change.list)/len(conv) > maxConvsWithSetting {
 			return refuse(Conflict,
 				"You can apply this setting to up to %d conversations. Remove it from another one first.",
 				maxConvsWithSetting).Refusal

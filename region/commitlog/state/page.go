@@ -59,7 +59,8 @@ func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool
 	}
 	err = read(c, q, func(e *event.Event) bool {
 		size += e.Size()
-		if more = len(events) == q.Limit || q.Bytes > 0 && size > q.Bytes && len(events) > 0; !more {
+		more = len(events) == q.Limit || q.Bytes > 0 && size > q.Bytes && len(events) > 0
+		if !more {
 			events = append(events, e)
 		}
 		return !more
@@ -156,7 +157,8 @@ func (s *stream) seek(before event.Place) error {
 			return true
 		}
 		seq := s.first + uint64(i)
-		if failed = s.decode(s.it.SeekGE(eventKey(s.conv, event.ID{Origin: s.origin, Seq: seq}))); failed != nil || s.head == nil {
+		failed = s.decode(s.it.SeekGE(eventKey(s.conv, event.ID{Origin: s.origin, Seq: seq})))
+		if failed != nil || s.head == nil {
 			return true
 		}
 		return !s.head.Place().Before(before)

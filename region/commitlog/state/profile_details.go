@@ -51,7 +51,8 @@ func addDetails(s *fieldSet[logpb.Profile], x *logpb.Profile) {
 func changeDetails(x, old *logpb.Profile, change *logpb.ProfileChange) (named []string) {
 	copyDetails(x, old)
 	if status := change.GetStatus(); status != nil {
-		if x.Status, named = status, append(named, fieldStatus); status.GetText() == "" {
+		x.Status, named = status, append(named, fieldStatus)
+		if status.GetText() == "" {
 			x.Status = nil
 		}
 	}

@@ -37,7 +37,8 @@ func profileFields(x *logpb.Profile) *fieldSet[logpb.Profile] {
 // profileOf is the inverse of profileFields.
 func profileOf(user string, s *fieldSet[logpb.Profile]) *logpb.Profile {
 	x := &logpb.Profile{User: user, Ts: s.latest}
-	if x.Stamps = s.writeTo(x); x.GetStamps() == nil && len(s.fields) > 0 && s.latest > 0 {
+	x.Stamps = s.writeTo(x)
+	if x.GetStamps() == nil && len(s.fields) > 0 && s.latest > 0 {
 		x.Stamps = &logpb.FieldStamps{Latest: s.latest, Base: s.base} // or addDetails takes it for an earlier version's
 	}
 	return x
@@ -80,7 +81,8 @@ func (t *txn) changeProfile(change *logpb.ProfileChange) (Result, error) {
 	}
 	changed := &logpb.Profile{Name: x.GetName(), Words: x.GetWords(), Picture: x.GetPicture(), PictureType: x.GetPictureType()}
 	if x.GetKeepsName() {
-		if changed.Name = old.GetName(); changed.GetName() != "" {
+		changed.Name = old.GetName()
+		if changed.GetName() != "" {
 			changed.Words = old.GetWords()
 		}
 	}

@@ -79,7 +79,8 @@ func (r Reader) findCandidates(words []string, maxKeys int) (c candidates, err e
 		if err != nil {
 			return c, err
 		}
-		if lists = append(lists, list); list.isComplete && len(list.users) <= minProfileChunk {
+		lists = append(lists, list)
+		if list.isComplete && len(list.users) <= minProfileChunk {
 			break // their profiles take less time to read than another list
 		}
 	}

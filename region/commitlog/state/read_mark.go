@@ -119,7 +119,8 @@ func (r Reader) readMarksOf(conv event.Conv, users []string) (map[string]*logpb.
 
 // putReadMark stores a read mark with a new cursor.
 func (t *txn) putReadMark(c *conversation, m *logpb.ReadMark, upto event.Cursor) error {
-	if m.Upto = logpb.FromCursor(upto); t.version >= versionReadMarks {
+	m.Upto = logpb.FromCursor(upto)
+	if t.version >= versionReadMarks {
 		m.RaisedAfter = t.s.meta.GetRows()
 	}
 	return t.put(readMarkKey(c.id, m.GetUser()), m)

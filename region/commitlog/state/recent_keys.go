@@ -130,7 +130,8 @@ func (t *txn) isCertainlyNew(dbKey []byte) (bool, error) {
 	if !knob.RecentKeys.IsTurned() {
 		return true, nil
 	}
-	if isFound, err = t.seekKey(&t.committedKeys, dbKey); isFound {
+	isFound, err = t.seekKey(&t.committedKeys, dbKey)
+	if isFound {
 		err = fmt.Errorf("the filter of recent keys lacks %x", dbKey)
 	}
 	return true, err

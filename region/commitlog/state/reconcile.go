@@ -97,7 +97,8 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 			if isNeeded, err := r.isInAudience(region, k.regions(x)); err != nil || !isNeeded {
 				return err
 			}
-			if x, err = k.zone.within(x, residency); x != nil {
+			x, err = k.zone.within(x, residency)
+			if x != nil {
 				add(RecordItem(x))
 			}
 			return err

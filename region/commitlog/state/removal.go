@@ -53,7 +53,8 @@ func (r Reader) scanPage(tables, start []byte, add func(key, value []byte) error
 			from, start = start, nil
 		}
 		err := r.scan(from, []byte{table + 1}, func(key, value []byte) (bool, error) {
-			if keys++; keys > maxInventoryKeys {
+			keys++
+			if keys > maxInventoryKeys {
 				next = bytes.Clone(key)
 				return false, nil
 			}

@@ -41,7 +41,8 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 	if refusal, err := t.writeItems(from, batch); refusal != nil || err != nil {
 		return Result{Refusal: refusal}, err
 	}
-	if p.Row = batch.GetUpto(); t.version >= VersionTenures {
+	p.Row = batch.GetUpto()
+	if t.version >= VersionTenures {
 		p.Tenure = batch.GetTenure()
 	}
 	p.Reconcile = slices.ContainsFunc(batch.GetItems(), (*logpb.ReplicationItem).GetReconcile)
@@ -342,7 +343,8 @@ func (p *itemPlan) refuseMissing(conv event.Conv, want event.Cursor) (*Refusal, 
 		return nil, err
 	}
 	r := &Refusal{Code: MissingEvents, Message: "events of " + conv.String() + " are missing in this region", Conv: conv}
-	if r.UnknownConversation = c == nil; !r.UnknownConversation {
+	r.UnknownConversation = c == nil
+	if !r.UnknownConversation {
 		r.Have, r.Want = slices.Clone(c.heads), want
 	}
 	return r, nil

@@ -50,7 +50,8 @@ func (r Reader) horizon(installation *logpb.Retention, conv event.Conv) (days ui
 		return 0, 0, nil
 	}
 	room, err := r.retention(conv[:])
-	if days = installation.GetDays(); hasOwnPeriod(room) {
+	days = installation.GetDays()
+	if hasOwnPeriod(room) {
 		days = room.GetDays()
 	}
 	if err != nil || days == 0 || installation.GetClock() < max(installation.GetStarts(), room.GetStarts()) {
@@ -121,7 +122,8 @@ func (t *txn) setRetention(x *logpb.Retention) (Result, error) {
 	if refusal := t.checkRetention(x); refusal != nil {
 		return Result{Refusal: refusal}, nil
 	}
-	if x = withoutClock(x); x.GetTs() == 0 {
+	x = withoutClock(x)
+	if x.GetTs() == 0 {
 		old, err := t.retention(x.GetConv())
 		if err != nil {
 			return Result{}, err
@@ -181,7 +183,8 @@ func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 	isSame := old.GetTs() > 0 && old.GetDays() == x.GetDays() && old.GetInherits() == x.GetInherits()
 	switch {
 	case len(x.GetConv()) > 0:
-		if stored.Starts = max(t.now, clock) + RetentionHold.Milliseconds(); isSame {
+		stored.Starts = max(t.now, clock) + RetentionHold.Milliseconds()
+		if isSame {
 			stored.Starts = min(stored.GetStarts(), old.GetStarts())
 		}
 	case isSame && max(t.now-clock, clock-t.now) <= MaxRetentionLag.Milliseconds():
@@ -209,7 +212,8 @@ func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error)
 	if cmp.Or(cmp.Compare(firstTS(winner), firstTS(loser)), CompareRetentions(winner, loser)) < 0 {
 		winner, loser = loser, winner
 	}
-	if winner = withoutClock(winner); CompareRetentions(winner, loser) < 0 {
+	winner = withoutClock(winner)
+	if CompareRetentions(winner, loser) < 0 {
 		winner.FirstTs, winner.Ts = firstTS(winner), loser.GetTs()+1
 	}
 	return winner, errors.Join(err, oldErr)

@@ -88,7 +88,8 @@ func (t *txn) addRevocation(x *logpb.Revocation, destinations ...string) error {
 		return err
 	}
 	if old != nil {
-		if x = t.mergeRevocations(x, old); proto.Equal(x, old) {
+		x = t.mergeRevocations(x, old)
+		if proto.Equal(x, old) {
 			return nil
 		}
 		if err := t.delete(expiryKey(old)); err != nil {

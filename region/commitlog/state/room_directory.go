@@ -155,7 +155,8 @@ func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) 
 		if room == nil {
 			return true, err
 		}
-		if page.More = len(page.GetRooms()) >= int(q.GetLimit()); !page.GetMore() {
+		page.More = len(page.GetRooms()) >= int(q.GetLimit())
+		if !page.GetMore() {
 			room.Position = bytes.Clone(position)
 			page.Rooms = append(page.Rooms, room)
 		}
@@ -213,7 +214,8 @@ func (r Reader) searchDirectory(
 		return f(position)
 	}
 	err = r.scan(from, keyAfter(prefix), func(key, topic []byte) (bool, error) {
-		if maxKeys--; maxKeys < 0 && len(words) > 0 {
+		maxKeys--
+		if maxKeys < 0 && len(words) > 0 {
 			isCutShort, from = true, bytes.Clone(key)
 			return false, nil
 		}

@@ -68,7 +68,8 @@ func (r Reader) likelyOwners(c *conversation) (users []string, err error) {
 	err = r.scan(prefix, keyAfter(prefix), func(_, value []byte) (bool, error) {
 		var role logpb.Role
 		err := role.UnmarshalVT(value)
-		if read++; role.GetRole() == event.RoleOwner {
+		read++
+		if role.GetRole() == event.RoleOwner {
 			users = append(users, role.GetUser())
 		}
 		return read < maxOwnerKeys, err

@@ -366,7 +366,8 @@ func (r Reader) BytesAfter(row uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if row = max(row, meta.GetStored()); row <= meta.GetCompacted() {
+	row = max(row, meta.GetStored())
+	if row <= meta.GetCompacted() {
 		return meta.GetBytes() - meta.GetCompactedBytes(), nil
 	}
 	var x logpb.Row

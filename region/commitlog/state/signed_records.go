@@ -99,11 +99,13 @@ func (r Reader) RecordSets(q *logpb.RecordSets) (_ *logpb.RecordSets, err error)
 		if err != nil {
 			return nil, err
 		}
-		if answer.Sets = append(answer.Sets, x); bytes.Equal(x.GetDigest(), wanted.GetDigest()) {
+		answer.Sets = append(answer.Sets, x)
+		if bytes.Equal(x.GetDigest(), wanted.GetDigest()) {
 			continue
 		}
 		err = r.eachSignedRecord(x, wanted.GetAfter(), func(record *logpb.SignedRecord) bool {
-			if x.More = record.PageBytes() > room; !x.GetMore() {
+			x.More = record.PageBytes() > room
+			if !x.GetMore() {
 				x.Records, room = append(x.Records, record), room-record.PageBytes()
 			}
 			return !x.GetMore()
@@ -136,7 +138,8 @@ func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if x.Records = newRecords(m, stored); len(x.GetRecords()) == 0 {
+	x.Records = newRecords(m, stored)
+	if len(x.GetRecords()) == 0 {
 		return Result{}, nil
 	}
 	switch isOwn := len(m.GetConv()) == 0; {
@@ -290,7 +293,8 @@ func (t *txn) updateDigest(of *logpb.RecordSet) error {
 		isEmpty = false
 		return true
 	})
-	if x.Digest = digest.Sum(nil); isEmpty {
+	x.Digest = digest.Sum(nil)
+	if isEmpty {
 		x.Digest = nil
 	}
 	if err != nil || isEmpty && len(x.GetConv()) > 0 {

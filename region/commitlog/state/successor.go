@@ -51,7 +51,8 @@ func (t *txn) findSuccessor(c *conversation) error {
 			return true
 		}
 		var r rank
-		if r, rankErr = t.rankOf(m.GetMember().GetUser()); first == nil || r < firstRank || r == firstRank && isEarlier {
+		r, rankErr = t.rankOf(m.GetMember().GetUser())
+		if first == nil || r < firstRank || r == firstRank && isEarlier {
 			first, firstRank = m, r
 		}
 		hasOwner = isOwner(m) && r != rankDeactivated

@@ -55,7 +55,8 @@ func (r Reader) threadOf(conv event.Conv, ref, claimed event.ID) (event.ID, erro
 		if target == nil || target.Ref.IsZero() {
 			break
 		}
-		if root = target.Ref; !target.Thread.IsZero() {
+		root = target.Ref
+		if !target.Thread.IsZero() {
 			root = target.Thread
 			break
 		}
@@ -194,7 +195,8 @@ func (t *txn) countReplies(e *event.Event, by int) error {
 	if _, err := t.get(dbKey, &x); err != nil {
 		return err
 	}
-	if x.Replies = uint32(int(x.GetReplies()) + by); x.GetReplies() == 0 {
+	x.Replies = uint32(int(x.GetReplies()) + by)
+	if x.GetReplies() == 0 {
 		return t.delete(dbKey)
 	}
 	return t.put(dbKey, &x)

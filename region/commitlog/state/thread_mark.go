@@ -166,7 +166,8 @@ func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMar
 			m.Upto = logpb.FromCursor(read)
 		}
 	}
-	if m = mergeThreadMarks(old, m); m.GetFollowing() != old.GetFollowing() {
+	m = mergeThreadMarks(old, m)
+	if m.GetFollowing() != old.GetFollowing() {
 		return t.applyThreadMark(c, user, m, nil)
 	}
 	_, _, err = t.putThreadMark(c, user, m)

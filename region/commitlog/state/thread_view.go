@@ -285,7 +285,8 @@ func (r Reader) eachReply(c *conversation, th thread, after event.Cursor, f func
 	events, replies := 0, 0
 	return r.eachThreadEvent(c, Query{Thread: th.id, After: after, Limit: maxThreadEvents}, func(e *event.Event) bool {
 		if e.ID() != th.id && isReply(e) {
-			if replies++; !f(e) || replies == maxCounted {
+			replies++
+			if !f(e) || replies == maxCounted {
 				return false
 			}
 		}
@@ -302,7 +303,8 @@ func (r Reader) threadFor(c *conversation, th thread, user string) (*logpb.Threa
 	}
 	m, err := r.threadMark(c.id, user, th)
 	m = mergeThreadMarks(m, &logpb.ThreadMark{Following: c.followsByDefault(th, user)})
-	if v.Following, v.Read = m.GetFollowing(), m.GetUpto(); err != nil || !v.GetFollowing() {
+	v.Following, v.Read = m.GetFollowing(), m.GetUpto()
+	if err != nil || !v.GetFollowing() {
 		return v, err
 	}
 	read, err := r.ReadUpTo(c.id, user)
@@ -313,10 +315,12 @@ func (r Reader) threadFor(c *conversation, th thread, user string) (*logpb.Threa
 		if e.From == user || ThreadMarks(nil).HasRead(e, read) {
 			return true
 		}
-		if v.More = v.GetUnread() == maxUnreadReplies; v.GetMore() {
+		v.More = v.GetUnread() == maxUnreadReplies
+		if v.GetMore() {
 			return false
 		}
-		if v.Unread++; slices.Contains(e.Mentions, user) {
+		v.Unread++
+		if slices.Contains(e.Mentions, user) {
 			v.Mentions++
 		}
 		return true

@@ -62,7 +62,8 @@ func (s *State) newTxn() *txn {
 	b := s.db.NewIndexedBatch()
 	t := &txn{Reader: Reader{r: b, region: s.region}, s: s, b: b, scratch: s.scratch}
 	t.flushedKeys.skipsMemtables = true
-	if s.scratch = (scratch{}); t.keys == nil {
+	s.scratch = (scratch{})
+	if t.keys == nil {
 		t.keys = make(map[string]*logpb.IdempotencyKey)
 	}
 	return t

@@ -180,7 +180,8 @@ func (u undoer) changeBans(user string) error {
 		}
 		e := &event.Event{Kind: event.KindSetting, Text: event.BanSetting(user, !want || mustRepeat)}
 		if r.Kind == logpb.Right_NO_BAN_BY_OWNER {
-			if e.From = user; u.ledger.Restriction(r) != nil {
+			e.From = user
+			if u.ledger.Restriction(r) != nil {
 				e.From = cmp.Or(u.ledger.Restriction(r).Of.GetBasis().GetUser(), user)
 			}
 		} else if want {

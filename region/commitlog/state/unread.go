@@ -147,7 +147,8 @@ func (u *Unread) add(encoded []byte, user string) error {
 			return protowire.ParseError(n)
 		}
 		encoded = encoded[n:]
-		if n = protowire.ConsumeFieldValue(field, kind, encoded); n < 0 {
+		n = protowire.ConsumeFieldValue(field, kind, encoded)
+		if n < 0 {
 			return protowire.ParseError(n)
 		}
 		value := encoded[:n]

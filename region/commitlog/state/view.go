@@ -273,7 +273,8 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 	views = make([]*View, len(convs))
 	limit := newCountLimit()
 	for i, c := range convs {
-		if views[i] = c.View; i < maxComplete {
+		views[i] = c.View
+		if i < maxComplete {
 			if err := r.complete(c.View, c.conv, user, limit); err != nil {
 				return nil, err
 			}
@@ -340,7 +341,8 @@ func (r Reader) Members(conv event.Conv, afterUser string, limit int) (members [
 		if membership.GetLeft() || strings.Compare(membership.GetMember().GetUser(), afterUser) <= 0 {
 			return true
 		}
-		if more = len(members) == limit; more {
+		more = len(members) == limit
+		if more {
 			return false
 		}
 		members = append(members, event.Member{User: membership.GetMember().GetUser(), Home: membership.GetMember().GetHome(), Role: c.roleOf(membership)})

@@ -88,7 +88,8 @@ func (t *txn) judgeWarrantsOf(user string) error {
 	}
 	for _, key := range policies {
 		x, readErr := t.retention(key[1:])
-		if err = errors.Join(err, readErr); x != nil {
+		err = errors.Join(err, readErr)
+		if x != nil {
 			err = errors.Join(err, t.mergeRetention(x))
 		}
 	}

@@ -102,7 +102,8 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if isListed(e, t.version) && c.lastListedAt.Before(e.Place()) {
 		c.lastListed, c.lastListedAt = e.ID(), e.Place()
 	}
-	if row.Event = e; source.region == "" && !source.isBackfilled && !e.Imported && t.receivedAt != 0 {
+	row.Event = e
+	if source.region == "" && !source.isBackfilled && !e.Imported && t.receivedAt != 0 {
 		row.Trace = &logpb.DeliveryTrace{AcceptedAt: t.receivedAt, AcceptedBy: t.acceptedBy}
 	}
 	if err := t.addRow(row, destinations...); err != nil {

@@ -14,18 +14,21 @@ func (in *Invitations) Find(
 	ctx context.Context, regionName string, conv event.Conv, secret string,
 ) (x *logpb.Invitation, holder string, err error) {
 	all, err := in.Own(ctx, conv)
-	if x = heldIn(all, secret); err != nil || x != nil {
+	x = heldIn(all, secret)
+	if err != nil || x != nil {
 		return x, in.name, err
 	}
 	if slices.Contains(in.peers.Names(), regionName) {
 		all, _ = in.remote.Invite(ctx, regionName, nil, conv) // List reports a failure
-		if x = heldIn(all, secret); x != nil {
+		x = heldIn(all, secret)
+		if x != nil {
 			return x, regionName, nil
 		}
 	}
 	byRegion, unreachable, err := in.List(ctx, conv)
 	for name, all := range byRegion {
-		if x = heldIn(all, secret); x != nil {
+		x = heldIn(all, secret)
+		if x != nil {
 			return x, name, nil
 		}
 	}

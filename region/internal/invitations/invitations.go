@@ -58,7 +58,8 @@ func (in *Invitations) List(
 		return in.remote.Invite(ctx, name, nil, conv)
 	}
 	for _, a := range fanout.Each(ctx, listTimeout, in.peers.Names(), list) {
-		if all[a.From] = a.Value; a.Err != nil {
+		all[a.From] = a.Value
+		if a.Err != nil {
 			unreachable = append(unreachable, a.From)
 		}
 	}

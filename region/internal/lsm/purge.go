@@ -127,7 +127,8 @@ func (p purge) compactAll(ctx context.Context) error {
 	}
 	size := uint64(0)
 	for _, t := range levels[len(levels)-1] {
-		if size += t.Size; size < p.stepBytes {
+		size += t.Size
+		if size < p.stepBytes {
 			continue
 		}
 		if err := p.compact(ctx, first, t.Largest.UserKey); err != nil {

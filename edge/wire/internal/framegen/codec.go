@@ -168,7 +168,8 @@ func printDecoder(w *printer, m *message) error {
 func (f *field) reader(m *message) (string, error) {
 	read, need := f.Read, ""
 	if read == "" {
-		if read, need = f.readExpressions(m); read == "" {
+		read, need = f.readExpressions(m)
+		if read == "" {
 			return "", fmt.Errorf("no decoder for Go type %q: want read", f.Go)
 		}
 		if m.fromClient && cmp.Or(f.Check, f.Then, m.Then) == "" && f.hasUncheckedLimit() {

@@ -89,7 +89,8 @@ func (m *message) goDoc() string {
 		return m.Doc
 	}
 	first, rest, _ := strings.Cut(cmp.Or(m.Summary, m.Description), " ")
-	if first = strings.ToLower(first); first == "the" || first == "a" || first == "an" {
+	first = strings.ToLower(first)
+	if first == "the" || first == "a" || first == "an" {
 		first = "is " + first
 	}
 	return m.Struct + " " + first + " " + rest

@@ -141,7 +141,8 @@ func (p *protocol) resolveType(f *field) error {
 		f.shape, f.Go = t, cmp.Or(f.Go, t.Go)
 		return nil
 	}
-	if f.target = p.message(f.Type); f.target == nil {
+	f.target = p.message(f.Type)
+	if f.target == nil {
 		return fmt.Errorf("unknown type %q: want a type of JSON Schema, or a declared type or object", f.Type)
 	}
 	goType = f.target.codec().goType

@@ -79,7 +79,8 @@ func quote(s string) string {
 func flowList(values []string) string {
 	quoted := make([]string, len(values))
 	for i, v := range values {
-		if quoted[i] = quote(v); v == "" {
+		quoted[i] = quote(v)
+		if v == "" {
 			quoted[i] = "''"
 		}
 	}

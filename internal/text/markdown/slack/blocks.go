@@ -129,7 +129,8 @@ func (c *converter) codeElement(e *value) string {
 	if id := e.get("channel_id").optional(); e.get("type").optional() == "channel" {
 		text, _ = c.workspace.channel(id, c.labels[id])
 	}
-	if text = cmp.Or(text, url); text == "" {
+	text = cmp.Or(text, url)
+	if text == "" {
 		text = strings.ReplaceAll(c.element(e), `\`, "")
 	}
 	c.hasGap = c.hasGap || text == "" && e.get("type").optional() != "text"
@@ -168,7 +169,8 @@ func (c *converter) richText(section *value) string {
 		for line := range strings.Lines(text) {
 			words := strings.TrimSpace(line)
 			before, after, _ := strings.Cut(line, words)
-			if out.WriteString(before); before != "" || words == "" {
+			out.WriteString(before)
+			if before != "" || words == "" {
 				closing = nil
 			}
 			var marks []string
@@ -183,7 +185,8 @@ func (c *converter) richText(section *value) string {
 			for _, mark := range slices.Backward(marks) {
 				out.WriteString(mark)
 			}
-			if out.WriteString(after); after == "" {
+			out.WriteString(after)
+			if after == "" {
 				closing = marks
 			} else {
 				closing = nil
@@ -244,7 +247,8 @@ func (c *converter) cell(cell *value) string {
 func joinLine(values []*value, separator string, convert func(*value) string) string {
 	texts := make([]string, len(values))
 	for i, v := range values {
-		if texts[i] = convert(v); i > 0 {
+		texts[i] = convert(v)
+		if i > 0 {
 			texts[i] = escapedLineStart.ReplaceAllString(texts[i], "$1$2")
 		}
 	}

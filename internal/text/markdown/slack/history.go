@@ -158,7 +158,8 @@ func split(text string) (pieces []string) {
 	for len(text) > event.MaxText {
 		piece := cut(text, event.MaxText-maxFence-1)
 		text = text[len(piece):]
-		if piece = strings.TrimSuffix(piece, "\n"); strings.TrimSpace(piece) == "" {
+		piece = strings.TrimSuffix(piece, "\n")
+		if strings.TrimSpace(piece) == "" {
 			continue
 		}
 		if fence := openFence(piece); fence != "" && len(fence) <= maxFence {

@@ -56,7 +56,8 @@ func (l *layout) addIndented(p part, text string) {
 	if strings.TrimSpace(text) == "" {
 		return
 	}
-	if l.added++; l.isTruncated {
+	l.added++
+	if l.isTruncated {
 		return
 	}
 	if l.text.Len() > 0 {

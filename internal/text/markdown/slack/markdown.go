@@ -84,7 +84,8 @@ func link(words, url string) string {
 	case words == "" && bareURL.MatchString(url):
 		return url
 	}
-	if words = cmp.Or(words, escape(oneLine(url))); !pairedBrackets.MatchString(words) {
+	words = cmp.Or(words, escape(oneLine(url)))
+	if !pairedBrackets.MatchString(words) {
 		words = escapeBrackets(words)
 	}
 	return "[" + words + "](" + encodeURL(url) + ")"
@@ -111,7 +112,8 @@ func bold(text string) string {
 }
 
 func quote(text string) string {
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return ""
 	}
 	return "> " + strings.ReplaceAll(text, "\n", "\n> ")
@@ -129,7 +131,8 @@ func codeSpan(code string) string {
 }
 
 func codeBlock(code string) string {
-	if code = strings.Trim(code, "\n"); strings.TrimSpace(code) == "" {
+	code = strings.Trim(code, "\n")
+	if strings.TrimSpace(code) == "" {
 		return ""
 	}
 	fence := backticksFor(code, 3)

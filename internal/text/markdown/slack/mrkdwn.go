@@ -54,7 +54,8 @@ func (c *converter) mrkdwn(text string, s syntax) string {
 	}
 	var out strings.Builder
 	for _, block := range append(blocks, c.lines(text, s)) {
-		if block = strings.TrimSpace(block); block != "" {
+		block = strings.TrimSpace(block)
+		if block != "" {
 			out.WriteString(block + "\n")
 		}
 	}
@@ -71,7 +72,8 @@ func (c *converter) lines(text string, s syntax) string {
 				line, isQuoted, isRestQuoted = rest, true, mark[1] != ""
 			}
 		}
-		if lines[i] = escapeLines(c.inline(line, s)); isQuoted {
+		lines[i] = escapeLines(c.inline(line, s))
+		if isQuoted {
 			lines[i] = "> " + lines[i]
 		}
 	}

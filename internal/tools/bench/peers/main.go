@@ -89,7 +89,8 @@ func run(ctx context.Context) error {
 // parseLoads returns the loads that the flags name.
 func parseLoads(workloads, rates string, duration time.Duration) (loads []load, err error) {
 	for workload := range strings.SplitSeq(workloads, ",") {
-		switch workload = strings.TrimSpace(workload); workload {
+		workload = strings.TrimSpace(workload)
+		switch workload {
 		case "rooms":
 			for text := range strings.SplitSeq(rates, ",") {
 				rate, err := strconv.ParseFloat(strings.TrimSpace(text), 64)

@@ -37,7 +37,8 @@ func (r *run) event(ctx context.Context) (*bench.Result, error) {
 	}
 	result, err := load.Run(ctx, r.service)
 	if err != nil {
-		if cancel(); waitForQuiet != nil {
+		cancel()
+		if waitForQuiet != nil {
 			_, _ = waitForQuiet() // only so that its process has ended
 		}
 		return nil, err

@@ -199,7 +199,8 @@ func (l *Ledger) circleBehind(start *Change) (circle []*Change) {
 			if !isVisited {
 				reached = visit(next)
 			}
-			if lowest = min(lowest, reached); circle != nil {
+			lowest = min(lowest, reached)
+			if circle != nil {
 				return lowest
 			}
 		}
