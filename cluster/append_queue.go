@@ -223,7 +223,7 @@ func (q *appendQueue) findLeaderLocked() {
 func (q *appendQueue) handleResult(r state.Result, err error) {
 	defer q.unanswered.Done()
 	q.mu.Lock()
-	if q.hasLostLeader || err != nil && isLeaderLost(err) {
+	if q.hasLostLeader || (err != nil && isLeaderLost(err)) {
 		q.hasLostLeader = true
 		q.endLeaderCtx()
 		q.startLocked()

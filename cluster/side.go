@@ -58,7 +58,7 @@ func storesLog(log int64) func(gossip.Node) bool {
 
 // mayBeVoter reports whether a node is a voter of this side's log, or a voter that has yet to announce its log.
 func (s *side) mayBeVoter(n gossip.Node) bool {
-	return storesLog(s.Log)(n) || s.Log != 0 && n.Voter && n.Side() == 0
+	return storesLog(s.Log)(n) || (s.Log != 0 && n.Voter && n.Side() == 0)
 }
 
 // preferredLog returns the log that a node without a side chooses: the earliest one that is not about to give way. It

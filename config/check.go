@@ -22,7 +22,7 @@ const maxName = 63
 
 // CheckNode returns an error if s is no valid name of a node.
 func CheckNode(s string) error {
-	plain := func(c rune) bool { return c >= 'a' && c <= 'z' || c >= '0' && c <= '9' }
+	plain := func(c rune) bool { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') }
 	if s == "" || len(s) > maxName || !plain(rune(s[0])) || strings.ContainsFunc(s, func(c rune) bool { return !plain(c) && c != '-' && c != '.' }) {
 		return fmt.Errorf("%q: want up to %d lowercase letters, digits, hyphens or dots, "+
 			"starting with a letter or digit, such as us-east-1", s, maxName)
@@ -62,7 +62,7 @@ func (r *reader) check(c *Config) {
 	r.checkSignIn(c.Auth.SignInURL)
 	r.checkOIDC(c)
 	r.checkAccounts(c)
-	if u, err := url.Parse(c.Store.URL); c.Store.URL != "" && (err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql") {
+	if u, err := url.Parse(c.Store.URL); c.Store.URL != "" && (err != nil || (u.Scheme != "postgres" && u.Scheme != "postgresql")) {
 		r.fail("store.url", "want a URL such as postgres://parley@db.example.net/parley")
 	}
 	r.checkBackup(c)
@@ -144,7 +144,7 @@ func (r *reader) checkListeners(c *Config) {
 		{"gossip", c.Gossip.Listen, "gossip.key_file", c.Gossip.Insecure || c.Gossip.KeyFile != ""},
 	} {
 		key := l.section + ".listen"
-		if l.section == "gossip" && !c.Gossip.Enabled() || l.section == "metrics" && l.listen == "" {
+		if (l.section == "gossip" && !c.Gossip.Enabled()) || (l.section == "metrics" && l.listen == "") {
 			continue
 		}
 		host, port, err := splitAddress(l.listen)
@@ -194,7 +194,7 @@ func (r *reader) checkAdvertised(c *Config) {
 		{"peer.advertise", c.Peer.Advertise, c.Peer.Listen},
 		{"gossip.advertise", c.Gossip.Advertise, c.Gossip.Listen},
 	} {
-		if a.address != "" || c.Gossip.Enabled() && listensEverywhere(a.listen) {
+		if a.address != "" || (c.Gossip.Enabled() && listensEverywhere(a.listen)) {
 			r.checkDialled(a.key, a.address)
 		}
 	}
@@ -225,7 +225,7 @@ func (c *Config) IsAdminOpen() bool {
 func (r *reader) checkVoters(c *Config) {
 	voters := c.Log.Voters
 	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(address string) bool { return address == c.Gossip.Advertise })
-	if len(c.Gossip.Join) > 0 && len(others) == 0 || c.Gossip.Enabled() && len(voters) > 0 && len(c.Gossip.Join) == 0 {
+	if (len(c.Gossip.Join) > 0 && len(others) == 0) || (c.Gossip.Enabled() && len(voters) > 0 && len(c.Gossip.Join) == 0) {
 		// Otherwise a node that has lost its disk would bootstrap a new log.
 		r.fail("gossip.join", `want the gossip address of another node in the region, such as ["10.0.0.2:7947"]; `+
 			"a single node doesn't need gossip")
@@ -322,7 +322,7 @@ func (r *reader) checkKeys(a Auth) {
 // checkSignIn checks the URL of the sign-in page. It needs TLS, because the page sends tokens.
 func (r *reader) checkSignIn(page string) {
 	u, err := url.Parse(page)
-	if page != "" && (err != nil || u.Host == "" || u.User != nil || u.Fragment != "" || u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname()))) {
+	if page != "" && (err != nil || u.Host == "" || u.User != nil || u.Fragment != "" || (u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname())))) {
 		r.fail("auth.sign_in_url", "%q: want the https URL of a page, such as https://accounts.example.net/chat", page)
 	}
 }
@@ -338,7 +338,7 @@ func splitAddress(address string) (host, port string, err error) {
 // isWildcard reports whether a listener at host accepts connections at all addresses of the machine.
 func isWildcard(host string) bool {
 	ip := net.ParseIP(host)
-	return host == "" || ip != nil && ip.IsUnspecified()
+	return host == "" || (ip != nil && ip.IsUnspecified())
 }
 
 // listensEverywhere reports whether a listen address is valid but names no particular address of the machine. Other machines
@@ -351,7 +351,7 @@ func listensEverywhere(listen string) bool {
 // isLoopback reports whether only this machine can connect to a listener at host.
 func isLoopback(host string) bool {
 	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+	return host == "localhost" || (ip != nil && ip.IsLoopback())
 }
 
 // reachableAddress returns the address at which other machines connect to a listener, or "" if the listen address does not

@@ -58,7 +58,7 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 		r.fail(key+"url", "%s", form) // without what may be a secret
 		return
 	}
-	if _, set := u.User.Password(); set || kind == "http" && u.User != nil {
+	if _, set := u.User.Password(); set || (kind == "http" && u.User != nil) {
 		r.fail(key+"url", "want a URL without a password: put the password in secret_file")
 		return
 	}

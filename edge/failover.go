@@ -49,7 +49,7 @@ func (s *Server) applyFailovers(previous, lost map[string]string) {
 	own := s.region.Name()
 	endsService := previous[own] == "" && lost[own] != ""
 	for region, standby := range previous {
-		endsService = endsService || standby == own && lost[region] != own
+		endsService = endsService || (standby == own && lost[region] != own)
 	}
 	if endsService {
 		s.background.Go(s.disconnectUnserved)
@@ -80,7 +80,7 @@ func (s *Server) signInAfterFailover(
 	waitCtx, cancel := context.WithTimeout(ctx, maxFailoverWait)
 	defer cancel()
 	isLost := s.region.Failovers.Lost()[home] != "" // since the first attempt began
-	if !isLost && !s.region.Failovers.Wait(waitCtx) ||
+	if (!isLost && !s.region.Failovers.Wait(waitCtx)) ||
 		s.reconnects.WaitForSignIn(ctx, s.rules.Load().Limits.ReconnectsPerSecond) > 0 {
 		return home, err
 	}

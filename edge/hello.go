@@ -163,7 +163,7 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 	if h.scope == nil || !h.scope.IsUnchecked {
 		var err error
 		h.home, err = s.region.Homes.SignIn(ctx, h.identity.User, h.identity.Home)
-		if errors.Is(err, shard.ErrUnavailable) || err == nil && s.isUnserved(h.home, entry) {
+		if errors.Is(err, shard.ErrUnavailable) || (err == nil && s.isUnserved(h.home, entry)) {
 			h.home, err = s.signInAfterFailover(ctx, h.identity, h.home, err)
 		}
 		if errors.Is(err, homes.ErrAway) && h.isOfNewUser() {

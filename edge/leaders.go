@@ -101,7 +101,7 @@ func (c *leaderCheck) update(hasFeed bool, maxMissed int) {
 	if c.isLeaderless || !c.isLost {
 		c.doubted = 0
 	}
-	c.isLost = c.missed >= maxMissed && (c.isLeaderless || c.isLost && c.doubted < maxMissed)
+	c.isLost = c.missed >= maxMissed && (c.isLeaderless || (c.isLost && c.doubted < maxMissed))
 	c.isExcused.Store(c.isLeaderless || c.isLost)
 }
 

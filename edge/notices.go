@@ -40,7 +40,7 @@ func (s *Server) announceProfile(x *logpb.Profile) {
 	p := request.DescribeProfile(x)
 	m := &sendqueue.Message{Frame: &p}
 	for _, sess := range s.allSessions() {
-		if sess.Subscriber == nil || sess.User != x.GetUser() && !sess.Status.IsWatching(x.GetUser()) {
+		if sess.Subscriber == nil || (sess.User != x.GetUser() && !sess.Status.IsWatching(x.GetUser())) {
 			continue
 		}
 		select {

@@ -58,7 +58,7 @@ func (c *Compactor) Run(ctx context.Context, jobs *job.Runner, stored func(shard
 				indexed = b.GetInUse()
 			}
 			last, err := sh.LastRow(ctx)
-			if err != nil || last == end && (removed+1 >= end || time.Since(compactedAt) < minRowAge) {
+			if err != nil || (last == end && (removed+1 >= end || time.Since(compactedAt) < minRowAge)) {
 				return err // nothing has changed in an idle log
 			}
 			upto, err := c.compact(ctx, sh, stored(number))

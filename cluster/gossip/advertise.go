@@ -50,7 +50,7 @@ func chooseAdvertise(cfg Config) string {
 	}
 	listen, listenErr := net.ResolveTCPAddr("tcp", cfg.Listen)
 	resolved, err := cfg.resolve("tcp", address)
-	if listenErr != nil || err != nil || !resolved.IP.IsLoopback() || listen.IP != nil && !listen.IP.IsUnspecified() {
+	if listenErr != nil || err != nil || !resolved.IP.IsLoopback() || (listen.IP != nil && !listen.IP.IsUnspecified()) {
 		return address
 	}
 	remote, from := cfg.route.findRemote(context.Background(), cfg.Join)

@@ -117,7 +117,7 @@ func setAddresses(c *memberlist.Config, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("advertised address %q: %w", address, err)
 	}
-	if advertise.IP == nil || advertise.IP.IsUnspecified() || advertise.Port == 0 && listen.Port != 0 {
+	if advertise.IP == nil || advertise.IP.IsUnspecified() || (advertise.Port == 0 && listen.Port != 0) {
 		return fmt.Errorf("advertised address %q: want the host:port that other nodes connect to", address)
 	}
 	c.BindAddr, c.BindPort = "", listen.Port // all addresses of the machine

@@ -125,7 +125,7 @@ func (c *nameClaim) MergeRemoteState(data []byte, _ bool) {
 		known, isKnown := c.duplicates[d.Duplicate]
 		end := time.Now().Add(min(d.Remaining, keepDuplicate))
 		// Without the margin, the network's delay would extend the time with each exchange.
-		if isKnown && end.Sub(known) > streamTimeout || !isKnown && len(c.duplicates) < maxDuplicates {
+		if (isKnown && end.Sub(known) > streamTimeout) || (!isKnown && len(c.duplicates) < maxDuplicates) {
 			c.duplicates[d.Duplicate] = end
 		}
 	}

@@ -53,7 +53,7 @@ func (f *waitFilter) add(user string, w wait, now time.Time) (isRecorded bool, c
 	}
 	id := maphash.String(f.seed, user)
 	n := f.reported[id] + 1
-	if n > maxUserWaits || n == 1 && len(f.reported) == maxWaitingUsers {
+	if n > maxUserWaits || (n == 1 && len(f.reported) == maxWaitingUsers) {
 		return false, nil
 	}
 	f.reported[id] = n

@@ -54,7 +54,7 @@ func (o *outbox[U]) set(user string, update U) {
 // signal queues a signal. It returns false if too many are waiting.
 func (o *outbox[U]) signal(s *presencepb.Signal) bool {
 	o.mu.Lock()
-	full := len(o.signals) >= maxSignals || s.GetPayload() != "" && o.payloadsLocked(s.GetFrom()) >= maxPayloads
+	full := len(o.signals) >= maxSignals || (s.GetPayload() != "" && o.payloadsLocked(s.GetFrom()) >= maxPayloads)
 	if full {
 		o.dropped.Add(1)
 	} else {

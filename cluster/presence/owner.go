@@ -192,7 +192,7 @@ func (o *owner) takeOverStatusLocked(u *ownedUser, from *registrant, known Statu
 func (u *ownedUser) status() Status {
 	best := Status{User: u.user, State: Offline, Since: u.lastSessionEnd}
 	for _, s := range u.sessions {
-		if s.status.rank() > best.rank() || s.status.rank() == best.rank() && s.status.Since < best.Since {
+		if s.status.rank() > best.rank() || (s.status.rank() == best.rank() && s.status.Since < best.Since) {
 			best = s.status
 		}
 	}

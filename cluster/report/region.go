@@ -162,7 +162,7 @@ func backupOf(reports map[string]*reportpb.Node) *Backup {
 	var b *Backup
 	for node, n := range reports {
 		t := n.GetBackup()
-		if t == nil || b != nil && b.Began != nil && b.Began.Unix() >= t.GetBegan() { // if two nodes answer, one has just lost the leadership
+		if t == nil || (b != nil && b.Began != nil && b.Began.Unix() >= t.GetBegan()) { // if two nodes answer, one has just lost the leadership
 			continue
 		}
 		b = &Backup{Node: node, Name: t.GetName(), Bytes: t.GetBytes(), Every: float64(t.GetEvery()), Why: t.GetError()}

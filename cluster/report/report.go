@@ -444,7 +444,7 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 			}
 			s := n.GetShards()[number]
 			applied[name], last[name] = s.GetApplied(), commitlog.Position{Term: s.GetLastTerm(), Index: s.GetLastIndex()}
-			if best == nil || s.GetApplied() > best.GetApplied() || s.GetApplied() == best.GetApplied() && s.GetLeader() == name {
+			if best == nil || s.GetApplied() > best.GetApplied() || (s.GetApplied() == best.GetApplied() && s.GetLeader() == name) {
 				best = s
 			}
 		}

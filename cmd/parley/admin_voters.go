@@ -80,7 +80,7 @@ func removeVoter(cmd *cobra.Command, api *admin.Client, node string, wait bool) 
 		return voters, nil
 	}
 	voters, err = api.Voters(ctx, admin.VotersChange{Remove: node})
-	if err != nil || !wait || s.Placement == nil && !voters.Contains(node) {
+	if err != nil || !wait || (s.Placement == nil && !voters.Contains(node)) {
 		return voters, err
 	}
 	var printed string

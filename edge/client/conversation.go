@@ -121,7 +121,7 @@ func (c *Client) handleEvent(e *event.Event) {
 	if !s.isLiveKnown && s.live.Get(e.Origin) == 0 {
 		s.live = s.live.With(e.Origin, e.Seq-1)
 		// During the list it is an old conversation, whose cursor needs the other origins too.
-		if s.mayHaveGaps || !s.isStartKnown && !c.hasConnectedBefore && c.isListed {
+		if s.mayHaveGaps || (!s.isStartKnown && !c.hasConnectedBefore && c.isListed) {
 			s.mayHaveGaps = true
 			c.update(s, s.delivered.With(e.Origin, e.Seq-1), false)
 		}

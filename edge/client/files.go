@@ -133,7 +133,7 @@ func (c *Client) askForFile(ctx context.Context, web *http.Client, method, path 
 	}{Detail: answer.Status}
 	_ = json.NewDecoder(io.LimitReader(answer.Body, 1<<20)).Decode(&problem) // a proxy may answer otherwise
 	failure := &FileError{answer.StatusCode, problem.Code, problem.Detail}
-	if answer.StatusCode >= http.StatusInternalServerError && answer.StatusCode != http.StatusNotImplemented || answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusConflict {
+	if (answer.StatusCode >= http.StatusInternalServerError && answer.StatusCode != http.StatusNotImplemented) || answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusConflict {
 		return nil, &temporary{failure, time.Duration(problem.RetryMS) * time.Millisecond}
 	}
 	return nil, failure

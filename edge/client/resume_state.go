@@ -32,7 +32,7 @@ func (h horizon) isSet() bool { return h.isComplete || h.since != nil }
 
 // precedes reports whether an event of a conversation without a cursor counts as new. e may be nil.
 func (h horizon) precedes(e *event.Event) bool {
-	return h.isComplete || e != nil && h.since != nil && e.Stamp.CompareTime(*h.since) > 0
+	return h.isComplete || (e != nil && h.since != nil && e.Stamp.CompareTime(*h.since) > 0)
 }
 
 // ResumeState returns what was delivered, for Config.Resume. It includes the event that Handlers.Event is receiving,

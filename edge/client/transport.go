@@ -60,5 +60,5 @@ func (s socket) close() {
 // mayBeBlocked reports whether an upgrade may have failed because a proxy does not let WebSockets pass. Parley itself
 // refuses connections with 429 and 503. Without an answer, the connection was closed during the upgrade.
 func mayBeBlocked(r *http.Response) bool {
-	return r == nil || r.StatusCode != http.StatusTooManyRequests && r.StatusCode != http.StatusServiceUnavailable
+	return r == nil || (r.StatusCode != http.StatusTooManyRequests && r.StatusCode != http.StatusServiceUnavailable)
 }

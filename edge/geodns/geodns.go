@@ -113,7 +113,7 @@ func (z *Zone) check() error {
 		return errors.New("no name servers: want the servers that the zone is delegated to, such as ns1.example.net")
 	}
 	u, err := url.Parse(z.Check)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.ContainsAny(z.Check, "'\"\\% ") {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || strings.ContainsAny(z.Check, "'\"\\% ") {
 		return fmt.Errorf("%q: want a URL such as https://chat.example.net/readyz", z.Check)
 	}
 	if len(z.Regions) == 0 {

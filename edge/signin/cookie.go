@@ -93,11 +93,11 @@ func Authorize(w http.ResponseWriter, r *http.Request) {
 	}
 	header := r.Header.Get("Authorization")
 	presented, isPresented := strings.CutPrefix(header, "Bearer ")
-	if header != "" && !isPresented || header == "" && !isSafe(r) {
+	if (header != "" && !isPresented) || (header == "" && !isSafe(r)) {
 		return
 	}
 	s, ok := sessionOf(r)
-	if !ok || isPresented && Resolve(presented, s.Token) == presented {
+	if !ok || (isPresented && Resolve(presented, s.Token) == presented) {
 		return
 	}
 	r.Header.Set("Authorization", "Bearer "+s.Token)

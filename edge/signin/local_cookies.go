@@ -71,5 +71,5 @@ func isPlainLocal(r *http.Request) bool {
 	}
 	host := strings.ToLower((&url.URL{Host: r.Host}).Hostname())
 	address, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && address.IsLoopback()
+	return host == "localhost" || (err == nil && address.IsLoopback())
 }

@@ -162,8 +162,8 @@ func (i *Issuer) checksEmailDomain() bool { return len(i.cfg.Domains) > 0 && i.c
 // lacksClaims reports whether the userinfo endpoint may have claims that admit needs.
 func (i *Issuer) lacksClaims(claims claimSet) bool {
 	_, isKnown := claims.emailVerified()
-	return i.checksEmail() && (!isKnown || claims.text("email") == "") ||
-		len(i.cfg.Groups) > 0 && claims[i.cfg.GroupsClaim] == nil
+	return (i.checksEmail() && (!isKnown || claims.text("email") == "")) ||
+		(len(i.cfg.Groups) > 0 && claims[i.cfg.GroupsClaim] == nil)
 }
 
 // admit returns a refusal unless the configuration lets the person in claims sign in.

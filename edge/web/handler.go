@@ -76,7 +76,7 @@ type signInPage struct {
 func (h *handler) find(path string) (*file, error) {
 	f := h.files[path]
 	to, hasAccounts := h.SignIn(), h.HasAccounts != nil && h.HasAccounts()
-	if path != "/" || to == "" && !hasAccounts {
+	if path != "/" || (to == "" && !hasAccounts) {
 		return f, nil
 	}
 	if page := h.page.Load(); page != nil && page.to == to && page.hasAccounts == hasAccounts {

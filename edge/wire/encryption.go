@@ -16,7 +16,7 @@ const (
 // hash reads an optional SHA-256 hash in base64url.
 func (r *reader) hash(name string) string {
 	s := r.optStr(name, anySize)
-	if hash, err := base64.RawURLEncoding.DecodeString(s); err != nil || s != "" && len(hash) != 32 {
+	if hash, err := base64.RawURLEncoding.DecodeString(s); err != nil || (s != "" && len(hash) != 32) {
 		r.fail(name, CodeBadRequest, "%.80q: want the value from an earlier response", s)
 	}
 	return s

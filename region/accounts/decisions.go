@@ -76,7 +76,7 @@ func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) er
 		return err
 	}
 	login, err := readLogin(ctx, own, user)
-	if err != nil || isGrant && login.GetDeactivated() { // the change of the login is refused
+	if err != nil || (isGrant && login.GetDeactivated()) { // the change of the login is refused
 		return err
 	}
 	account, err := a.decide(ctx, own, user, time.Now(), roleChange(login, isGrant))

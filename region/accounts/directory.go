@@ -127,7 +127,7 @@ func combine(parts ...shard.FoundProfiles) (all shard.FoundProfiles) {
 func (d *Directory) eraseProfile(ctx context.Context, user string) error {
 	x, err := d.Profile(ctx, user)
 	hasDetails := x.GetStatus() != nil || x.GetTimeZone() != "" || x.GetHidesTime()
-	if err != nil || len(x.GetWords()) == 0 && x.GetName() == "" && len(x.GetPictureHash()) == 0 && !hasDetails {
+	if err != nil || (len(x.GetWords()) == 0 && x.GetName() == "" && len(x.GetPictureHash()) == 0 && !hasDetails) {
 		return err
 	}
 	return d.SetProfile(ctx, &logpb.Profile{User: user})
@@ -162,7 +162,7 @@ func (d *Directory) Contacts(ctx context.Context, user string, others []string) 
 	}
 	for _, other := range others {
 		c, mayBeBlocked := all[other], isLost[event.Direct(user, other).Shard(len(d.shards))]
-		if other != user && (mayBeBlocked || !c.KnowsUser && !c.IsBlocked) {
+		if other != user && (mayBeBlocked || (!c.KnowsUser && !c.IsBlocked)) {
 			delete(all, other)
 			err = shard.ErrLost
 		}

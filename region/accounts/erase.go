@@ -216,7 +216,7 @@ func (x *erasure) erasePages(
 		}
 		// Every command also erases the user's thread marks, so the last page has one even without events.
 		more = page.More
-		if len(erase.Events) == 0 && more || x.onlyCount {
+		if (len(erase.Events) == 0 && more) || x.onlyCount {
 			continue
 		}
 		if _, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase}); err != nil {
@@ -263,7 +263,7 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 			return err
 		}
 		for _, e := range messages {
-			if e.From == x.user || x.onlyCount && event.RegionOf(e.Origin) != x.name {
+			if e.From == x.user || (x.onlyCount && event.RegionOf(e.Origin) != x.name) {
 				continue // erasePages or another region has it
 			}
 			x.events++

@@ -61,7 +61,7 @@ type keyRecord struct {
 func parseKeyRecord(user string, record *logpb.SignedRecord) *keyRecord {
 	payload, fields := decodePayload(record.GetText())
 	kind, root, by := fields.text("t"), fields.text("root"), fields.text("by")
-	if keptFields[kind] == nil || fields.text("user") != user || kind == recordRoot && by != root ||
+	if keptFields[kind] == nil || fields.text("user") != user || (kind == recordRoot && by != root) ||
 		!isSignedBy(by, record.GetText()) {
 		return nil
 	}

@@ -178,7 +178,7 @@ func readLogin(ctx context.Context, sh shard.Shard, user string) (*logpb.Login, 
 // eraseLogin erases all of a user's record in this region but its claim: the name must not pass to somebody else.
 func eraseLogin(ctx context.Context, sh shard.Shard, user string) error {
 	record, err := readLogin(ctx, sh, user)
-	if err != nil || !state.IsClaimed(record) && len(record.GetFields()) == 0 {
+	if err != nil || (!state.IsClaimed(record) && len(record.GetFields()) == 0) {
 		return err
 	}
 	_, err = sh.Execute(ctx, &logpb.Command{ChangeLogin: &logpb.LoginChange{User: user, Erases: true}})

@@ -175,7 +175,7 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 		return nil, err
 	}
 	o, err := ls.open(ctx, secret)
-	if err != nil || !o.is(ResetByEmail) && !o.is(ResetByAdministrator) && !o.is(ClaimImported) {
+	if err != nil || (!o.is(ResetByEmail) && !o.is(ResetByAdministrator) && !o.is(ClaimImported)) {
 		return nil, cmp.Or(err, ErrLinkInvalid)
 	}
 	c := &logpb.LoginChange{Remove: []string{state.FieldLink}, Set: fields, SignsOut: true}

@@ -23,7 +23,7 @@ var (
 // Existing users keep such names, and operators can give them out with a token or a binding.
 func CheckNotReserved(name string, isFirstAdministrator bool) error {
 	word := strings.ToLower(strings.Trim(name, "._@-"))
-	if slices.Contains(pronounNames, word) || slices.Contains(staffNames, word) && !isFirstAdministrator {
+	if slices.Contains(pronounNames, word) || (slices.Contains(staffNames, word) && !isFirstAdministrator) {
 		return fmt.Errorf("%w: %s", ErrReservedName, name)
 	}
 	return nil

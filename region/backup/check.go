@@ -162,7 +162,7 @@ func (s Source) checkFiles(ctx context.Context, r *Report, used []string, wantsF
 	})
 	var first error
 	for i, v := range files.Verify(ctx, found.pool, s.Keys, found.ids) {
-		if errors.Is(v.Err, files.ErrNotFound) || errors.Is(v.Err, fs.ErrNotExist) && !keyring.IsLost(v.Err) {
+		if errors.Is(v.Err, files.ErrNotFound) || (errors.Is(v.Err, fs.ErrNotExist) && !keyring.IsLost(v.Err)) {
 			v.Err = errors.New("it is missing")
 		}
 		if v.Err != nil {

@@ -96,7 +96,7 @@ func (s *Schedule) pruneFiles(ctx context.Context, pool files.Bucket) error {
 			named[id] = true
 		}
 	}
-	return files.Prune(ctx, pool, func(id string) bool { return isNeeded[id] || hasUnlisted && !isExpired[id] })
+	return files.Prune(ctx, pool, func(id string) bool { return isNeeded[id] || (hasUnlisted && !isExpired[id]) })
 }
 
 // writeList stores the list of a backup's files.

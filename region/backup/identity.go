@@ -55,7 +55,7 @@ func belongsTo(log, of commitlog.LogID, began time.Time) bool {
 	if of.FirstOrigin == "" || of.FirstOrigin != log.FirstOrigin {
 		return false
 	}
-	return of == log || of.BootstrappedAt < log.BootstrappedAt && began.UnixMilli() < log.BootstrappedAt
+	return of == log || (of.BootstrappedAt < log.BootstrappedAt && began.UnixMilli() < log.BootstrappedAt)
 }
 
 // joinAncestors joins the series of each log with that of its ancestor, if the ancestor's backups all began before the

@@ -127,7 +127,7 @@ func filesOfUnrelated(
 	if hasUnlisted {
 		isOwn, _, err = filesOf(ctx, pool, own)
 	}
-	return func(id string) bool { return isListed[id] || hasUnlisted && !isOwn[id] }, err
+	return func(id string) bool { return isListed[id] || (hasUnlisted && !isOwn[id]) }, err
 }
 
 // listShards returns the shards of some backups, except those with a lost key and unrelated ones with a missing key.

@@ -73,7 +73,7 @@ func (s *Schedule) removeInterrupted(
 ) (left []StoredBackup, err error) {
 	isInterrupted := func(b StoredBackup) bool {
 		of, err := readLabel(s.cfg.Target.Open(ctx, b.Name))
-		return err == nil && of == log || s.cfg.Now().Sub(b.Began) >= abandonedAfter
+		return (err == nil && of == log) || s.cfg.Now().Sub(b.Began) >= abandonedAfter
 	}
 	for _, b := range all {
 		if b.IsComplete || !isInterrupted(b) {

@@ -66,7 +66,7 @@ func (cfg Config) checkOmitted(logs []string, ofBackup *logpb.Placement) error {
 		if table != nil {
 			needed = nil
 		}
-		if newest == nil || table != nil && compareTables(table, newest) > 0 {
+		if newest == nil || (table != nil && compareTables(table, newest) > 0) {
 			newest = table
 		}
 	}

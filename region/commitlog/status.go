@@ -35,7 +35,7 @@ func (s *Shard) Status() Status {
 		if v.Suffrage != raft.Voter {
 			status.NonVoters = append(status.NonVoters, string(v.ID))
 		}
-		status.HasVote = status.HasVote || string(v.ID) == s.name && v.Suffrage == raft.Voter
+		status.HasVote = status.HasVote || (string(v.ID) == s.name && v.Suffrage == raft.Voter)
 	}
 	return status
 }

@@ -153,8 +153,8 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 		for number := range maxShards {
 			c := &candidate{dir: filepath.Join(log, shardDir(number)), isBackup: log == restoreFolder}
 			dir := filepath.Join(cfg.Dir, c.dir)
-			if _, err := os.Stat(dir); m == nil && errors.Is(err, fs.ErrNotExist) ||
-				m != nil && !slices.Contains(m.Held, number) { // what is left of a dropped shard may be half deleted
+			if _, err := os.Stat(dir); (m == nil && errors.Is(err, fs.ErrNotExist)) ||
+				(m != nil && !slices.Contains(m.Held, number)) { // what is left of a dropped shard may be half deleted
 				continue
 			}
 			if !c.isBackup && !hasShardFiles(dir) {

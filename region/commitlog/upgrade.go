@@ -28,7 +28,7 @@ func (s *Shard) version() uint32 {
 func (l *Leader) entryVersion(requests []request) uint32 {
 	isUpgrade := func(r request) bool { return r.command.GetUpgrade() }
 	p := &l.proposals
-	if p.hasProposedUpgrade || slices.ContainsFunc(requests, isUpgrade) && l.shard.sharedVersion() >= state.Version {
+	if p.hasProposedUpgrade || (slices.ContainsFunc(requests, isUpgrade) && l.shard.sharedVersion() >= state.Version) {
 		p.hasProposedUpgrade = true
 		return state.Version
 	}

@@ -44,13 +44,13 @@ func (e *Event) IsCall() bool {
 // CountsAsUnread reports whether events like this one count as unread and notify: messages that weren't imported, and
 // missed calls.
 func (e *Event) CountsAsUnread() bool {
-	return e.Kind == KindMessage && !e.Imported || e.Kind == KindCallMissed
+	return (e.Kind == KindMessage && !e.Imported) || e.Kind == KindCallMissed
 }
 
 // Call returns what the event records of a call. It returns false for other events, and for a deleted one.
 func (e *Event) Call() (Call, bool) {
 	media, digits, _ := strings.Cut(e.Text, " ")
-	if !e.IsCall() || media != mediaVoice && media != mediaVideo {
+	if !e.IsCall() || (media != mediaVoice && media != mediaVideo) {
 		return Call{}, false
 	}
 	seconds, _ := strconv.ParseInt(digits, 10, 64) // 0 without a duration
@@ -90,7 +90,7 @@ func (e *Event) CallID() string {
 
 // StopsRinging reports whether the event records the answer to the call with an ID, or its end.
 func (e *Event) StopsRinging(id string) bool {
-	return (e.IsCall() && e.Kind != KindCallStarted || e.Kind == KindAnswered) && e.Key == Call{Kind: e.Kind}.Key(id)
+	return ((e.IsCall() && e.Kind != KindCallStarted) || e.Kind == KindAnswered) && e.Key == Call{Kind: e.Kind}.Key(id)
 }
 
 // Text returns the text of the event: "voice" or "video", followed by the seconds unless they are 0.

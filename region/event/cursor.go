@@ -135,7 +135,7 @@ func (c Cursor) merge(d Cursor, higher bool) Cursor {
 	out := make(Cursor, 0, len(c)+len(d))
 	for len(c) > 0 || len(d) > 0 {
 		switch {
-		case len(d) == 0 || len(c) > 0 && c[0].Origin < d[0].Origin:
+		case len(d) == 0 || (len(c) > 0 && c[0].Origin < d[0].Origin):
 			if higher {
 				out = append(out, c[0])
 			}

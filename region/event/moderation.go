@@ -28,7 +28,7 @@ func BanSetting(user string, isBanned bool) string {
 // ParseBan is the inverse of BanSetting. user is "" for any other text.
 func ParseBan(setting string) (user string, isBanned bool) {
 	word, user, _ := strings.Cut(setting, " ")
-	if word != SettingBanned && word != SettingUnbanned || CheckUser(user) != nil {
+	if (word != SettingBanned && word != SettingUnbanned) || CheckUser(user) != nil {
 		return "", false
 	}
 	return user, word == SettingBanned

@@ -154,7 +154,7 @@ func (f *Files) isLostIn(ctx context.Context, backup Sink, name string) bool {
 // checkBackup returns ErrNotFound for a file that a backup leaves out.
 func (f *Files) checkBackup(ctx context.Context, d description, isUnsent bool, mayHold func(*logpb.Zone) bool) error {
 	isOpen := func(conv event.Conv) bool { return !conv.IsPinned() }
-	if slices.ContainsFunc(d.Convs, isOpen) || len(d.Convs) == 0 && !isUnsent {
+	if slices.ContainsFunc(d.Convs, isOpen) || (len(d.Convs) == 0 && !isUnsent) {
 		return nil
 	}
 	x := f.locateUses(ctx, d.ID)

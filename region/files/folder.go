@@ -232,7 +232,7 @@ func (f *Folder) list(ctx context.Context, prefix string, yield func(Stored, err
 		return false
 	}
 	for _, o := range entries {
-		if isDir := strings.HasSuffix(o.Name, "/"); isDir && !f.list(ctx, o.Name, yield) || !isDir && !yield(o, nil) {
+		if isDir := strings.HasSuffix(o.Name, "/"); (isDir && !f.list(ctx, o.Name, yield)) || (!isDir && !yield(o, nil)) {
 			return false
 		}
 	}

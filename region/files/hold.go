@@ -67,7 +67,7 @@ func (x *findings) mayBeForwarded(regions []string) bool {
 	isVisible := func(u *logpb.FileUse) bool { return u.GetId() == x.id && !u.GetDeleted() && u.GetHasMembers() }
 	return slices.ContainsFunc(regions, func(name string) bool {
 		reply := x.replies[name]
-		return reply == nil && x.failures[name] != nil || slices.ContainsFunc(reply.GetUses(), isVisible) ||
+		return (reply == nil && x.failures[name] != nil) || slices.ContainsFunc(reply.GetUses(), isVisible) ||
 			slices.Contains(reply.GetForwarding(), x.id)
 	})
 }

@@ -35,7 +35,7 @@ type homes struct{ home, next string }
 
 // has reports whether a region is one of those of the user who has uploaded a file.
 func (h homes) has(name, file string) bool {
-	return name == h.home || name == h.next || h == homes{} && name == HomeOf(file)
+	return name == h.home || name == h.next || (h == homes{} && name == HomeOf(file))
 }
 
 // homesOf returns the regions of a user. Every shard of every region learns of each change.
@@ -77,7 +77,7 @@ func (f *Files) keepers(x *findings, owner homes) []string {
 // when all regions answer.
 func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error) {
 	// A hold must end even if the regions that know of the deletions no longer respond.
-	if x.isDeleted() || x.holdings[f.cfg.Region].GetIsHeld() && !x.isUsed() {
+	if x.isDeleted() || (x.holdings[f.cfg.Region].GetIsHeld() && !x.isUsed()) {
 		return f.removeEverywhere(ctx, x)
 	}
 	owner, err := f.homesOf(ctx, x.owner())
@@ -89,7 +89,7 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 	isSurplus := x.holdings[f.cfg.Region].GetIsKept() && len(keepers) > 0 && !slices.Contains(keepers, f.cfg.Region)
 	// A region that does not answer may know a message by which this one is a keeper.
 	mayDrop := isSurplus && len(x.failures) == 0 && !slices.ContainsFunc(keepers, x.isUnsupported) && f.canHandOver(ctx)
-	isDone = len(x.failures) == 0 || x.isUsed() && !isSurplus
+	isDone = len(x.failures) == 0 || (x.isUsed() && !isSurplus)
 	for _, name := range keepers {
 		switch {
 		case name == f.cfg.Region || x.isUnsupported(name):
@@ -264,7 +264,7 @@ func (f *Files) recordConvs(ctx context.Context, x *findings) error {
 	recorded := toConvs(own.GetConvs())
 	convs := slices.DeleteFunc(slices.Clone(recorded), func(conv event.Conv) bool { return x.deleted[conv] })
 	convs = sorted(append(convs, x.convsFor(f.cfg.Region)...))
-	if own.GetIsHeld() && !x.isUsed() || !own.GetIsHeld() && slices.Equal(convs, recorded) {
+	if (own.GetIsHeld() && !x.isUsed()) || (!own.GetIsHeld() && slices.Equal(convs, recorded)) {
 		return nil
 	}
 	d, err := f.describe(ctx, fileDir+x.id)

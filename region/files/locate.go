@@ -89,7 +89,7 @@ func (x *findings) convsFor(name string) (convs []event.Conv) {
 		for _, u := range uses {
 			zone := &logpb.Zone{Name: u.GetZone(), Regions: u.GetAllowedRegions()}
 			holdsZone := reply == nil || zones.MayStore(name, reply.GetZones(), zone)
-			if !convOf(u).IsPinned() || holdsZone && zone.Allows(name) {
+			if !convOf(u).IsPinned() || (holdsZone && zone.Allows(name)) {
 				convs = append(convs, convOf(u))
 			}
 		}

@@ -43,7 +43,7 @@ func (f *Files) bucketMarker(ctx context.Context) (*marker, error) {
 	known := f.marker.Load()
 	if known != nil {
 		primary, _ := f.cfg.Keys.Primary() // without one, nothing is rewritten
-		if primary == keyring.Plaintext || known.storedWith == primary && time.Since(known.readAt) < markerTime {
+		if primary == keyring.Plaintext || (known.storedWith == primary && time.Since(known.readAt) < markerTime) {
 			return known, nil
 		}
 	}

@@ -48,7 +48,7 @@ func (f *Files) readRemote(ctx context.Context, sources []string, q *filespb.Rea
 			return file, content, nil
 		}
 		// Any region may lack file storage, except the one in the ID.
-		if errors.Is(err, shard.ErrUnavailable) || name == HomeOf(q.GetId()) && errors.Is(failure, ErrNotFound) {
+		if errors.Is(err, shard.ErrUnavailable) || (name == HomeOf(q.GetId()) && errors.Is(failure, ErrNotFound)) {
 			failure = err
 		}
 	}

@@ -55,7 +55,7 @@ func (f *Files) CheckSignature(ctx context.Context, id, signature string) (expir
 	until, mac, _ := strings.Cut(signature, ".")
 	seconds, err := strconv.ParseInt(strings.TrimPrefix(until, privateMark), 36, 64)
 	isSignedBy := func(key []byte) bool { return hmac.Equal([]byte(mac), []byte(sign(key, id, until))) }
-	isValid := isSignedBy(m.Key) || len(m.FormerKey) > 0 && seconds <= m.FormerUntil && isSignedBy(m.FormerKey)
+	isValid := isSignedBy(m.Key) || (len(m.FormerKey) > 0 && seconds <= m.FormerUntil && isSignedBy(m.FormerKey))
 	if err != nil || !isValid || !f.cfg.Now().Before(time.Unix(seconds, 0)) {
 		return time.Time{}, ErrNotFound
 	}

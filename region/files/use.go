@@ -59,7 +59,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 		return err
 	}
 	zone, err := r.Zones.ZoneOf(ctx, conv)
-	if err != nil || zone != nil && zone.GetName() == "" { // the log refuses a message to an unknown room
+	if err != nil || (zone != nil && zone.GetName() == "") { // the log refuses a message to an unknown room
 		return err
 	}
 	uses, err := f.uses(ctx, id)
@@ -72,7 +72,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 	}
 	covers := func(u *logpb.FileUse) bool {
 		isOutside := func(name string) bool { return !slices.Contains(u.GetAllowedRegions(), name) }
-		return !convOf(u).IsPinned() || zone != nil && !slices.ContainsFunc(zone.GetRegions(), isOutside)
+		return !convOf(u).IsPinned() || (zone != nil && !slices.ContainsFunc(zone.GetRegions(), isOutside))
 	}
 	if len(uses) > 0 && !slices.ContainsFunc(uses, covers) {
 		return &state.Refusal{Code: state.Forbidden, Message: fmt.Sprintf(

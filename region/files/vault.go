@@ -49,7 +49,7 @@ func putEncrypted(
 ) error {
 	primary, err := keys.Primary()
 	switch _, isInMemory := content.(*bytes.Reader); {
-	case err != nil || size == 0 || isInMemory && primary == keyring.Plaintext:
+	case err != nil || size == 0 || (isInMemory && primary == keyring.Plaintext):
 	case isInMemory: // it stays there, so that the client of an object store can repeat the request
 		var data []byte
 		data, err = encryptAll(keys, primary, name, content, size)

@@ -56,7 +56,7 @@ func (h *History) Activity(ctx context.Context, q *logpb.ActivityQuery) (Activit
 		item := ActivityItem{Kind: x.GetKind(), Position: x.GetPosition(), TS: x.GetTs(), Unread: int(x.GetUnread())}
 		item.Event = contents.latest(x.GetEvent(), x.GetEdit())
 		item.Parent = contents.latest(x.GetParent(), x.GetParentEdit())
-		if item.Event == nil || item.Event.Kind == event.KindReaction && item.Parent == nil {
+		if item.Event == nil || (item.Event.Kind == event.KindReaction && item.Parent == nil) {
 			result.IsIncomplete = true
 			continue
 		}

@@ -65,7 +65,7 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	if c == nil && len(q.AskedRegions) > 0 {
 		return pageOfLostConversation(ctx, sh, q)
 	}
-	isDeleted := c != nil && (c.Settings.IsDeleted() || c.Settings.IsHidden() && (q.Member != "" || q.IsForPerson))
+	isDeleted := c != nil && (c.Settings.IsDeleted() || (c.Settings.IsHidden() && (q.Member != "" || q.IsForPerson)))
 	if isDeleted && q.Member == "" {
 		return Page{IsDeleted: true}, nil // an error would stop readers that go through all conversations
 	}
@@ -147,7 +147,7 @@ func (h *History) page(ctx context.Context, sh shard.Shard, c *state.View, q Que
 		Thread:   q.Thread,
 		Replies:  RepliesTo(stored.Events, stored.ReplyCounts),
 	}, q)
-	if err != nil || older == nil && !needsEarlier(c, q, page) {
+	if err != nil || (older == nil && !needsEarlier(c, q, page)) {
 		return page, err
 	}
 	if older == nil {
@@ -185,7 +185,7 @@ func threadOf(ctx context.Context, sh shard.Shard, c *state.View, id event.ID) (
 
 // needsEarlier reports whether events below the history start may belong to a page of the events above it.
 func needsEarlier(c *state.View, q Query, page Page) bool {
-	if len(c.HistoryStart) == 0 || q.Forward && q.After.Covers(c.HistoryStart) {
+	if len(c.HistoryStart) == 0 || (q.Forward && q.After.Covers(c.HistoryStart)) {
 		return false
 	}
 	if !q.Thread.IsZero() && c.HistoryStart.Get(q.Thread.Origin) < q.Thread.Seq {

@@ -74,7 +74,7 @@ func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(
 
 // move is MoveUser. The new home gets the trail, which is nil unless the move is automatic.
 func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Trail, report func(Stage)) error {
-	if m.remote == nil || newHome != m.name && !slices.Contains(m.peers.Names(), newHome) {
+	if m.remote == nil || (newHome != m.name && !slices.Contains(m.peers.Names(), newHome)) {
 		return fmt.Errorf("to: no link from %s to region %q", m.name, newHome)
 	}
 	u, err := m.shards.OfUser(user).UserHome(ctx, user)

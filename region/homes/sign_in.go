@@ -86,7 +86,7 @@ func (h *Homes) SignIn(ctx context.Context, user, tokenHome string) (string, err
 	}
 	home, err := h.learnHome(ctx, user)
 	lacksAnswers := tokenHome != "" && errors.Is(err, shard.ErrUnavailable)
-	if home != "" || err != nil && !lacksAnswers {
+	if home != "" || (err != nil && !lacksAnswers) {
 		return home, err
 	}
 	return h.register(ctx, user, tokenHome, lacksAnswers)
@@ -123,7 +123,7 @@ func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswe
 		}
 		return cmp.Or(lost[next], next), err
 	}
-	if lacksAnswers || len(lost) > 0 && tokenHome != "" {
+	if lacksAnswers || (len(lost) > 0 && tokenHome != "") {
 		return h.registerHere(ctx, user)
 	}
 	// Two regions may register the same user at the same time, so one region decides for all.

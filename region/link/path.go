@@ -129,7 +129,7 @@ func (p *path) probe(ctx context.Context, from string, padding int) error {
 	} else if p.isOverdueLocked() {
 		p.noteStall()
 	}
-	if p.hasFailed || p.pace.IsQuiet() && isClearlyFaster(p.roundTrip, time.Since(p.askedAt)) {
+	if p.hasFailed || (p.pace.IsQuiet() && isClearlyFaster(p.roundTrip, time.Since(p.askedAt))) {
 		p.pace.Suspect()
 	}
 	p.askedAt = time.Time{}

@@ -148,7 +148,7 @@ func (p *peer) watchURL() {
 // or serves the users of another.
 func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
 	own, _ := p.ownRegion()
-	return own != "" && reply.GetStandby() == own || slices.ContainsFunc(reply.GetFailovers(), func(f *logpb.Failover) bool {
+	return (own != "" && reply.GetStandby() == own) || slices.ContainsFunc(reply.GetFailovers(), func(f *logpb.Failover) bool {
 		return f.GetActive() || f.GetRegion() == own
 	})
 }

@@ -123,7 +123,7 @@ func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, h
 			continue
 		}
 		isSilent := errors.Is(err, shard.ErrUnavailable) && time.Since(start) < maxRelaySearch && ctx.Err() == nil
-		if err == nil || !isDraining(err) && !isSilent || tries <= 1 {
+		if err == nil || (!isDraining(err) && !isSilent) || tries <= 1 {
 			return r, err
 		}
 	}

@@ -81,7 +81,7 @@ func (r *router) NewStream(
 ) (grpc.ClientStream, error) {
 	route := r.route()
 	until := route.ended
-	if desc.ClientStreams && desc.ServerStreams || method == linkpb.Region_Read_FullMethodName {
+	if (desc.ClientStreams && desc.ServerStreams) || method == linkpb.Region_Read_FullMethodName {
 		until = route.replaced
 	}
 	ctx, release := bindCall(ctx, until)

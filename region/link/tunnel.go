@@ -47,7 +47,7 @@ func dialTunnel(ctx context.Context, conn grpc.ClientConnInterface, q *linkpb.Tu
 func copyToStream(conn net.Conn, send func([]byte) error) {
 	for buffer := make([]byte, tunnelChunk); ; {
 		n, err := conn.Read(buffer)
-		if n > 0 && send(buffer[:n]) != nil || err != nil {
+		if (n > 0 && send(buffer[:n]) != nil) || err != nil {
 			return
 		}
 	}

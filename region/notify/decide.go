@@ -168,7 +168,7 @@ func (w *worker) settingsOf(ctx context.Context, questions []*question) (map[str
 
 // isReachable reports whether there is a way to notify a user.
 func (w *worker) isReachable(x *logpb.NotificationSettings) bool {
-	return x != nil && (w.cfg.Webhook != nil || w.cfg.Push != nil && len(x.GetSubscriptions()) > 0 || w.cfg.Mail != nil && state.ConfirmedEmail(x) != "")
+	return x != nil && (w.cfg.Webhook != nil || (w.cfg.Push != nil && len(x.GetSubscriptions()) > 0) || (w.cfg.Mail != nil && state.ConfirmedEmail(x) != ""))
 }
 
 // findUnread returns a notification for each of the members who has unread messages of which they were not notified.

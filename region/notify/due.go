@@ -54,7 +54,7 @@ func (n *Notifier) dueNotices(
 	for _, home := range n.homes() {
 		r := responsibility(home)
 		for _, held := range []bool{false, true} {
-			if r == homes.NotResponsible || held && r != homes.Responsible {
+			if r == homes.NotResponsible || (held && r != homes.Responsible) {
 				continue
 			}
 			due, err := l.DueNotices(home, held, n.cfg.Now().UnixMilli()+1, maxStep, isWanted)

@@ -30,11 +30,11 @@ func (h hosts) check(endpoint string) error {
 		return errEndpoint
 	case h.allows(u):
 		return nil
-	case u.Scheme != "https" || u.Port() != "" && u.Port() != "443":
+	case u.Scheme != "https" || (u.Port() != "" && u.Port() != "443"):
 		return errEndpoint
 	}
 	address, err := netip.ParseAddr(u.Hostname())
-	if err == nil && !transport.IsPublic(address) || !strings.ContainsAny(u.Hostname(), ".:") {
+	if (err == nil && !transport.IsPublic(address)) || !strings.ContainsAny(u.Hostname(), ".:") {
 		return errEndpoint
 	}
 	return nil

@@ -51,7 +51,7 @@ func (w *worker) onCallLocked(e *event.Event, now time.Time) {
 			waiting.plan(now.Add(w.cfg.Delay))
 		}
 		for _, sent := range w.sentRings[e.Conv] {
-			sent.isStopped = sent.isStopped || e.Kind != event.KindCallMissed && e.StopsRinging(sent.start.CallID())
+			sent.isStopped = sent.isStopped || (e.Kind != event.KindCallMissed && e.StopsRinging(sent.start.CallID()))
 		}
 		return
 	}
@@ -190,7 +190,7 @@ func (w *worker) calleesOf(l commitlog.LeaderView, start *event.Event) (callees 
 	for _, m := range members {
 		duty := w.dutyFor(m)
 		isHere := duty == homes.Responsible ||
-			duty == homes.MaybeResponsible && w.region.Failovers.IsOnlyHere(start, m.GetMember().GetHome())
+			(duty == homes.MaybeResponsible && w.region.Failovers.IsOnlyHere(start, m.GetMember().GetHome()))
 		if user := m.GetMember().GetUser(); isHere && user != start.From {
 			callees = append(callees, user)
 		}

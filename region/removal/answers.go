@@ -63,7 +63,7 @@ func (r *Remover) status(ctx context.Context, q *querypb.RemovalRequest) (*query
 		}
 		reply.Version, reply.NewUsersHome = min(reply.GetVersion(), b.GetInUse()), b.GetNewUsersHome()
 		for _, x := range b.GetRemovedRegions() {
-			reply.Reconciling = reply.GetReconciling() || x.GetRegion() == q.GetRegion() && !x.GetReconciled()
+			reply.Reconciling = reply.GetReconciling() || (x.GetRegion() == q.GetRegion() && !x.GetReconciled())
 		}
 	}
 	reply.Answers = q.GetLost() && r.own.Peers.Responds(ctx, q.GetRegion())

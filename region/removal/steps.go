@@ -122,7 +122,7 @@ func (a *attempt) findUsers(
 		for _, p := range reply.GetInventory().GetPinned() {
 			cannotMove := users[p.GetUser()] != nil && (a.IsLost || name == a.Region) &&
 				!a.own.Zones.MayHold(a.To, p.GetZone())
-			if cannotMove || p.GetStranded() && name == a.Region {
+			if cannotMove || (p.GetStranded() && name == a.Region) {
 				pinned[p.GetUser()] = p.GetZone()
 			}
 		}
@@ -239,7 +239,7 @@ func (a *attempt) takeOverUsers(ctx context.Context) error {
 		u, err := a.own.Shards.OfUser(found.GetUser()).UserHome(ctx, found.GetUser())
 		hasMoved := u.GetHome() != a.Region && u.GetMoves() > found.GetMoves()
 		switch {
-		case err != nil || hasMoved && u.GetHome() != a.own.Region:
+		case err != nil || (hasMoved && u.GetHome() != a.own.Region):
 			return err
 		case hasMoved: // an interrupted attempt has not reached all shards
 			return a.own.Moves.TakeOver(ctx, u)

@@ -64,7 +64,7 @@ func (r *Rooms) work(ctx context.Context, sh shard.Shard, finalizer *finalizer, 
 		if err == nil && !deleted.IsZero() {
 			_, err = sh.Execute(ctx, &logpb.Command{EmptyRoom: deleted[:]})
 		}
-		if err != nil || len(newcomers) < state.MaxJoins && deleted.IsZero() {
+		if err != nil || (len(newcomers) < state.MaxJoins && deleted.IsZero()) {
 			return err
 		}
 		job.ReportProgress(ctx)

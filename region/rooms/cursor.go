@@ -26,7 +26,7 @@ func parseCursor(text string) (cursor, error) {
 	second, zone, _ := strings.Cut(rest, ".")
 	unpinned, err := base64.RawURLEncoding.DecodeString(first)
 	position, positionErr := base64.RawURLEncoding.DecodeString(second)
-	if errors.Join(err, positionErr) != nil || isPinned && zone == "" {
+	if errors.Join(err, positionErr) != nil || (isPinned && zone == "") {
 		return cursor{}, &state.Refusal{Code: state.BadRequest, Message: "after: want the next of the previous page"}
 	}
 	if !isPinned {

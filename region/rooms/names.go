@@ -57,7 +57,7 @@ func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isP
 // ClaimsName reports whether some changes of a room's settings make it one whose name must be distinct.
 func ClaimsName(old *logpb.RoomSettings, changes []string) bool {
 	becomes := func(is bool, on, off string) bool {
-		return slices.Contains(changes, on) || is && !slices.Contains(changes, off)
+		return slices.Contains(changes, on) || (is && !slices.Contains(changes, off))
 	}
 	return (!old.IsPublic() || old.IsArchived()) && becomes(old.IsPublic(), event.SettingPublic, event.SettingPrivate) &&
 		!becomes(old.IsArchived(), event.SettingArchived, event.SettingUnarchived)

@@ -48,7 +48,7 @@ func New(cfg Config) *Rooms { return &Rooms{cfg} }
 func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv, settings ...string) error {
 	version := state.SettingsVersion(settings...)
 	b, err := r.cfg.Shards.Of(conv).Bootstrap(ctx)
-	if err != nil || b.GetInUse() >= version && r.cfg.Peers.CheckVersions(version) == nil {
+	if err != nil || (b.GetInUse() >= version && r.cfg.Peers.CheckVersions(version) == nil) {
 		return err
 	}
 	return &state.Refusal{

@@ -155,7 +155,7 @@ func (d *document) terms() []term {
 // addPlaces puts a word at its places among the words of a document, which it returns. The others are empty.
 func addPlaces(words []string, word string, places []byte) ([]string, error) {
 	count, n := binary.Uvarint(places)
-	if n <= 0 || count > maxDocumentWords || len(words) > 0 && len(words) != int(count) {
+	if n <= 0 || count > maxDocumentWords || (len(words) > 0 && len(words) != int(count)) {
 		return nil, errDamaged
 	}
 	if len(words) == 0 {

@@ -143,8 +143,8 @@ func (ix *indexer) find(ctx context.Context, r state.Reader, q *query, s commitl
 func (q *query) includes(v *state.View, user string) bool {
 	return len(q.in) == 0 || slices.ContainsFunc(q.in, func(name string) bool {
 		other := strings.TrimPrefix(name, "@")
-		return name == v.ID.String() || v.Kind == event.ConvDM && v.ID == event.Direct(user, other) ||
-			v.Kind != event.ConvDM && fold.Name(name) == fold.Name(v.Name)
+		return name == v.ID.String() || (v.Kind == event.ConvDM && v.ID == event.Direct(user, other)) ||
+			(v.Kind != event.ConvDM && fold.Name(name) == fold.Name(v.Name))
 	})
 }
 

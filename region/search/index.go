@@ -180,7 +180,7 @@ func (b *batch) put(e *event.Event, d *document) error {
 	}
 	for err == nil && len(add)+len(remove) > 0 {
 		switch {
-		case len(remove) == 0 || len(add) > 0 && add[0].text < remove[0].text:
+		case len(remove) == 0 || (len(add) > 0 && add[0].text < remove[0].text):
 			err = b.setTerm(add[0], e.Conv, place)
 			add = add[1:]
 		case len(add) == 0 || add[0].text > remove[0].text:

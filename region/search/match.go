@@ -9,7 +9,7 @@ import (
 
 // matches reports whether a document has all that a query demands, besides its time and conversation.
 func (q *query) matches(d *document) bool {
-	if q.hasFile && !d.hasFile || q.hasLink && !d.hasLink || len(q.from) > 0 && !slices.Contains(q.from, d.from) {
+	if (q.hasFile && !d.hasFile) || (q.hasLink && !d.hasLink) || (len(q.from) > 0 && !slices.Contains(q.from, d.from)) {
 		return false
 	}
 	return q.matchesWords(d.words)
@@ -42,7 +42,7 @@ func (p phrase) isAt(words []string, i int) bool {
 // matches reports whether a word of a query matches any form of a word of a text.
 func (w phraseWord) matches(form string) bool {
 	for ok := true; ok; form, ok = cutArabicPrefix(form) {
-		if form == w.text || w.isPrefix && strings.HasPrefix(form, w.text) {
+		if form == w.text || (w.isPrefix && strings.HasPrefix(form, w.text)) {
 			return true
 		}
 	}

@@ -32,7 +32,7 @@ type Grants map[string][]string
 
 // Suffice reports whether the grants give a name to a registration in the region own. linked are the other regions.
 func (g Grants) Suffice(own string, linked []string) bool {
-	return g.areMajority(g[own], linked) || g.Has(own) && g.areUnanimous(linked)
+	return g.areMajority(g[own], linked) || (g.Has(own) && g.areUnanimous(linked))
 }
 
 // Has reports whether a region has granted the name.

@@ -31,7 +31,7 @@ type Place struct {
 // MayHold reports whether the place may hold a room with a zone. The zone is nil for a conversation that is not pinned.
 func (p Place) MayHold(zone *logpb.Zone) bool {
 	isOutside := func(region string) bool { return !zone.Allows(region) }
-	return zone == nil || len(p.Regions) > 0 && !slices.ContainsFunc(p.Regions, isOutside)
+	return zone == nil || (len(p.Regions) > 0 && !slices.ContainsFunc(p.Regions, isOutside))
 }
 
 // Check returns an *OutsideError unless the place may hold the rooms of all zones.

@@ -107,7 +107,7 @@ func (c *changes) changeMembers(ctx context.Context, shard shard.Shard, conv eve
 		return err
 	}
 	hasOlderEvents := view != nil && len(view.HistoryStart) > 0 // another region had a replica before this one
-	isNewReplica := e == nil || hasOlderEvents && view.HistoryStart.Covers(info.Head)
+	isNewReplica := e == nil || (hasOlderEvents && view.HistoryStart.Covers(info.Head))
 	if hasOlderEvents && isNewReplica && !slices.Contains(c.withOlderEvents, conv) {
 		c.withOlderEvents = append(c.withOlderEvents, conv)
 	}

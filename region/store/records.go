@@ -232,7 +232,7 @@ func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, reco
 			return badDataError{err}
 		}
 		size += len(plain)
-		if len(items) == 0 || size < restoreBytes && i+1 < len(records) {
+		if len(items) == 0 || (size < restoreBytes && i+1 < len(records)) {
 			continue
 		}
 		if err := w.appendToLog(ctx, step, items...); err != nil {

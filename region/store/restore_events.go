@@ -97,7 +97,7 @@ func (s *Store) decodeEvent(e storedEvent, before event.Cursor) error {
 	if err := s.decryptEvent(e.Event, e.sealed); err != nil {
 		return badDataError{err}
 	}
-	isByServer := e.Kind == event.KindJoin || e.ChangesRoom() && e.Key == e.ID().String()
+	isByServer := e.Kind == event.KindJoin || (e.ChangesRoom() && e.Key == e.ID().String())
 	if isByServer && len(e.Basis) == 0 { // otherwise it is stored
 		e.Before = slices.Clone(before)
 	}

@@ -220,7 +220,7 @@ func (r *rewrite) accept(shard int, key keyring.ID, decrypt func() error) *chang
 
 func (r *rewrite) readEvent(row pgx.CollectableRow) error {
 	e, err := scanEvent(row)
-	if err != nil || e.sealed == nil && !hasContent(e.Event) {
+	if err != nil || (e.sealed == nil && !hasContent(e.Event)) {
 		return err
 	}
 	if c := r.accept(0, keyring.KeyOf(e.sealed), func() error { return r.s.decryptEvent(e.Event, e.sealed) }); c != nil {
@@ -231,7 +231,7 @@ func (r *rewrite) readEvent(row pgx.CollectableRow) error {
 
 func (r *rewrite) readConversation(row pgx.CollectableRow) error {
 	conv, err := scanConversation(row)
-	if err != nil || conv.sealed == nil && conv.name == "" {
+	if err != nil || (conv.sealed == nil && conv.name == "") {
 		return err
 	}
 	if c := r.accept(0, keyring.KeyOf(conv.sealed), func() error { return r.s.decryptName(&conv) }); c != nil {

@@ -67,7 +67,7 @@ func isAtLeast(version string, year, release int) bool {
 	_, number, _ := strings.Cut(version, " v")
 	var y, r int
 	_, err := fmt.Sscanf(number, "%d.%d", &y, &r)
-	return err == nil && (y > year || y == year && r >= release)
+	return err == nil && (y > year || (y == year && r >= release))
 }
 
 //go:embed sql/*.sql

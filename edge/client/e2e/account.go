@@ -39,7 +39,7 @@ func evaluateAccount(records []*record, t trust) (a account) {
 	slices.SortFunc(a, func(x, y *root) int { return cmp.Or(cmp.Compare(x.N, y.N), cmp.Compare(x.Root, y.Root)) })
 	var highest *root // of the accepted ones, preferring those that count
 	for i, r := range a {
-		r.counts = r.N == a[0].N && r.N <= maxFirstRoot || slices.ContainsFunc(a[:i], r.follows)
+		r.counts = (r.N == a[0].N && r.N <= maxFirstRoot) || slices.ContainsFunc(a[:i], r.follows)
 		if r.isAccepted && (highest == nil || r.counts || !highest.counts) {
 			highest = r
 		}

@@ -9,7 +9,7 @@ import (
 // p's removal, the records still let it add readers.
 func (v *view) isGone(p principal) bool {
 	r := v.accounts[p.User].find(p.Root)
-	return !slices.Contains(v.listed, p.User) || r != nil && r != v.accounts[p.User].current()
+	return !slices.Contains(v.listed, p.User) || (r != nil && r != v.accounts[p.User].current())
 }
 
 // isOwn reports whether p is this device's user, under their current root key.
@@ -47,7 +47,7 @@ func (v *view) weigh() {
 	isConfirmed := func(add, via *record) bool {
 		return slices.ContainsFunc(v.room.removals, func(r *record) bool {
 			return r.ends(via, add.principal) && (v.sure[r.principal] != nil || v.isOwn(r.principal) ||
-				r.User == add.User && v.accounts[r.User].isLatest(r.Root))
+				(r.User == add.User && v.accounts[r.User].isLatest(r.Root)))
 		})
 	}
 	for before := -1; len(reached) > before; {
@@ -55,7 +55,7 @@ func (v *view) weigh() {
 		settle(v.room.additions, func(r *record) bool {
 			via := reached[r.Via]
 			if r.Type == typeCreate || v.isOwn(r.principal) ||
-				via != nil && (!isSuspect[r.principal] || isConfirmed(r, via)) {
+				(via != nil && (!isSuspect[r.principal] || isConfirmed(r, via))) {
 				reached[r.id] = r
 			}
 			return reached[r.id] != nil

@@ -207,7 +207,7 @@ func (r *root) heal(device signer, ts int64, held keyring) []*record {
 // lets the numbers recover once their signer is revoked.
 func (r *root) lastNumber() (n int64) {
 	for _, g := range r.generations {
-		if g == r.best || g.N < maxOrdinary && r.isActive(g.By) {
+		if g == r.best || (g.N < maxOrdinary && r.isActive(g.By)) {
 			n = max(n, g.N)
 		}
 	}

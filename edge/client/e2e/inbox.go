@@ -63,7 +63,7 @@ func (d *Device) Receive(ctx context.Context, in *Inbox) (*Message, error) {
 			return nil, err
 		}
 		m, err := d.openPatiently(ctx, e)
-		if isCopy := errors.Is(err, &Error{Code: CodeReplay}) || err == nil && !m.Replaces.IsZero(); !isCopy {
+		if isCopy := errors.Is(err, &Error{Code: CodeReplay}) || (err == nil && !m.Replaces.IsZero()); !isCopy {
 			return m, err
 		}
 	}

@@ -44,7 +44,7 @@ func isSealed(e *event.Event) bool {
 	isSelfJoin := e.Kind == event.KindJoin && string(e.Data) == event.SelfJoin
 	canUndo := e.ServerMade() || e.Kind == event.KindRole || e.Kind == event.KindSetting
 	isUndo := canUndo && string(e.Data) == event.Undo
-	hasContent := len(e.Data) > 0 || isContent && (e.Text != "" || len(e.Files) > 0)
+	hasContent := len(e.Data) > 0 || (isContent && (e.Text != "" || len(e.Files) > 0))
 	return e.Conv.IsEncrypted() && !isSelfJoin && !isUndo && hasContent
 }
 
@@ -83,7 +83,7 @@ func (c *content) matches(e *event.Event, referenced target) bool {
 		return c.Target == referenced
 	}
 	// The references of a duplicate move to the copy that remains.
-	return c.Ref == e.Ref.String() || c.Ref != "" && !e.Ref.IsZero() && c.Target != target{}
+	return c.Ref == e.Ref.String() || (c.Ref != "" && !e.Ref.IsZero() && c.Target != target{})
 }
 
 // isEditOf reports whether e is a message with the data of its edit, as in pins and in a conversation's last event.
@@ -111,7 +111,7 @@ func (v *view) isParty(user string) bool {
 func (v *view) checkSender(c *content, ts int64) (warning string, err error) {
 	warning, err = v.accounts[c.User].vouch(&c.header, max(ts, c.TS))
 	// Former members count, or any member could erase the history by signing removals.
-	if v.room != nil && !v.room.ever[c.principal] || v.room == nil && !v.isParty(c.User) {
+	if (v.room != nil && !v.room.ever[c.principal]) || (v.room == nil && !v.isParty(c.User)) {
 		return "", cmp.Or(err, fail(CodeNotMember))
 	}
 	return warning, err

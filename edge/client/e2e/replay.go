@@ -42,7 +42,7 @@ func (d *Device) checkReplay(e *event.Event, c *content, sender account, hasWarn
 	d.mu.Unlock()
 	isEarlier := func(other *event.Event) bool { return !e.Place().Before(other.Place()) }
 	if slices.ContainsFunc(slices.Concat(peers, superiors), isEarlier) ||
-		c.Kind == event.KindEdit && !d.noteEdit(editKey{e.Conv, c.Target, hasWarning}, c.header, sender) {
+		(c.Kind == event.KindEdit && !d.noteEdit(editKey{e.Conv, c.Target, hasWarning}, c.header, sender)) {
 		return event.ID{}, fail(CodeReplay)
 	}
 	if len(peers) == 0 {

@@ -63,7 +63,7 @@ func followAdditions(records []*record, counts func(add, via *record) bool) []*r
 	settle(records, func(r *record) bool {
 		via := reached[r.Via]
 		ok := r.Type == typeCreate ||
-			r.Type == typeAdd && via != nil && slices.Contains(via.added(), r.principal) && counts(r, via)
+			(r.Type == typeAdd && via != nil && slices.Contains(via.added(), r.principal) && counts(r, via))
 		if ok {
 			reached[r.id] = r
 		}

@@ -73,7 +73,7 @@ func (r *root) isUsable(g *record) bool {
 func (r *root) approved() map[string]bool {
 	devices := map[string]bool{}
 	settle(ofType(r.records, typeApprove), func(approve *record) bool {
-		ok := approve.By == r.Root || devices[approve.By] && r.keeps(approve)
+		ok := approve.By == r.Root || (devices[approve.By] && r.keeps(approve))
 		if ok {
 			devices[approve.Device] = true
 		}

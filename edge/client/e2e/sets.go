@@ -79,7 +79,7 @@ func (d *Device) save(id setID, records []*record, accepted ...string) (*set, er
 	for _, r := range fresh {
 		b.Records = append(b.Records, r.jws)
 	}
-	if len(accepted) > 0 || len(b.Accepted) > 0 && !s.accepted[b.Accepted[0]] {
+	if len(accepted) > 0 || (len(b.Accepted) > 0 && !s.accepted[b.Accepted[0]]) {
 		for _, r := range ofType(slices.Concat(s.records, fresh), typeRoot) {
 			b.Seen = append(b.Seen, r.Root)
 		}
@@ -236,7 +236,7 @@ func (d *Device) useReserve(ctx context.Context, lost, records []*record) error 
 		return err
 	}
 	own := filter(lost, func(r *record) bool {
-		return keys != nil && (r.By == keys.id() || r.By == keys.Root && r.Device == keys.id())
+		return keys != nil && (r.By == keys.id() || (r.By == keys.Root && r.Device == keys.id()))
 	})
 	return d.upload(ctx, event.Conv{}, sortedSet(append(own, records...)), true)
 }

@@ -33,7 +33,7 @@ func (t trust) clone() trust {
 func (t *trust) add(b batch) error {
 	for i, key := range b.Accepted {
 		t.accepted[key] = true
-		if i == len(b.Accepted)-1 && b.Turn > 0 && (b.Turn > t.turn || b.Turn == t.turn && key > t.pinned) {
+		if i == len(b.Accepted)-1 && b.Turn > 0 && (b.Turn > t.turn || (b.Turn == t.turn && key > t.pinned)) {
 			t.pinned, t.turn = key, b.Turn
 		}
 	}
@@ -92,7 +92,7 @@ func (s self) mustAsk() bool {
 	if current == nil {
 		return false
 	}
-	hasOthers := s.keyPair != nil && s.Root != current.Root ||
+	hasOthers := (s.keyPair != nil && s.Root != current.Root) ||
 		slices.ContainsFunc(s.account, func(r *root) bool { return r != current && len(r.identities) > 0 })
-	return !current.isPinned || hasOthers && !current.isConfirmed
+	return !current.isPinned || (hasOthers && !current.isConfirmed)
 }

@@ -72,7 +72,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 	} else {
 		conn.restartResponse()
 	}
-	checksOrigin := route.checksOrigin || route.AllowsApps && h.server.IsAllowedOrigin(r)
+	checksOrigin := route.checksOrigin || (route.AllowsApps && h.server.IsAllowedOrigin(r))
 	if checksOrigin && !h.checkOrigin(w, r) {
 		return
 	}
@@ -96,7 +96,7 @@ func (h *handler) enforce(route *Route, w http.ResponseWriter, r *http.Request) 
 		return
 	}
 	limit := h.bodyLimit(route.Policy)
-	if limit > 0 && (r.ContentLength < 0 || r.ContentLength > smallBody && r.ContentLength <= int64(limit)) {
+	if limit > 0 && (r.ContentLength < 0 || (r.ContentLength > smallBody && r.ContentLength <= int64(limit))) {
 		if h.largeBodies.Acquire(ctx, c.user) != nil {
 			writeError(w, &wire.Error{
 				Code:    wire.CodeRateLimited,

@@ -63,7 +63,7 @@ const methodOverride = "X-HTTP-Method-Override"
 // withOverriddenMethod returns a request with the method that tus gives it. That method selects the route and its
 // policy.
 func withOverriddenMethod(r *http.Request) *http.Request {
-	if r.URL.Path != "/v1/files" && path.Dir(r.URL.Path) != "/v1/files" || r.Header.Get(methodOverride) == "" {
+	if (r.URL.Path != "/v1/files" && path.Dir(r.URL.Path) != "/v1/files") || r.Header.Get(methodOverride) == "" {
 		return r
 	}
 	r = r.WithContext(r.Context()) // a copy, because the HTTP server frames its response by the actual method

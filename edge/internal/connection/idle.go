@@ -101,7 +101,7 @@ func (s *Socket) readFrame() error {
 	}
 	isPing, isPong := head[0] == final|websocket.PingMessage, head[0] == final|websocket.PongMessage
 	length := head[1] ^ masked // too large if the frame is not masked
-	if !isPing && !isPong || length > maxControlBytes {
+	if (!isPing && !isPong) || length > maxControlBytes {
 		return s.readMessage(s.handle)
 	}
 	frame, err := s.reader.Peek(headerBytes + int(length))

@@ -57,7 +57,7 @@ func (p *poller) add(s *Socket) {
 func (p *poller) register(s *Socket) (epoll syscall.RawConn, id uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.isClosed || p.epoll == nil && p.startLocked() != nil {
+	if p.isClosed || (p.epoll == nil && p.startLocked() != nil) {
 		return nil, 0
 	}
 	p.lastID++

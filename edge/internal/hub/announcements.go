@@ -73,7 +73,7 @@ func (s *Subscriber) CancelAnnouncement(conv event.Conv, id uint64, hasSucceeded
 	s.local.mu.Lock()
 	defer s.local.mu.Unlock()
 	i := slices.Index(s.awaited[conv], id)
-	if i < 0 || hasSucceeded && s.local.conversations[conv] == nil {
+	if i < 0 || (hasSucceeded && s.local.conversations[conv] == nil) {
 		return false
 	}
 	s.awaited[conv] = slices.Delete(s.awaited[conv], i, i+1)

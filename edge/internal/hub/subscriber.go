@@ -196,7 +196,7 @@ func (s *Subscriber) SetHeads(listed []*wire.Conversation) {
 		if p := s.positions[c.ID]; p != nil {
 			c.Head = p.cursor
 		}
-		if c.Head.Equal(counted) || c.Unread == nil && c.Read.Covers(c.Head) {
+		if c.Head.Equal(counted) || (c.Unread == nil && c.Read.Covers(c.Head)) {
 			continue
 		}
 		if c.Unread == nil {

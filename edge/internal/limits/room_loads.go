@@ -130,7 +130,7 @@ func (l *roomLoads) update(elapsed, limit time.Duration, isOverloaded bool) {
 	typical, drained := squares/max(sum, 1), maxRoomRate*elapsed.Seconds()
 	l.hasBusyRooms = false
 	for conv, r := range l.rooms {
-		r.isBusy = isOverloaded && r.isBusy || typical >= minBusyLoad && r.rate >= typical/2
+		r.isBusy = (isOverloaded && r.isBusy) || (typical >= minBusyLoad && r.rate >= typical/2)
 		r.rate *= max(1-elapsed.Seconds()/loadMemory.Seconds(), 0)
 		r.accepted, r.delivered = max(r.accepted-drained, 0), max(r.delivered-drained, 0)
 		l.hasBusyRooms = l.hasBusyRooms || r.isBusy

@@ -114,7 +114,7 @@ func (h *Handler) previewLink(c *call) (any, error) {
 // checkUserLink returns a valid link of a kind that belongs to a user.
 func (h *Handler) checkUserLink(c *call, want, text string) (accounts.Link, error) {
 	kind, secret := parseLink(text)
-	if kind != want || kind != resetLink && kind != emailLink {
+	if kind != want || (kind != resetLink && kind != emailLink) {
 		return accounts.Link{}, errBadLink
 	}
 	link, err := h.region.Logins.CheckLink(c.ctx, secret)

@@ -57,7 +57,7 @@ func (h *Handler) signInWithPassword(c *call) (any, error) {
 		return nil, err
 	}
 	name := strings.ToLower(strings.TrimSpace(body.User))
-	if len(name) > wire.MaxEmail || event.CheckUser(name) != nil && !strings.Contains(name, "@") {
+	if len(name) > wire.MaxEmail || (event.CheckUser(name) != nil && !strings.Contains(name, "@")) {
 		return nil, errWrongPassword
 	}
 	found, err := h.accountsOf(c.ctx, name)

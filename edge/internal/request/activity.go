@@ -16,7 +16,7 @@ var activityRecords = []declaration{
 // listActivity returns a page of the user's mentions, thread replies and reactions.
 func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.ServerFrame, error) {
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	if err != nil || len(after) > 0 && !state.IsActivityPosition(after) {
+	if err != nil || (len(after) > 0 && !state.IsActivityPosition(after)) {
 		return nil, refusal(state.BadRequest, "after: want the value of next in the previous response")
 	}
 	blocked, _, err := s.Region.Directory.BlockedBy(ctx, s.User) // a lost shard also makes the page incomplete

@@ -32,7 +32,7 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 		return nil, err
 	}
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	if err != nil || len(after) > 0 && !search.IsSortKey(after, f.Order == wire.OrderBest) {
+	if err != nil || (len(after) > 0 && !search.IsSortKey(after, f.Order == wire.OrderBest)) {
 		return nil, refusal(state.BadRequest, "after: want the value from the previous response, with the same order")
 	}
 	q := commitlog.Search{User: s.User, Query: query, Best: f.Order == wire.OrderBest, After: after, Limit: f.Limit}

@@ -90,7 +90,7 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 	for i, v := range views {
 		thread := describeThread(v)
 		size += len(wire.AppendServer(nil, thread))
-		if i == f.Limit || i > 0 && size > wire.PageBytes/2 {
+		if i == f.Limit || (i > 0 && size > wire.PageBytes/2) {
 			response.Next = views[i-1].GetSortKey()
 			break
 		}

@@ -42,7 +42,7 @@ func (v *Verifier) VerifyCached(ctx context.Context, token string) (auth.Identit
 		return t.identity, t.scope, nil
 	}
 	identity, scope, err := v.Verify(ctx, token)
-	if err != nil || scope != nil && scope.IsUnchecked {
+	if err != nil || (scope != nil && scope.IsUnchecked) {
 		return identity, scope, err
 	}
 	validity, err := v.registry.Register(ctx, identity)

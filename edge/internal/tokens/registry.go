@@ -72,7 +72,7 @@ func isRevokedBy(x *logpb.Revocation, user string, t Lifetime) bool {
 		return true // the shard that lists the creator's bots may be lost
 	}
 	isOutside := x.GetClaimed() && !state.IsDeviceOf(t.ID, x.GetClaim())
-	return x.GetUser() == user && (isOutside || x.GetUpto() > 0 && t.Issued <= x.GetUpto())
+	return x.GetUser() == user && (isOutside || (x.GetUpto() > 0 && t.Issued <= x.GetUpto()))
 }
 
 // Registry has the tokens of all clients that are connected to this node, including roaming clients.

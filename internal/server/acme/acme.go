@@ -195,7 +195,7 @@ func (m *Manager) Problem() error {
 
 // Warning returns what to tell someone who is about to connect while there is no valid certificate, or "".
 func (m *Manager) Warning() string {
-	if c := m.Certificate(); m == nil || c != nil && time.Now().Before(c.NotAfter) {
+	if c := m.Certificate(); m == nil || (c != nil && time.Now().Before(c.NotAfter)) {
 		return ""
 	}
 	warning := "the link won't open until this node has a valid certificate"

@@ -35,7 +35,7 @@ func (b *Backend) maskDirectConversations(ctx context.Context, entries []*logpb.
 	mask := func(id string) string {
 		conv, _ := event.ParseConv(strings.ToLower(id)) // it has matched the pattern
 		plain, _ := conv.DirectPair()
-		if conv.IsGroup() || uuid.UUID(plain).Version() == 5 && b.checkIsRoom(ctx, conv) != nil {
+		if conv.IsGroup() || (uuid.UUID(plain).Version() == 5 && b.checkIsRoom(ctx, conv) != nil) {
 			return maskedID
 		}
 		return id

@@ -161,7 +161,7 @@ func (rules *Rules) mayBeRebound(r *http.Request) bool {
 	if isLocalName(host) || slices.ContainsFunc(rules.hosts, isHost) {
 		return false
 	}
-	return r.Header.Get("Origin") != "" || !rules.open && fromLoopback(r)
+	return r.Header.Get("Origin") != "" || (!rules.open && fromLoopback(r))
 }
 
 // isLocalName reports whether a host is an address, a name without a dot, or a name below localhost. The public DNS has

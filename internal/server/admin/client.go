@@ -61,7 +61,7 @@ func LocalURL(listen string) string {
 	if err != nil {
 		return "http://" + listen // the configuration was validated
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+	if ip := net.ParseIP(host); host == "" || (ip != nil && ip.IsUnspecified()) {
 		host = "127.0.0.1"
 	}
 	return "http://" + net.JoinHostPort(host, port)

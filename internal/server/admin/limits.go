@@ -110,7 +110,7 @@ func (b *Backend) checkNotAdministrator(ctx context.Context, user string) error 
 // checkIsRoom returns an error unless a conversation is known to be a room. It looks only for rooms, so neither the
 // error nor the requests that it sends depend on whether there is a direct conversation with that ID.
 func (b *Backend) checkIsRoom(ctx context.Context, conv event.Conv) error {
-	if v, err := b.Conversation(ctx, conv); err != nil || v != nil && v.Kind == event.ConvRoom {
+	if v, err := b.Conversation(ctx, conv); err != nil || (v != nil && v.Kind == event.ConvRoom) {
 		return err
 	}
 	// Only a room has its own retention period, which can be changed while its regions are unreachable.

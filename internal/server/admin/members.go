@@ -63,7 +63,7 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 	}
 	sh := b.Region.ShardOf(conv)
 	v, err := b.Conversation(ctx, conv)
-	if err != nil || v == nil || v.Kind != event.ConvRoom || !v.NeedsReplica && !v.IsKeptOpen() ||
+	if err != nil || v == nil || v.Kind != event.ConvRoom || (!v.NeedsReplica && !v.IsKeptOpen()) ||
 		!b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
 		return nil, err
 	}

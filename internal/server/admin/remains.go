@@ -25,7 +25,7 @@ func (b *Backend) remains(ctx context.Context, user string) *Remains {
 	bots, botsErr := b.Region.Accounts.Bots(ctx, user)
 	isAdministrator, roleErr := b.Region.Logins.IsAdministrator(ctx, user)
 	l, err := b.Region.Logins.Get(ctx, user)
-	if botsErr != nil || roleErr != nil || err != nil && !errors.Is(err, accounts.ErrNoAccount) {
+	if botsErr != nil || roleErr != nil || (err != nil && !errors.Is(err, accounts.ErrNoAccount)) {
 		return nil
 	}
 	r := &Remains{IsAdministrator: isAdministrator}

@@ -122,7 +122,7 @@ func (b *Backend) checkReaders(ctx context.Context) error {
 	}
 	for _, s := range status.Shards {
 		switch {
-		case s.Leader == "" || b.Database != nil && s.Backlog == nil:
+		case s.Leader == "" || (b.Database != nil && s.Backlog == nil):
 			return fmt.Errorf("the leader of shard %d is not responding", s.Number)
 		case s.Backlog != nil && s.Backlog.Rows > 0:
 			return behind("the database", s.Backlog.Rows, s.Backlog.Why)

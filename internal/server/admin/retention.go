@@ -147,7 +147,7 @@ func (req SetRetentionRequest) policy() (*logpb.Retention, error) {
 		return nil, errors.New("days, forever and inherit: want only one of them")
 	case req.Inherit && conv == nil:
 		return nil, errors.New("inherit: want a room")
-	case req.Days < 0 || req.Days > state.MaxRetentionDays || req.Days == 0 && !req.Forever && !req.Inherit:
+	case req.Days < 0 || req.Days > state.MaxRetentionDays || (req.Days == 0 && !req.Forever && !req.Inherit):
 		return nil, fmt.Errorf("days %d: want 1 to %d, or forever", req.Days, state.MaxRetentionDays)
 	}
 	return &logpb.Retention{Conv: conv, Days: uint32(req.Days), Inherits: req.Inherit}, nil

@@ -89,7 +89,7 @@ func (b *Backend) users(ctx context.Context, req PageRequest) (UserPage, error) 
 // of the home region.
 func mergeUser(old, next knownUser, region string) knownUser {
 	merged := old
-	if old.Home == "" || next.Moves > old.Moves || next.Moves == old.Moves && next.Home == region {
+	if old.Home == "" || next.Moves > old.Moves || (next.Moves == old.Moves && next.Home == region) {
 		merged = next
 	}
 	merged.Online = old.Online || next.Online

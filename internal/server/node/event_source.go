@@ -35,7 +35,7 @@ type eventSourceWriter struct {
 
 // WriteHeader implements http.ResponseWriter.
 func (w *eventSourceWriter) WriteHeader(status int) {
-	isTemporary := status == http.StatusTooManyRequests || status/100 == 5 && status != http.StatusNotImplemented
+	isTemporary := status == http.StatusTooManyRequests || (status/100 == 5 && status != http.StatusNotImplemented)
 	if !isTemporary {
 		w.ResponseWriter.WriteHeader(status)
 		return

@@ -56,7 +56,7 @@ func readNotifications(c config.Notifications) (notify.Config, error) {
 	}
 	if c.SMTP.URL != "" {
 		u, err := url.Parse(c.SMTP.URL)
-		insecure := c.SMTP.Insecure || err == nil && isLocal(u.Hostname())
+		insecure := c.SMTP.Insecure || (err == nil && isLocal(u.Hostname()))
 		cfg.Mail = &notify.Mail{URL: c.SMTP.URL, From: c.SMTP.From, After: c.SMTP.After, Insecure: insecure}
 		if c.SMTP.SecretFile != "" {
 			read("smtp.secret_file", c.SMTP.SecretFile, func(secret string) error {

@@ -48,7 +48,7 @@ func ownBinary() string {
 	if err == nil {
 		named, err = filepath.Abs(named)
 	}
-	if runningErr != nil || err == nil && isSameFile(named, running) {
+	if runningErr != nil || (err == nil && isSameFile(named, running)) {
 		return named
 	}
 	return running

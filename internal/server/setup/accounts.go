@@ -36,7 +36,7 @@ func (n *Node) publicHost() (host string, isSecure bool) {
 // us-east.example.net yields example.net even if that region is alone.
 func (n *Node) passkeyDomain(others []*Node) string {
 	domain, _ := n.publicHost()
-	if _, err := netip.ParseAddr(domain); err == nil || domain != "localhost" && !strings.Contains(domain, ".") {
+	if _, err := netip.ParseAddr(domain); err == nil || (domain != "localhost" && !strings.Contains(domain, ".")) {
 		return ""
 	}
 	registered, err := publicsuffix.EffectiveTLDPlusOne(domain)

@@ -156,7 +156,7 @@ func (d *deployment) planNode(r regionArgument, a address, requested []*Node) (*
 	n := newNode(a, r.url, sibling)
 	n.Region, n.Node, n.DataDir = r.name, fmt.Sprintf("%s-%d", r.name, number), "data"
 	n.Dir = filepath.Join(d.Dir, n.Node)
-	if d.Packaged || sibling != nil && sibling.IsPackaged() {
+	if d.Packaged || (sibling != nil && sibling.IsPackaged()) {
 		n.DataDir = packagedDataDir
 	}
 	for _, other := range d.nodes {
@@ -269,7 +269,7 @@ func (d *deployment) result(requested []*Node) *Result {
 		}
 		makesThree := len(n.Log.Voters) == 1 && len(region) >= 3 &&
 			slices.Contains(region[:3], n) && slices.Contains(requested, region[2])
-		if d.Role == transport.RoleVoter && !n.IsFirstVoter() && (makesThree || n.IsNew && n.Log.Replicas > 0) {
+		if d.Role == transport.RoleVoter && !n.IsFirstVoter() && (makesThree || (n.IsNew && n.Log.Replicas > 0)) {
 			r.Promote = append(r.Promote, n)
 		}
 

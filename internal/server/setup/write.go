@@ -128,7 +128,7 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 	theirs := n.Config
 	err = n.load(planned.adaptAccounts(inherit(render("config", planned.Config), string(text), func(key string) bool {
 		isOwnRelay := key == "turn" && planned.TURN.Listen+model.TURN.Address != "" // a relay has one node's address
-		return slices.Contains(globalSections, key) || isSibling && !slices.Contains(ownSections, key) && !isOwnRelay
+		return slices.Contains(globalSections, key) || (isSibling && !slices.Contains(ownSections, key) && !isOwnRelay)
 	})))
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 		}
 		isCertificate := strings.HasPrefix(key, "edge.tls.") && model.Edge.TLS.ACME.Enabled
 		isRelay := (key == "turn.listen" || key == "turn.address") && planned.TURN.Listen != ""
-		return slices.Contains(ownSettings, key) || key == "data_dir" && planned.IsPackaged() || isCertificate || isRelay
+		return slices.Contains(ownSettings, key) || (key == "data_dir" && planned.IsPackaged()) || isCertificate || isRelay
 	})
 
 	for _, file := range n.FileNames() {

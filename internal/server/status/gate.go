@@ -126,7 +126,7 @@ func CheckCaughtUp(s *admin.Status) error {
 		}
 		for _, v := range shard.Voters {
 			switch {
-			case v.Name != s.Asked || v.NoVote && isMovingTo(s.Placement, shard, v.Name):
+			case v.Name != s.Asked || (v.NoVote && isMovingTo(s.Placement, shard, v.Name)):
 			case v.NoVote:
 				return fmt.Errorf("%s cannot vote on shard %d: it is catching up", s.Asked, shard.Number)
 			case v.Behind == nil:

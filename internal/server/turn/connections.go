@@ -103,7 +103,7 @@ func (c *connections) add(conn net.Conn) (admitted, evicted *clientConn) {
 func (c *connections) nextToEvict() (oldest *clientConn) {
 	most := 0
 	for _, conns := range c.waiting {
-		if len(conns) > most || len(conns) == most && conns[0].turn < oldest.turn {
+		if len(conns) > most || (len(conns) == most && conns[0].turn < oldest.turn) {
 			most, oldest = len(conns), conns[0]
 		}
 	}

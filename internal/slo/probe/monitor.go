@@ -190,7 +190,7 @@ func (m *Monitor) kindOf(o *outcome, target Target, all map[string]*outcome) str
 		return skipKind(o.err)
 	case o.wasProbed() && target.IsSilent && isCutOff(all): // over a working network, their client URLs are at fault
 		return slo.ProbeCutOff
-	case o.wasProbed() && (target.ServedBy == m.cfg.Region || standby != nil && standby.err == nil):
+	case o.wasProbed() && (target.ServedBy == m.cfg.Region || (standby != nil && standby.err == nil)):
 		return slo.ProbeStandby
 	case o.wasProbed():
 		return slo.Probe

@@ -98,7 +98,7 @@ func (s *Span) addWaits(deliveries, waits *total, share float64) *total {
 
 // slower returns the larger of two percentiles that may be missing. Short waits must not dilute slow deliveries.
 func slower(a, b *float64) *float64 {
-	if a == nil || b != nil && *b > *a {
+	if a == nil || (b != nil && *b > *a) {
 		return b
 	}
 	return a

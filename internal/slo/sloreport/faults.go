@@ -105,7 +105,7 @@ func (f *fault) reach(a account) int {
 		switch {
 		case !f.isLink() && f.Region == a.From:
 			return direct
-		case f.Kind == slo.KindOutage || f.Kind == slo.KindLinkDown && (f.hasRegion(a.From) || f.isLinkGroup()):
+		case f.Kind == slo.KindOutage || (f.Kind == slo.KindLinkDown && (f.hasRegion(a.From) || f.isLinkGroup())):
 			return indirect
 		}
 		return unrelated

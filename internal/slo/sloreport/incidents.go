@@ -19,7 +19,7 @@ func (i Incident) Affects(p Pair) bool {
 	if i.Peer == "" {
 		return (i.Region == p.From || i.Region == p.To) && (p.From != p.To || !i.isLinkGroup())
 	}
-	return p == Pair{From: i.Peer, To: i.Region} || i.Kind == slo.KindDetour && p == Pair{From: i.Region, To: i.Peer}
+	return p == Pair{From: i.Peer, To: i.Region} || (i.Kind == slo.KindDetour && p == Pair{From: i.Region, To: i.Peer})
 }
 
 // isDowntime reports whether the incident spends its region's availability budget.
@@ -45,7 +45,7 @@ func (i Incident) Rank() int {
 func (r *Report) incidentsDuring(m Minute, isOfRequests bool) []Incident {
 	all := []Incident{}
 	for _, i := range slices.Backward(r.Incidents) {
-		isRelevant := i.Region == m.From || i.Region == m.To || isOfRequests && i.Kind == slo.KindOutage
+		isRelevant := i.Region == m.From || i.Region == m.To || (isOfRequests && i.Kind == slo.KindOutage)
 		if isRelevant && i.during(m.Start, m.Start.Add(time.Minute)) {
 			all = append(all, i)
 		}

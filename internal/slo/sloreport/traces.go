@@ -116,7 +116,7 @@ func traceOf(x *logpb.Exemplar) Trace {
 		}
 	}
 	receiver, last := "", slo.Delivery
-	if times.GetWrite() > 0 || t.From == t.To && times.GetCommit() > 0 { // otherwise an earlier leader has written it
+	if times.GetWrite() > 0 || (t.From == t.To && times.GetCommit() > 0) { // otherwise an earlier leader has written it
 		receiver, last = x.GetLeader(), slo.HandOver
 	}
 	addNext(Stage{What: slo.Commit, Node: times.GetLeader()}, times.GetCommit())

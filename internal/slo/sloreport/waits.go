@@ -58,7 +58,7 @@ func (w *waitCounts) in(region string, interval int, isReported bool) *total {
 // add adds an aggregate of an interval. It ignores those of other kinds than waits.
 func (w *waitCounts) add(c slo.Aggregate, interval int) error {
 	node, isReported := slo.ParseReportedWait(c.What)
-	if !isReported && c.What != slo.Wait || c.Times.IsEmpty() {
+	if (!isReported && c.What != slo.Wait) || c.Times.IsEmpty() {
 		return nil
 	}
 	r := w.regions[c.To]

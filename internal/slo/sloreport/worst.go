@@ -64,7 +64,7 @@ func (b *Builder) recordMinute(c slo.Aggregate, others []slo.Aggregate) error {
 	}
 	s.bad += bad
 	for _, o := range others {
-		if b.minuteKeyOf(o) != at || o.What != slo.Delivery && !slices.Contains(parts, o.What) {
+		if b.minuteKeyOf(o) != at || (o.What != slo.Delivery && !slices.Contains(parts, o.What)) {
 			continue
 		}
 		if s.steps[o.What] == nil {

@@ -57,7 +57,7 @@ func (o Opened) Quote() string {
 // MayChange reports whether an unreadable event may become readable, or a readable one may lose its warning.
 func (o Opened) MayChange() bool {
 	failure, ok := errors.AsType[*e2e.Error](o.Err)
-	return o.IsDoubtful() || o.Err != nil && (!ok || failure.Retryable())
+	return o.IsDoubtful() || (o.Err != nil && (!ok || failure.Retryable()))
 }
 
 // NeedsSealing reports whether an event of a kind must be encrypted in a conversation.
@@ -143,7 +143,7 @@ func (s *Session) persist(ctx context.Context, f func(*e2e.Device) error) error 
 	for delay := retryDelay; ; delay = min(2*delay, 16*retryDelay) {
 		err := f(d)
 		refusal, isRefusal := errors.AsType[*wire.Error](err)
-		isTemporary := isRefusal && refusal.Retryable() ||
+		isTemporary := (isRefusal && refusal.Retryable()) ||
 			errors.Is(err, client.ErrUnanswered) || errors.Is(err, client.ErrBusy)
 		if !isTemporary {
 			return s.explain(err)

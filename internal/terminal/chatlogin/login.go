@@ -39,7 +39,7 @@ type Login struct {
 // New returns a Login. It fails only if the URL is invalid.
 func New(cfg Config) (*Login, error) {
 	u, err := url.Parse(strings.TrimRight(cfg.URL, "/"))
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil ||
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.User != nil ||
 		u.RawQuery != "" || u.Fragment != "" {
 		return nil, errors.New("want a URL such as https://chat.example.net, without credentials or a query")
 	}

@@ -34,7 +34,7 @@ func (l *Login) load() (s session, err error) {
 		return s, ErrSignedOut
 	}
 	content, err := os.ReadFile(l.file())
-	if errors.Is(err, fs.ErrNotExist) || err == nil && (json.Unmarshal(content, &s) != nil || s.Token == "") {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && (json.Unmarshal(content, &s) != nil || s.Token == "")) {
 		return s, ErrSignedOut
 	}
 	return s, err

@@ -69,7 +69,7 @@ func (m *model) completeCommand(text string) (tea.Cmd, bool) {
 			return nil, false
 		}
 		m.suggest(args, pathSuggestions(path, name == "save"), 0)
-	case name == "add" || name == "group" || name == "room" && strings.Contains(args, " "):
+	case name == "add" || name == "group" || (name == "room" && strings.Contains(args, " ")):
 		return m.completeUser(word, "", m.directPartners(), true), true
 	case name == "block" || name == "unblock":
 		users, _ := m.knownMembers()

@@ -36,7 +36,7 @@ type matches struct {
 func (m *model) lookUpSoon(p *panel) tea.Cmd {
 	filter := p.filter
 	name, onlyRooms := strings.CutPrefix(strings.TrimSpace(filter), "#")
-	if name == "" && !onlyRooms || len(name) > wire.MaxFindText || !m.online {
+	if (name == "" && !onlyRooms) || len(name) > wire.MaxFindText || !m.online {
 		return nil
 	}
 	if onlyRooms {

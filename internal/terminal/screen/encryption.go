@@ -211,7 +211,7 @@ func (m *model) completeEncryption(args, word string) tea.Cmd {
 	var found []suggestion
 	for _, c := range chate2e.Commands() {
 		takesUser := strings.HasPrefix(strings.TrimPrefix(c.Args, "["), "USER") ||
-			strings.Contains(c.Args, "USER") && strings.Contains(rest, " ")
+			(strings.Contains(c.Args, "USER") && strings.Contains(rest, " "))
 		if hasArgs && c.Name == name && takesUser {
 			members, _ := m.knownMembers()
 			return m.completeUser(word, "", append(members, m.directPartners()...), true)

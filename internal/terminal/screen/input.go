@@ -182,7 +182,7 @@ func (m *model) inputChanged(before string) {
 	m.resize()
 	t, text := m.thread(), m.input.Value()
 	if t == nil || t.hasLeft || !m.online || text == before || strings.TrimSpace(text) == "" || m.target.kind != "" ||
-		strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//") || time.Since(m.typingSentAt) < typingInterval {
+		(strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//")) || time.Since(m.typingSentAt) < typingInterval {
 		return
 	}
 	if t.checkWritable(event.KindMessage) != nil {

@@ -177,7 +177,7 @@ func (m *model) edit(msg tea.Msg) tea.Cmd {
 func (m *model) paste(p tea.PasteMsg) tea.Cmd {
 	m.lastKeyAt = time.Now()
 	switch {
-	case m.ending.isWaiting || m.panel != nil && m.panel.kind == panelWaiting:
+	case m.ending.isWaiting || (m.panel != nil && m.panel.kind == panelWaiting):
 		return nil
 	case m.panel != nil && m.panel.kind == panelSwitcher:
 		return m.setFilter(m.panel, m.panel.filter+oneLine(p.Content))

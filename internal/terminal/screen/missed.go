@@ -88,7 +88,7 @@ func (m *model) seekUnseen(t *thread) {
 	unseen := t.reading.unseen()
 	switch {
 	case t.hasLeft:
-	case !t.hasNewestPage || t.hasMoreToList() && m.online && !t.reading.hasFailed:
+	case !t.hasNewestPage || (t.hasMoreToList() && m.online && !t.reading.hasFailed):
 		return
 	case len(unseen) == 0:
 	case !t.isLoadedFrom(unseen[0].Place):
@@ -109,7 +109,7 @@ func (m *model) seekUnseen(t *thread) {
 // isLoadedFrom reports whether the pages of history reach back to a place. Late events may be loaded before them.
 func (t *thread) isLoadedFrom(at event.Place) bool {
 	i := slices.IndexFunc(t.events, func(e *event.Event) bool { return e.ID() == t.oldest })
-	return t.hasFirstPage || i >= 0 && !at.Before(t.events[i].Place())
+	return t.hasFirstPage || (i >= 0 && !at.Before(t.events[i].Place()))
 }
 
 // dismissMissed marks the messages in the bar as read. It reports whether there were any.

@@ -160,7 +160,7 @@ type tickMsg struct{}
 
 func (m *model) tick() tea.Cmd {
 	t := m.thread()
-	if m.ticking || m.online && (t == nil || len(t.typingUsers(time.Now())) == 0) {
+	if m.ticking || (m.online && (t == nil || len(t.typingUsers(time.Now())) == 0)) {
 		return nil
 	}
 	m.ticking = true

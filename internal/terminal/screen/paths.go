@@ -70,7 +70,7 @@ func pathSuggestions(typed string, onlyFolders bool) (found []suggestion) {
 	entries, _ := os.ReadDir(folder) // a folder that can't be read has no matches
 	for _, entry := range entries {
 		name := entry.Name()
-		if !strings.HasPrefix(name, start) || start == "" && name[0] == '.' || name != withoutControls(name) {
+		if !strings.HasPrefix(name, start) || (start == "" && name[0] == '.') || name != withoutControls(name) {
 			continue
 		}
 		if info, err := os.Stat(filepath.Join(folder, name)); err == nil && info.IsDir() {

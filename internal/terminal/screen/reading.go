@@ -100,7 +100,7 @@ func (t *thread) listUnread(e *event.Event) {
 	isNews := e.CountsAsUnread() && e.From != t.me && e.HasContent() && !t.hasExpired(e)
 	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(t.events, isCopy)}
 	u.isMention = slices.Contains(e.Mentions, t.me) || slices.Contains(e.Mentions, event.MentionRoom) ||
-		slices.Contains(e.Mentions, event.MentionActive) && time.Since(time.UnixMilli(e.Stamp.TS)) < time.Minute
+		(slices.Contains(e.Mentions, event.MentionActive) && time.Since(time.UnixMilli(e.Stamp.TS)) < time.Minute)
 	at := len(r.unread)
 	for at > 0 && u.Before(r.unread[at-1].Place) {
 		at--

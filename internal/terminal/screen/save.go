@@ -115,7 +115,7 @@ func saveFile(
 	}
 	defer os.Remove(part.Name())
 	n, err := io.Copy(io.MultiWriter(part, &progressWriter{report: progress}), io.LimitReader(content, file.Size+1))
-	if errors.Is(err, io.ErrUnexpectedEOF) || err == nil && n != file.Size {
+	if errors.Is(err, io.ErrUnexpectedEOF) || (err == nil && n != file.Size) {
 		err = errIncomplete
 	}
 	if err := cmp.Or(err, part.Close(), ctx.Err()); err != nil {

@@ -28,7 +28,7 @@ func (s *scroll) top(lines []line, height int) int {
 // setTop scrolls to a line. At the end it follows new events, if the latest ones are loaded.
 func (s *scroll) setTop(lines []line, height, top int, latest bool) {
 	last := max(len(lines)-height, 0)
-	if len(lines) == 0 || latest && top >= last {
+	if len(lines) == 0 || (latest && top >= last) {
 		*s = scroll{follow: true}
 		return
 	}

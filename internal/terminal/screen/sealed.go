@@ -55,7 +55,7 @@ func (m *model) openNext(t *thread) tea.Cmd {
 	var batch []*event.Event
 	for _, e := range slices.Concat(t.events, t.window.changes) {
 		o, ok := s.opened[e.ID()]
-		if len(batch) < openBatch && chate2e.NeedsOpening(e) && (!ok || o.isStale || o.at != changes && o.MayChange()) {
+		if len(batch) < openBatch && chate2e.NeedsOpening(e) && (!ok || o.isStale || (o.at != changes && o.MayChange())) {
 			batch = append(batch, e)
 		}
 	}
@@ -93,7 +93,7 @@ func (t *thread) addOpened(results map[event.ID]openedEvent) {
 		o, ok := before[e.ID()]
 		if _, isNew := results[e.ID()]; ok && !isNew {
 			target, isOpened := results[o.Event.Ref]
-			o.isStale = o.isStale || isOpened && target.Err == nil && o.Err == nil && !wasRead(before, o)
+			o.isStale = o.isStale || (isOpened && target.Err == nil && o.Err == nil && !wasRead(before, o))
 			t.sealed.opened[e.ID()] = o
 		}
 	}

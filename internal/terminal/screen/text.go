@@ -58,7 +58,7 @@ func oneLine(s string) string { return strings.Join(strings.Fields(withoutContro
 // withoutFormats removes format characters from styled text, which was edited or pasted. The text itself keeps them.
 func withoutFormats(s string) string {
 	return strings.Map(func(r rune) rune {
-		if r > unicode.MaxLatin1 && isControl(r) || r == '\u00ad' {
+		if (r > unicode.MaxLatin1 && isControl(r)) || r == '\u00ad' {
 			return -1
 		}
 		return r

@@ -99,7 +99,7 @@ func (t *thread) isGroup() bool { return t.info != nil && t.info.Group && !t.con
 
 // isOneToOne reports whether the thread is known to be a direct conversation with one user.
 func (t *thread) isOneToOne() bool {
-	return t.info != nil && (t.conv.IsEncryptedDirect() || t.info.Kind == event.ConvDM && !t.conv.IsEncrypted())
+	return t.info != nil && (t.conv.IsEncryptedDirect() || (t.info.Kind == event.ConvDM && !t.conv.IsEncrypted()))
 }
 
 // describe applies the server's description of the conversation.

@@ -90,7 +90,7 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 		}
 	}
 	out = append(out, m.status())
-	if m.panel != nil && m.panel.kind != panelText || !m.chosen.IsZero() {
+	if (m.panel != nil && m.panel.kind != panelText) || !m.chosen.IsZero() {
 		return out, nil
 	}
 	cursor := m.input.Cursor()

@@ -194,7 +194,7 @@ func (b *Browser) receive(r *http.Request) (Push, error) {
 // checkSignature checks the header of RFC 8292.
 func (b *Browser) checkSignature(header string) error {
 	token, key, found := strings.Cut(strings.TrimPrefix(header, "vapid t="), ", k=")
-	if !found || b.service.Key != "" && key != b.service.Key {
+	if !found || (b.service.Key != "" && key != b.service.Key) {
 		return fmt.Errorf("header %q: want the key of the subscription", header)
 	}
 	point, err := base64.RawURLEncoding.DecodeString(key)
@@ -211,7 +211,7 @@ func (b *Browser) checkSignature(header string) error {
 	}, jwt.WithValidMethods([]string{"ES256"}), jwt.WithAudience(b.service.URL), jwt.WithExpirationRequired(),
 		jwt.WithTimeFunc(b.service.now))
 	if err == nil && (claims.ExpiresAt.Sub(b.service.now()) > 24*time.Hour ||
-		!strings.HasPrefix(claims.Subject, "mailto:") && !strings.HasPrefix(claims.Subject, "https:")) {
+		(!strings.HasPrefix(claims.Subject, "mailto:") && !strings.HasPrefix(claims.Subject, "https:"))) {
 		err = fmt.Errorf("claims %+v", claims)
 	}
 	return err

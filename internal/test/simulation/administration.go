@@ -196,7 +196,7 @@ func (r *run) isGone(p *post) (must, may bool) {
 	}
 	if p.source != nil {
 		sourceMust, sourceMay := r.isGone(p.source)
-		must, may = must || sourceMust && p.frame.Kind == event.KindEdit, may || sourceMay
+		must, may = must || (sourceMust && p.frame.Kind == event.KindEdit), may || sourceMay
 	}
 	return must, may
 }

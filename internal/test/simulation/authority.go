@@ -189,10 +189,10 @@ func (a *authority) mayBeInherited(right fact, by *decision, knows knowledge) bo
 	creator := a.decisions[i].step.Actor
 	against := slices.Concat(a.attempts[owner(right.room, creator)], a.attempts[active(creator)])
 	return slices.ContainsFunc(against, func(x attempt) bool {
-		if x.value != no || by != nil && (x.decision == by || by.end < x.start) {
+		if x.value != no || (by != nil && (x.decision == by || by.end < x.start)) {
 			return false
 		}
-		return by != nil && by.start < x.start || !a.isVoid(x.decision, knows)
+		return (by != nil && by.start < x.start) || !a.isVoid(x.decision, knows)
 	})
 }
 

@@ -313,7 +313,7 @@ func (d *drawer) draft(name string) *stepDraft {
 		s.Args = append(s.Args, s.drawArgument(kind))
 	}
 	s.Actor = s.drawActor(v.by)
-	if slices.Contains(s.Args, "") || s.Actor == "" && v.by != byNobody {
+	if slices.Contains(s.Args, "") || (s.Actor == "" && v.by != byNobody) {
 		return nil
 	}
 	if s.Actor != "" {

@@ -324,7 +324,7 @@ func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 			return other != lost && c.hasCopy(c.ctx, other, d)
 		})
 		isInDatabase := c.scenario.HasDatabase && d.end <= c.settledBefore(c.now, c.now)
-		d.isAtRisk = d.isAtRisk || !isElsewhere && !isInDatabase && !slices.Contains(from.decisions, d)
+		d.isAtRisk = d.isAtRisk || (!isElsewhere && !isInDatabase && !slices.Contains(from.decisions, d))
 	}
 	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may have the start of one
 }
@@ -340,7 +340,7 @@ func (r *run) hasCopy(ctx context.Context, region *worldtest.Region, d *decision
 		return isSettled
 	case d.scope == atHome:
 		return isSettled && r.isWhole(region) && mayServe(ctx, region, d.step.Actor)
-	case !r.isWhole(region) || !isSettled && (d.servedBy != region.Name || r.hasRecovery(d.start, r.now)):
+	case !r.isWhole(region) || (!isSettled && (d.servedBy != region.Name || r.hasRecovery(d.start, r.now))):
 		return false
 	}
 	return hasReplica(ctx, region, r.convs[d.room].id)

@@ -135,7 +135,7 @@ func (r *run) checkDeliveries(a *authority) {
 			r.noteIf(isExcluded && v.because != nil, stakeExcluded)
 			r.noteIf(isExcluded && v.despite == voidDecision, stakeEvicted)
 			if isCertain && v.value == no && slices.ContainsFunc(session.Received(), func(e *event.Event) bool {
-				return p.is(e) && e.HasContent() || p.frame.Key == "" && p.content != "" && e.Text == p.content
+				return (p.is(e) && e.HasContent()) || (p.frame.Key == "" && p.content != "" && e.Text == p.content)
 			}) {
 				detail := fmt.Sprintf("%s@%s received %q%s", at.Name, at.Home, p.step, v.explain())
 				r.report(Violation{Promise: onlyMembersRead, Case: v.label("delivery"), Detail: detail})

@@ -52,7 +52,7 @@ func (r *run) isSketch() bool { return r.world == nil }
 
 // canBeSketched reports whether the verb reaches the world only in ways that a sketch can leave out.
 func (v *verb) canBeSketched() bool {
-	return v.topic == topicNetwork || v.by != byNobody && v.topic != topicHomes && v.topic != topicNames
+	return v.topic == topicNetwork || (v.by != byNobody && v.topic != topicHomes && v.topic != topicNames)
 }
 
 // try returns the plan for a step. It doesn't change the sketch.
@@ -63,7 +63,7 @@ func (s *sketch) try(step Step) *plan {
 	r.passwords, r.faults.cuts = maps.Clone(old.passwords), maps.Clone(old.faults.cuts)
 	p := &plan{decision: &decision{step: step, outcome: acknowledged}, index: len(s.plans), after: r}
 	p.region = s.deciderOf(step)
-	if p.region == "" && v.by != byNobody || !r.knowsNames(v, step) {
+	if (p.region == "" && v.by != byNobody) || !r.knowsNames(v, step) {
 		return p
 	}
 	c := &call{run: r, decision: p.decision}
@@ -160,7 +160,7 @@ func (s *sketch) adoptFault(p *plan) {
 // hasSeen guesses whether the region of a plan knows an earlier one.
 func (s *sketch) hasSeen(p, earlier *plan) bool {
 	return earlier.index < s.known || earlier.region == p.region ||
-		p.index-earlier.index > inFlight && s.reaches(p.region, earlier.region)
+		(p.index-earlier.index > inFlight && s.reaches(p.region, earlier.region))
 }
 
 // valueFor guesses the value that a fact has in the region of a plan.
@@ -190,7 +190,7 @@ func (s *sketch) provokes(p *plan) bool {
 	return slices.ContainsFunc(p.effects, func(e effect) bool {
 		home := s.homes[cmp.Or(s.run.devices[e.fact.name].user, e.fact.name)]
 		standby := s.run.scenario.Standbys[home]
-		isServed := isUnaware(home) || s.hasWaited && isUnaware(standby) && !s.reaches(home, standby)
+		isServed := isUnaware(home) || (s.hasWaited && isUnaware(standby) && !s.reaches(home, standby))
 		return e.fact.kind.isRight() && e.value == no && isServed && s.valueFor(p, e.fact) == yes
 	})
 }

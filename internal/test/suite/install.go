@@ -21,7 +21,7 @@ const condaPrefix = ".tools/conda"
 // without one that is still missing. Each of the other programs is checked by the tests that need it.
 func install(target string) error {
 	wanted := slices.DeleteFunc(slices.Clone(programtest.Programs), func(p programtest.Program) bool {
-		return p.Only != "" && !isRequired(p, target) || p.Find() != ""
+		return (p.Only != "" && !isRequired(p, target)) || p.Find() != ""
 	})
 	for _, installer := range []func([]programtest.Program) error{installDebian, installNPM, installConda} {
 		if err := installer(wanted); err != nil {
@@ -38,7 +38,7 @@ func install(target string) error {
 }
 
 func isRequired(p programtest.Program, target string) bool {
-	return slices.Contains(strings.Fields(p.Only), target) || p.Only == "" && target == "gate"
+	return slices.Contains(strings.Fields(p.Only), target) || (p.Only == "" && target == "gate")
 }
 
 // packagesOf returns the packages that one field of some programs names.

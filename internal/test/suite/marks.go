@@ -71,7 +71,7 @@ func findSlowTests(source fs.FS) (slowTests, error) {
 func (r *references) read(source fs.FS, file string) error {
 	text, err := fs.ReadFile(source, file)
 	isTestFile := strings.HasSuffix(file, "_test.go")
-	if err != nil || !isTestFile && !strings.Contains(string(text), "/slowtest\"") {
+	if err != nil || (!isTestFile && !strings.Contains(string(text), "/slowtest\"")) {
 		return err
 	}
 	if !isTestFile {

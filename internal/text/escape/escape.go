@@ -63,5 +63,5 @@ func IsControl(r rune) bool {
 	case '\u2028', '\u2029':
 		return true
 	}
-	return unicode.IsControl(r) || r <= 0xffff && unicode.Is(unicode.Cf, r)
+	return unicode.IsControl(r) || (r <= 0xffff && unicode.Is(unicode.Cf, r))
 }

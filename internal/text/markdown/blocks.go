@@ -99,7 +99,7 @@ func (p parser) block(lines []string, depth int) (block node, used int) {
 // item is block for a list of one item, which includes the indented lines below it.
 func (p parser) item(lines []string, depth int) (list node, used int) {
 	found := itemLine.FindStringSubmatch(lines[0])
-	if found == nil || noItem.MatchString(lines[0][len(found[0]):]) || p.isDiff && found[2] == "-" {
+	if found == nil || noItem.MatchString(lines[0][len(found[0]):]) || (p.isDiff && found[2] == "-") {
 		return node{}, 1
 	}
 	width, marker := len(found[0]), found[2]

@@ -83,8 +83,8 @@ func (s *scanner) run(at int) string {
 
 func (s *scanner) backslash() {
 	rest := s.text[s.at:]
-	isEscape := escaped.MatchString(rest) && !strings.HasPrefix(rest, `\_(ツ)_`) ||
-		strings.HasPrefix(rest, `\(`) && strings.HasSuffix(s.text[:s.at], "]")
+	isEscape := (escaped.MatchString(rest) && !strings.HasPrefix(rest, `\_(ツ)_`)) ||
+		(strings.HasPrefix(rest, `\(`) && strings.HasSuffix(s.text[:s.at], "]"))
 	if !s.hasEscapes || !isEscape {
 		s.literal(1)
 		return
@@ -131,7 +131,7 @@ func (s *scanner) address(prefix int) {
 	rest, last := s.text[s.at:], ' '
 	if end := strings.IndexFunc(rest, func(r rune) bool {
 		isEnd := unicode.IsSpace(r) || unicode.Is(unicode.C, r) || strings.ContainsRune("<>\"`\\", r) ||
-			r > unicode.MaxASCII && unicode.IsPunct(r) || isUnspaced(r) && last <= unicode.MaxASCII && isWord(last)
+			(r > unicode.MaxASCII && unicode.IsPunct(r)) || (isUnspaced(r) && last <= unicode.MaxASCII && isWord(last))
 		last = r
 		return isEnd
 	}); end >= 0 {

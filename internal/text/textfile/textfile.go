@@ -45,7 +45,7 @@ func Decode(data []byte) []byte {
 	}
 	length, ascii := 0, 0
 	for _, c := range string(text) {
-		if c == utf8.RuneError || unicode.IsControl(c) && c != '\n' && c != '\r' && c != '\t' {
+		if c == utf8.RuneError || (unicode.IsControl(c) && c != '\n' && c != '\r' && c != '\t') {
 			return data // binary
 		}
 		length++

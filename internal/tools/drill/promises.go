@@ -18,7 +18,7 @@ const maxListed = 10
 // checkPromises checks the promises once all faults have ended. It adds what it finds to the violations.
 func (c *conversation) checkPromises(ctx context.Context, w *world) {
 	waitCtx, cancel := context.WithTimeout(ctx, w.patience)
-	c.waitFor(waitCtx, func(m *message) bool { return m.isRefused || m.isAnswered() && len(m.receivedBy) == len(c.users) })
+	c.waitFor(waitCtx, func(m *message) bool { return m.isRefused || (m.isAnswered() && len(m.receivedBy) == len(c.users)) })
 	cancel()
 	c.mu.Lock()
 	missing := 0

@@ -174,7 +174,7 @@ func (x *export) rank(r replica) int {
 func (to Recipient) mayRead(replicas []replica) bool {
 	refuses := func(r replica) bool { return r.IsCurrent && !r.IsOpen }
 	return !to.IsAdministrator ||
-		replicas[0].Kind == event.ConvRoom && replicas[0].IsCurrent && !slices.ContainsFunc(replicas, refuses)
+		(replicas[0].Kind == event.ConvRoom && replicas[0].IsCurrent && !slices.ContainsFunc(replicas, refuses))
 }
 
 // checkZone refuses a pinned room whose zone the recipient is not in.

@@ -110,7 +110,7 @@ func (im *Importer) findConversation(ctx context.Context, conv string) (found Co
 		}
 	}
 	found.IsArchived = latest.IsArchived
-	found.Region, found.IsInUse = latest.Region, found.IsInUse || found.Exists && latest.Region == ""
+	found.Region, found.IsInUse = latest.Region, found.IsInUse || (found.Exists && latest.Region == "")
 	return found, nil
 }
 

@@ -86,7 +86,7 @@ func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool)
 }
 
 func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) (json.RawMessage, error) {
-	if effect, isKnown := stepEffects[line.Step]; !isKnown || isDryRun && effect == writes {
+	if effect, isKnown := stepEffects[line.Step]; !isKnown || (isDryRun && effect == writes) {
 		return nil, problem.Errorf(wire.CodeUnsupported, "step %.40q: not supported in this import", line.Step)
 	}
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)

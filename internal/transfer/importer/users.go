@@ -210,7 +210,7 @@ func (s *Session) ClaimLinks(ctx context.Context, users []string) ([]Link, error
 
 func (im *Importer) claimLink(ctx context.Context, user string) (link Link, err error) {
 	l, err := im.Region.Logins.Latest(ctx, user)
-	if errors.Is(err, accounts.ErrNoAccount) || err == nil && !l.IsUnclaimed() {
+	if errors.Is(err, accounts.ErrNoAccount) || (err == nil && !l.IsUnclaimed()) {
 		return link, nil
 	}
 	if err == nil {

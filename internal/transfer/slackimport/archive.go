@@ -110,7 +110,7 @@ func eachIn[T any](e entry, f func(*T) error) (err error) {
 	defer func() { _ = file.Close() }() // it was only read
 	limited := &io.LimitedReader{R: textfile.NewReader(file), N: maxValueBytes}
 	decoder := json.NewDecoder(limited)
-	if first, err := decoder.Token(); errors.Is(err, io.EOF) || err == nil && first == nil {
+	if first, err := decoder.Token(); errors.Is(err, io.EOF) || (err == nil && first == nil) {
 		return nil
 	} else if err != nil || first != json.Delim('[') {
 		return fmt.Errorf("%s: want a list in JSON", e.path)

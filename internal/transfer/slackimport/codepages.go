@@ -46,7 +46,7 @@ func takeMisspelledFolders(all []*conversation, days map[string][]entry) error {
 	lacking = slices.DeleteFunc(lacking, func(c *conversation) bool { return len(c.days) > 0 })
 	for _, folder := range slices.Sorted(maps.Keys(days)) {
 		name := path.Base(folder)
-		if commentFolder.MatchString(name) || len(lacking) == 0 && utf8.ValidString(name) {
+		if commentFolder.MatchString(name) || (len(lacking) == 0 && utf8.ValidString(name)) {
 			continue
 		}
 		example := ""

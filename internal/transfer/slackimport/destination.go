@@ -121,7 +121,7 @@ func (r *run) whySkipped(c *conversation, members []*person) reason {
 		return emptyConversation
 	case c.kind == directMessages && slices.ContainsFunc(c.Members, isBot):
 		return conversationWithBot
-	case len(members) == 0 || c.kind == directMessages && len(members) > 2:
+	case len(members) == 0 || (c.kind == directMessages && len(members) > 2):
 		return noMembers
 	}
 	return ""
@@ -147,7 +147,7 @@ func (r *run) roomName(c *conversation, d *destination) string {
 	const longestSuffix = len(" (Slack history 1000)")
 	label := cleanName(r.labelOf(c), event.MaxName-longestSuffix)
 	name := label
-	for n := 1; d.isSeparate && n == 1 || d.isPublic && r.isNameTaken(name, d.id); n++ {
+	for n := 1; (d.isSeparate && n == 1) || (d.isPublic && r.isNameTaken(name, d.id)); n++ {
 		name = label + " (Slack history)"
 		if n > 1 {
 			name = fmt.Sprintf("%s (Slack history %d)", label, n)
@@ -174,7 +174,7 @@ func (r *run) header(c *conversation, d *destination) *logpb.Import {
 		Created: min(cmp.Or(c.Created, c.first), c.first, r.now).millis(),
 		Public:  d.isPublic,
 	}
-	if c.kind == directMessages && !d.isSeparate || d.id.IsGroup() {
+	if (c.kind == directMessages && !d.isSeparate) || d.id.IsGroup() {
 		x.Kind, x.Name = event.ConvDM, ""
 	}
 	return x

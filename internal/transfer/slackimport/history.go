@@ -138,7 +138,7 @@ func (w *writer) writeAll(ctx context.Context) error {
 		return err
 	}
 	isChannel := w.c.kind == publicChannel || w.c.kind == privateChannel
-	if isNeeded := w.to.exists || w.hasFlushed || w.events > 0 || isChannel && !w.to.isSeparate; !isNeeded {
+	if isNeeded := w.to.exists || w.hasFlushed || w.events > 0 || (isChannel && !w.to.isSeparate); !isNeeded {
 		w.line.Room = ""
 		return nil
 	}
@@ -148,7 +148,7 @@ func (w *writer) writeAll(ctx context.Context) error {
 
 // covers reports whether a message belongs to the destination's series. The first series reports those without a time.
 func (w *writer) covers(m *slackMessage) bool {
-	if w.to.first == "" && w.to.before == "" || m.TS < w.c.first {
+	if (w.to.first == "" && w.to.before == "") || m.TS < w.c.first {
 		return w.to.before == ""
 	}
 	key := w.c.keyOf(m.TS)

@@ -131,7 +131,7 @@ func (r *roster) authorOf(m *envelope) *person {
 		}
 		return known
 	}
-	if m.BotID == "" && m.Subtype != "bot_message" && m.Username == "" || m.UserProfile != (profile{}) {
+	if (m.BotID == "" && m.Subtype != "bot_message" && m.Username == "") || m.UserProfile != (profile{}) {
 		if p := r.user(id, m.UserProfile); p != nil {
 			return p
 		}
@@ -142,7 +142,7 @@ func (r *roster) authorOf(m *envelope) *person {
 // cleanName returns a name in one line and within a number of bytes, without what could hide or reorder a part of it.
 func cleanName(name string, limit int) string {
 	name = strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) && r != '\u200c' && r != '\u200d' {
+		if unicode.IsControl(r) || (unicode.Is(unicode.Cf, r) && r != '\u200c' && r != '\u200d') {
 			return -1
 		}
 		return r

@@ -184,7 +184,7 @@ func (r *run) hasWritten(p *person) bool {
 // issueLinks passes on a claim link for each member who needs one.
 func (r *run) issueLinks(ctx context.Context) error {
 	people := slices.DeleteFunc(r.people(), func(p *person) bool {
-		return p.standing != member || p.origin != created && p.origin != importedBefore
+		return p.standing != member || (p.origin != created && p.origin != importedBefore)
 	})
 	if all := len(people); !r.RenewsLinks {
 		people = slices.DeleteFunc(people, func(p *person) bool { return p.hasLink })

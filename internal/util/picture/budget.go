@@ -101,7 +101,7 @@ func jpegCost(data []byte) (perBlock int64, scans int) {
 			return perBlock, scans
 		}
 		marker := data[i+1]
-		if marker == 0 || marker == 0xff || marker >= firstRestart && marker <= startOfImage { // no segment follows
+		if marker == 0 || marker == 0xff || (marker >= firstRestart && marker <= startOfImage) { // no segment follows
 			data = data[i+1:]
 			continue
 		}

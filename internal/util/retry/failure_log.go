@@ -38,7 +38,7 @@ func (f *FailureLog) Record(err error, args ...any) {
 		f.Reset()
 		return
 	}
-	isNew := f.since.IsZero() || err.Error() != f.lastError && time.Since(f.loggedAt) >= lineInterval
+	isNew := f.since.IsZero() || (err.Error() != f.lastError && time.Since(f.loggedAt) >= lineInterval)
 	if f.since.IsZero() {
 		f.since = time.Now()
 	}

@@ -18,7 +18,7 @@ import (
 func IsMissing(err error) bool {
 	answer := minio.ToErrorResponse(err)
 	return answer.Code == minio.NoSuchUpload || // which the client returns without its status
-		answer.StatusCode == http.StatusNotFound && answer.Code != minio.NoSuchBucket
+		(answer.StatusCode == http.StatusNotFound && answer.Code != minio.NoSuchBucket)
 }
 
 // Remove removes the object with a key, if there is one. For a missing one, Amazon S3 responds with 204, and Google

@@ -127,7 +127,7 @@ func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...
 	if touched[activeRight(a)] {
 		alignTimes(a)
 	}
-	if err != nil || proto.Equal(a, old) && t.restoreStep != logpb.RestoreStep_LATE_RECORDS { // see database.go
+	if err != nil || (proto.Equal(a, old) && t.restoreStep != logpb.RestoreStep_LATE_RECORDS) { // see database.go
 		return err
 	}
 	if err := t.put(accountKey(a.GetUser()), a); err != nil {

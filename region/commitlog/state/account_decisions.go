@@ -145,7 +145,7 @@ func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, 
 ) {
 	for _, d := range received {
 		i, isKnown := slices.BinarySearchFunc(a.GetDecisions(), d, byIdentity)
-		if t.version < VersionDecisions || isKnown || !isReplicated && event.RegionOf(d.GetOrigin()) != t.s.region {
+		if t.version < VersionDecisions || isKnown || (!isReplicated && event.RegionOf(d.GetOrigin()) != t.s.region) {
 			continue
 		}
 		d = proto.CloneOf(d)

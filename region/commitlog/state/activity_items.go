@@ -94,7 +94,7 @@ func (in *activityConversation) item(kind string, position []byte) (item *logpb.
 		return nil, err
 	}
 	unread, err := in.unreadOf(kind, e)
-	if err != nil || unread == 0 && in.isUnreadOnly {
+	if err != nil || (unread == 0 && in.isUnreadOnly) {
 		return nil, err
 	}
 	parentID := e.Root()
@@ -102,11 +102,11 @@ func (in *activityConversation) item(kind string, position []byte) (item *logpb.
 		parentID = e.Ref
 	}
 	parent, err := in.message(parentID)
-	if err != nil || kind == activityReaction && (parent == nil || parent.From != in.user) {
+	if err != nil || (kind == activityReaction && (parent == nil || parent.From != in.user)) {
 		return nil, err
 	}
 	edit, err := in.LatestEdit(in.c.id, e.ID())
-	if err != nil || kind == activityMention && !in.isMentionedBy(cause, e, edit) {
+	if err != nil || (kind == activityMention && !in.isMentionedBy(cause, e, edit)) {
 		return nil, err
 	}
 	item = &logpb.ActivityItem{Kind: kind, Position: position, Ts: cause.Stamp.TS, Unread: unread}
@@ -139,7 +139,7 @@ func (in *activityConversation) message(id event.ID) (*event.Event, error) {
 func (in *activityConversation) isMentionedBy(cause, message, edit *event.Event) bool {
 	mentions := func(e *event.Event) bool {
 		return slices.Contains(e.Mentions, in.user) ||
-			!message.InThread && slices.Contains(e.Mentions, event.MentionRoom)
+			(!message.InThread && slices.Contains(e.Mentions, event.MentionRoom))
 	}
 	latest := cmp.Or(edit, message)
 	if mentions(message) {

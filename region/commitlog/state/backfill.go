@@ -44,7 +44,7 @@ func (t *txn) isReturningAuthor(c *conversation, old, membership *logpb.Membersh
 	if t.version >= versionStandby && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
 		return true // this region may be the standby, and must not depend on another one
 	}
-	return old != nil && (t.hasMovedHere(membership) || needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0)
+	return old != nil && (t.hasMovedHere(membership) || (needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0))
 }
 
 // setHistoryStart sets the history start and writes the conversation at once. Readers of rows whose events are gone
@@ -74,7 +74,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if c == nil || logpb.ToCursor(x.GetHistoryStart()).String() != c.historyStart.String() || len(x.GetEvents()) == 0 && x.GetMore() {
+	if c == nil || logpb.ToCursor(x.GetHistoryStart()).String() != c.historyStart.String() || (len(x.GetEvents()) == 0 && x.GetMore()) {
 		return refuse(WrongPosition, "the history start of %s has changed", id), nil
 	}
 	events := make([]*event.Event, len(x.GetEvents()))
@@ -214,7 +214,7 @@ func (t *txn) removeEvent(e *event.Event) error {
 		if err != nil {
 			return err
 		}
-		isDeleted := k.GetDeleted() || t.isErasableTopic(e) && e.IsDeleted()
+		isDeleted := k.GetDeleted() || (t.isErasableTopic(e) && e.IsDeleted())
 		if isDeleted { // other regions may not have the deletion yet and send the event again
 			if err := t.set(idKey(tablePendingDeletion, e.Conv, e.ID()), nil); err != nil {
 				return err

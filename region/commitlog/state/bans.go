@@ -161,7 +161,7 @@ func (t *txn) mergeBans(c *conversation, bans ...*logpb.Ban) error {
 		return nil
 	}
 	later := func(a, b *logpb.BanChange) *logpb.BanChange {
-		if a == nil || b != nil && banPlace(a).Before(banPlace(b)) {
+		if a == nil || (b != nil && banPlace(a).Before(banPlace(b))) {
 			return b
 		}
 		return a

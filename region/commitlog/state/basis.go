@@ -159,7 +159,7 @@ func needsOfAuthor(b *logpb.Basis) []authority.Right {
 func accountBehind(d *logpb.Decision) string {
 	b := d.GetBasis()
 	needsAuthor := func(c *logpb.RightChange) bool { return !isResignation(d, c) }
-	if d.GetIsUndo() || b.GetRow() == 0 || b.GetRank() < logpb.Basis_MEMBER && b.GetDeactivation() == nil ||
+	if d.GetIsUndo() || b.GetRow() == 0 || (b.GetRank() < logpb.Basis_MEMBER && b.GetDeactivation() == nil) ||
 		!slices.ContainsFunc(d.GetChanges(), needsAuthor) {
 		return ""
 	}

@@ -213,7 +213,7 @@ func (t *txn) setBinding(x *logpb.Binding) (Result, error) {
 		old.Superseded = true
 		return Result{}, t.addBinding(old)
 	}
-	if result, err := t.refuseBinding(x.GetUser()); IsBound(x) && result.Refusal != nil || err != nil {
+	if result, err := t.refuseBinding(x.GetUser()); (IsBound(x) && result.Refusal != nil) || err != nil {
 		return result, err
 	}
 	err = t.addBinding(&logpb.Binding{

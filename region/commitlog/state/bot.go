@@ -176,7 +176,7 @@ func CheckBotLimit(all []*logpb.Bot) *Refusal {
 func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 	old := &logpb.Bot{}
 	isKnown, err := t.get(botKey(b.GetUser()), old)
-	if err != nil || isKnown && compareBots(b, old) <= 0 {
+	if err != nil || (isKnown && compareBots(b, old) <= 0) {
 		return err
 	}
 	isVoid, err := t.hasLostToken(b.GetWarrant())

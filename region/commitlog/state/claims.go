@@ -120,7 +120,7 @@ func (r Reader) revocationWithClaim(q *logpb.Revocation) (*logpb.Revocation, err
 		return nil, err
 	}
 	isClaimed, err := r.isNameClaimed(q.GetUser())
-	if err != nil || !isClaimed && reservation == nil {
+	if err != nil || (!isClaimed && reservation == nil) {
 		return x, err
 	}
 	x = cmp.Or(x, &logpb.Revocation{User: q.GetUser()})

@@ -70,7 +70,7 @@ func (t *txn) trackDecision(c *conversation, e *event.Event, d *logpb.Decision, 
 	if d == nil {
 		return nil
 	}
-	hasMembers := source.hadMembers || t.version >= versionVerdicts && c.membersAt(t.s.region) > 0
+	hasMembers := source.hadMembers || (t.version >= versionVerdicts && c.membersAt(t.s.region) > 0)
 	isCatchingUp := len(source.destinations) == 0 && !hasMembers
 	isArriving := source.isFromOtherThan(t.s.region) && !source.isReconciled && !isCatchingUp
 	isFromEarlierVersion := d.GetBasis() == nil && len(source.destinations) > 0
@@ -81,7 +81,7 @@ func (t *txn) trackDecision(c *conversation, e *event.Event, d *logpb.Decision, 
 		}
 	}
 	isNew, err := t.addDecision(c, d)
-	if err != nil || !isArriving || !isNew && t.version < versionVerdicts {
+	if err != nil || !isArriving || (!isNew && t.version < versionVerdicts) {
 		return err
 	}
 	isDoubted := t.unsettledRoom(c) != nil || d.GetLacksAccount()
@@ -103,7 +103,7 @@ func (t *txn) judgeArrival(c *conversation, d *logpb.Decision, isNew bool) error
 	// A region that had all these decisions has reached the same verdicts, and checked d against them. So the usual
 	// decision needs no ledger.
 	hasSeenAll, err := t.hasSeenAll(c.id, d)
-	if err != nil || hasSeenAll && len(d.GetBasis().GetUnseen()) == 0 && isNew || !c.canSettle() {
+	if err != nil || (hasSeenAll && len(d.GetBasis().GetUnseen()) == 0 && isNew) || !c.canSettle() {
 		return err
 	}
 	ledger, flipped, err := t.judge(c)
@@ -220,7 +220,7 @@ func (t *txn) settleWithheld() error {
 // or is the undo that this region would write.
 func (t *txn) settleBefore(c *conversation, e *event.Event) error {
 	u := t.unsettledRoom(c)
-	if u == nil || isUndo(e) && len(e.Basis) > 0 || authority.IsSameCommand(t.decisionOf(c, e), u.latest) {
+	if u == nil || (isUndo(e) && len(e.Basis) > 0) || authority.IsSameCommand(t.decisionOf(c, e), u.latest) {
 		return nil
 	}
 	return t.settleOne(u)

@@ -52,7 +52,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 		}
 		isByUser := target != nil && (target.From == x.GetUser() || target.Forwarded == x.GetUser())
 		isPermanent := target != nil && t.isRoomChange(target) && !t.isErasableTopic(target)
-		if isDeleted || isPermanent || target != nil && (!isByUser || target.ServerMade()) {
+		if isDeleted || isPermanent || (target != nil && (!isByUser || target.ServerMade())) {
 			continue
 		}
 		t.assignSeq(c, e)

@@ -178,7 +178,7 @@ func (r Reader) countMessagesBefore(conv []byte, before int64) (count uint64, er
 	err = r.scan(prefix, keyAfter(prefix), func(key, value []byte) (bool, error) {
 		remaining--
 		room, err := r.retention(key[1:])
-		if err != nil || len(conv) == 0 && hasOwnPeriod(room) {
+		if err != nil || (len(conv) == 0 && hasOwnPeriod(room)) {
 			return remaining > 0, err
 		}
 		var x logpb.Conversation

@@ -213,7 +213,7 @@ func (t *txn) joinsBackedBy(c *conversation, backer string, from event.Place) (j
 // undoJoin evicts the members of a join who rest on a backer, if the join was written during the backer's lapse.
 func (t *txn) undoJoin(c *conversation, join *event.Event, backer string, l *logpb.Lapse) error {
 	since := lapsePlace(l)
-	if !since.Before(join.Place()) || knows(join, l) || backer == publicBacker && c.settings.IsPublic() {
+	if !since.Before(join.Place()) || knows(join, l) || (backer == publicBacker && c.settings.IsPublic()) {
 		return nil
 	}
 	current, err := t.membership(c, backer)
@@ -277,7 +277,7 @@ func (t *txn) undoJoinsAfterDeactivation(c *conversation, backer *logpb.Membersh
 	leave := event.ID{Origin: t.origin(), Seq: c.heads.Get(t.origin()) + 1} // no join so far knows of it
 	for _, join := range joins {
 		from := event.RegionOf(join.Origin)
-		isSure := from == t.s.region || from == backer.GetMember().GetHome() && backer.GetNextHome() == t.s.region
+		isSure := from == t.s.region || (from == backer.GetMember().GetHome() && backer.GetNextHome() == t.s.region)
 		for _, m := range join.Members {
 			if isSure && join.From == user && m.User != user {
 				if err := t.evict(c, m.User, join.Place(), newLapse(join.Place(), leave, user)); err != nil {

@@ -32,8 +32,8 @@ func (t *txn) setExemption(x *logpb.HomeExemption) (Result, error) {
 func (t *txn) addExemption(x *logpb.HomeExemption, destinations ...string) error {
 	old := &logpb.HomeExemption{}
 	isKnown, err := t.get(exemptionKey(x.GetUser()), old)
-	isNewer := x.GetTs() > old.GetTs() || x.GetTs() == old.GetTs() && x.GetIsExempt() && !old.GetIsExempt()
-	if err != nil || isKnown && !isNewer {
+	isNewer := x.GetTs() > old.GetTs() || (x.GetTs() == old.GetTs() && x.GetIsExempt() && !old.GetIsExempt())
+	if err != nil || (isKnown && !isNewer) {
 		return err
 	}
 	return errors.Join(t.put(exemptionKey(x.GetUser()), x), t.addRow(&RecordChanged{x}, destinations...))

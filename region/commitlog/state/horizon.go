@@ -114,8 +114,8 @@ func (t *txn) keepHorizon(c *conversation) {
 // mayGrantAfter reports whether a region with a horizon may give back a right whose last change is given. The cause of
 // an undo may be missing, and so may that of the restriction which another one only repeats.
 func mayGrantAfter(last *authority.Change, horizon event.Cursor) bool {
-	isOwnCause := last.GetIsGrant() || last.GetWasHeld() && !last.Of.GetIsUndo()
-	return len(horizon) == 0 || isOwnCause && logpb.ToCursor(last.Of.GetSeen()).Covers(horizon)
+	isOwnCause := last.GetIsGrant() || (last.GetWasHeld() && !last.Of.GetIsUndo())
+	return len(horizon) == 0 || (isOwnCause && logpb.ToCursor(last.Of.GetSeen()).Covers(horizon))
 }
 
 // keepsLackOfAccount reports whether a decision from a snapshot stays void, as its sender has found, whatever its

@@ -43,7 +43,7 @@ func openUnpacked(fs vfs.FS, dir, region string, log *slog.Logger) (*pebble.DB, 
 	}
 	meta, err := Reader{r: db}.Meta()
 	origin := meta.GetBootstrap().GetOrigin()
-	if err == nil && (meta.GetApplied() == 0 || origin != "" && event.RegionOf(origin) != region) {
+	if err == nil && (meta.GetApplied() == 0 || (origin != "" && event.RegionOf(origin) != region)) {
 		err = fmt.Errorf("snapshot of the commit log of %q up to entry %d: want a snapshot of %s",
 			origin, meta.GetApplied(), region)
 	}

@@ -66,7 +66,7 @@ func (t *txn) changeInvitation(x *logpb.InvitationChange) (Result, error) {
 		return refuse(BadRequest, "conv: %v", err), nil
 	}
 	isPublicJoin := x.GetJoins() != nil && t.version >= VersionRooms
-	if secret := x.GetInvitation().GetSecret(); secret == "" && !isPublicJoin || len(secret) > maxSecret {
+	if secret := x.GetInvitation().GetSecret(); (secret == "" && !isPublicJoin) || len(secret) > maxSecret {
 		return refuse(BadRequest, "invitation: want a secret of up to %d bytes", maxSecret), nil
 	}
 	switch {

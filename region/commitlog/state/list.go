@@ -136,7 +136,7 @@ func (r Reader) appendUsers(page []*logpb.Listed, names []string, q *logpb.ListQ
 	}
 	for _, user := range names {
 		// Another shard knows whether a name with a colon is a bot's. But only people are ever seen.
-		if IsBot(user) && seen[user] == 0 || len(page) == int(q.GetLimit()) {
+		if (IsBot(user) && seen[user] == 0) || len(page) == int(q.GetLimit()) {
 			continue
 		}
 		u := &logpb.ListedUser{User: user, Name: profiles[user].GetName(), LastSeen: seen[user]}

@@ -90,7 +90,7 @@ func checkLoginFields(fields []*logpb.LoginField) error {
 			return fmt.Errorf("%s: want up to %d bytes", f.GetName(), maxLoginData)
 		case max(len(f.GetLabel()), len(f.GetAddress())) > maxLoginText:
 			return fmt.Errorf("label and address of %s: want up to %d bytes", f.GetName(), maxLoginText)
-		case f.GetExpires() < 0 || f.GetExpires() == 0 && IsDeviceID(f.GetName()):
+		case f.GetExpires() < 0 || (f.GetExpires() == 0 && IsDeviceID(f.GetName())):
 			return errors.New("expires: want Unix milliseconds")
 		}
 	}

@@ -34,7 +34,7 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	}
 	reporter := x.GetBy()
 	if x.GetRows() {
-		if next := t.s.meta.GetMeasured(); next != 0 && next != x.GetAfter()+1 || x.GetUpto() < x.GetAfter() || x.GetUpto() > t.s.meta.GetRows() {
+		if next := t.s.meta.GetMeasured(); (next != 0 && next != x.GetAfter()+1) || x.GetUpto() < x.GetAfter() || x.GetUpto() > t.s.meta.GetRows() {
 			return refuse(WrongPosition, "rows %d to %d: want them to start at row %d and to end by row %d", x.GetAfter(), x.GetUpto(), next, t.s.meta.GetRows()), nil
 		}
 		t.s.meta.Measured = x.GetUpto() + 1

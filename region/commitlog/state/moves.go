@@ -158,7 +158,7 @@ func (t *txn) recordLostMoves(memberships []*logpb.Membership) error {
 		if err != nil {
 			return err
 		}
-		if !isNewerHome(prepared, known) || exists && (moving.GetPrepared() == nil || !isNewerHome(prepared, moving.GetPrepared())) {
+		if !isNewerHome(prepared, known) || (exists && (moving.GetPrepared() == nil || !isNewerHome(prepared, moving.GetPrepared()))) {
 			continue
 		}
 		if err := t.put(movingKey(user), &logpb.Moving{User: user, Began: t.now, Prepared: prepared}); err != nil {
@@ -284,7 +284,7 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 	}
 	snapshot := c.briefSnapshot()
 	// In other cases, all readers of the rows know the other members and their read marks.
-	if !hadReplica && !c.isDescribed || t.version < versionStandby {
+	if (!hadReplica && !c.isDescribed) || t.version < versionStandby {
 		var err error
 		if snapshot, err = t.describe(c); err != nil {
 			return err

@@ -108,7 +108,7 @@ func (t *txn) changeNotices(x *logpb.Notices) (Result, error) {
 
 func checkNotices(x *logpb.Notices) error {
 	for n := range eachNotice(x) {
-		if err := event.CheckUser(n.GetUser()); err != nil || len(n.GetConv()) > 0 && len(n.GetConv()) != len(event.Conv{}) || n.GetDue() < 0 {
+		if err := event.CheckUser(n.GetUser()); err != nil || (len(n.GetConv()) > 0 && len(n.GetConv()) != len(event.Conv{})) || n.GetDue() < 0 {
 			return fmt.Errorf("notice of %.80q: want a user, a conversation or none, and a time from 0", n.GetUser())
 		}
 	}
@@ -202,7 +202,7 @@ func (t *txn) removeNotice(n *logpb.Notice) error {
 func (t *txn) putOwnNotice(n *logpb.Notice) error {
 	if n.GetHeld() {
 		old := &logpb.Notice{}
-		if _, err := t.get(noticeKey(n), old); err != nil || old.GetDue() == 0 && wasNotifiedOf(old, n.GetLatest()) {
+		if _, err := t.get(noticeKey(n), old); err != nil || (old.GetDue() == 0 && wasNotifiedOf(old, n.GetLatest())) {
 			return err
 		}
 	}

@@ -149,7 +149,7 @@ func hasLostDelivery(x, later *logpb.NotificationSettings) bool {
 			return kept.GetEndpoint() == s.GetEndpoint()
 		})
 	}
-	return x.GetEmail() != "" && x.GetEmail() != later.GetEmail() || slices.ContainsFunc(x.GetSubscriptions(), isLost)
+	return (x.GetEmail() != "" && x.GetEmail() != later.GetEmail()) || slices.ContainsFunc(x.GetSubscriptions(), isLost)
 }
 
 // storeAndSendNotifications is storeNotifications with a row: for clients, for the database, and for the other region

@@ -239,7 +239,7 @@ func setListed(list *[]byte, conv []byte, isListed bool) {
 func (t *txn) putNotifications(x *logpb.NotificationSettings) error {
 	old := &logpb.NotificationSettings{}
 	known, err := t.get(notificationsKey(x.GetUser()), old)
-	if err != nil || known && old.GetTs() >= x.GetTs() {
+	if err != nil || (known && old.GetTs() >= x.GetTs()) {
 		return err
 	}
 	if err := t.applyRevocations(x); err != nil {

@@ -59,7 +59,7 @@ func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool
 	}
 	err = read(c, q, func(e *event.Event) bool {
 		size += e.Size()
-		more = len(events) == q.Limit || q.Bytes > 0 && size > q.Bytes && len(events) > 0
+		more = len(events) == q.Limit || (q.Bytes > 0 && size > q.Bytes && len(events) > 0)
 		if !more {
 			events = append(events, e)
 		}

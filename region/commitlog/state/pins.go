@@ -181,7 +181,7 @@ func (t *txn) setPins(c *conversation, pins ...*logpb.Pin) error {
 			if err != nil {
 				return err
 			}
-			isOutdated = isOutdated || exists && comparePins(old, p) >= 0
+			isOutdated = isOutdated || (exists && comparePins(old, p) >= 0)
 		}
 		if isOutdated {
 			continue

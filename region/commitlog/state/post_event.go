@@ -24,7 +24,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		e.Mentions, e.Forwarded = x.GetMentions(), x.GetForwarded()
 	}
 	e.InThread = x.GetInThread() && t.version >= VersionThreads
-	if e.ServerMade() || e.ChangesRoom() && t.version >= versionRoomChanges ||
+	if e.ServerMade() || (e.ChangesRoom() && t.version >= versionRoomChanges) ||
 		e.Kind == event.KindDup || e.Kind == event.KindLost {
 		return refuse(BadRequest, "kind: only the server creates %s events", e.Kind), nil
 	}
@@ -53,7 +53,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if member == nil {
 		return refuseNotMember(conv), nil
 	}
-	if membership, err := t.membership(c, e.From); err != nil || membership.GetMoves() > 0 && !needsReplicaIn(membership, t.s.region) {
+	if membership, err := t.membership(c, e.From); err != nil || (membership.GetMoves() > 0 && !needsReplicaIn(membership, t.s.region)) {
 		return refuse(Moved, "the home region of %s is %s", e.From, member.GetHome()), err
 	}
 	asMember := x.GetAsMember() && t.version >= VersionParticipants

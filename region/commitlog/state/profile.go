@@ -153,7 +153,7 @@ func (t *txn) addProfile(x *logpb.Profile, destinations ...string) error {
 	var old logpb.Profile
 	known, err := t.get(profileKey(x.GetUser()), &old)
 	isNewer := cmp.Or(cmp.Compare(x.GetTs(), old.GetTs()), cmp.Compare(x.GetName(), old.GetName()), bytes.Compare(x.GetPictureHash(), old.GetPictureHash())) > 0
-	if err != nil || known && !isNewer {
+	if err != nil || (known && !isNewer) {
 		return err
 	}
 	return t.storeProfile(x, old.GetWords(), destinations)

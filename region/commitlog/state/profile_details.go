@@ -70,6 +70,6 @@ func changeDetails(x, old *logpb.Profile, change *logpb.ProfileChange) (named []
 
 // losesDetail reports whether a profile has a status or time zone that the next one lacks.
 func losesDetail(x, next *logpb.Profile) bool {
-	return x.GetStatus().GetText() != "" && x.GetStatus().GetText() != next.GetStatus().GetText() ||
-		x.GetTimeZone() != "" && x.GetTimeZone() != next.GetTimeZone()
+	return (x.GetStatus().GetText() != "" && x.GetStatus().GetText() != next.GetStatus().GetText()) ||
+		(x.GetTimeZone() != "" && x.GetTimeZone() != next.GetTimeZone())
 }

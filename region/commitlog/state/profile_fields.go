@@ -114,8 +114,8 @@ func (t *txn) mergeProfile(x *logpb.Profile, destinations ...string) error {
 	}
 	merged := profileOf(x.GetUser(), s)
 	for _, former := range []*logpb.Profile{old, x} {
-		if former.GetName() != "" && former.GetName() != merged.GetName() ||
-			len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture()) ||
+		if (former.GetName() != "" && former.GetName() != merged.GetName()) ||
+			(len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture())) ||
 			losesDetail(former, merged) {
 			t.recordDeletion()
 		}

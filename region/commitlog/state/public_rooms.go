@@ -72,7 +72,7 @@ func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*l
 			return Result{}, err
 		}
 		isNew := membership == nil && ban == nil
-		if isNew || scope == logpb.RoomsQuery_PUBLIC && (membership == nil || membership.GetLeft()) {
+		if isNew || (scope == logpb.RoomsQuery_PUBLIC && (membership == nil || membership.GetLeft())) {
 			member.Role = event.RoleMember
 			joining = append(joining, member)
 		} else if scope == logpb.RoomsQuery_PUBLIC {

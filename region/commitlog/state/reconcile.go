@@ -152,7 +152,7 @@ func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) fu
 // reconcileSnapshot returns the snapshot of c for a region that reconciles: all of it if the region needs a replica,
 // and only the ended memberships and those of its own users if it has held events before.
 func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.ConversationSnapshot, error) {
-	if c.membersAt(region) > 0 || c.settings.IsDeleted() && c.zone.Allows(region) {
+	if c.membersAt(region) > 0 || (c.settings.IsDeleted() && c.zone.Allows(region)) {
 		return r.conversationSnapshot(c, maxSentDecisionBytes)
 	}
 	if !slices.Contains(c.regionsWithEvents(""), region) {

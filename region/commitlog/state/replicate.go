@@ -272,7 +272,7 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		if err != nil {
 			return nil, err
 		}
-		if e.Kind == event.KindDelete || c != nil && c.isInGap(e.ID()) {
+		if e.Kind == event.KindDelete || (c != nil && c.isInGap(e.ID())) {
 			p.add(apply)
 		} else {
 			p.add(func() error { return p.t.recordIfDeleted(e) })
@@ -283,7 +283,7 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 	default:
 		if e.Kind == event.KindDelete {
 			// A region that no longer holds a replica receives deletions only.
-			if c, err := p.t.loadConversation(e.Conv); err != nil || p.reconciling || c != nil && c.membersAt(p.t.s.region) == 0 {
+			if c, err := p.t.loadConversation(e.Conv); err != nil || p.reconciling || (c != nil && c.membersAt(p.t.s.region) == 0) {
 				p.add(apply)
 				return nil, err
 			}

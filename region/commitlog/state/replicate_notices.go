@@ -77,7 +77,7 @@ func (t *txn) moveNotices(old, u *logpb.UserHome) error {
 		return err
 	}
 	formerHome := cmp.Or(old.GetHome(), t.s.region)
-	isSender := formerHome == t.s.region || old.GetNextHome() == t.s.region && !mayServe(formerHome, u) // the home region was lost
+	isSender := formerHome == t.s.region || (old.GetNextHome() == t.s.region && !mayServe(formerHome, u)) // the home region was lost
 	for _, region := range []string{u.GetHome(), u.GetNextHome()} {
 		if isSender && region != "" && region != t.s.region && region != formerHome && region != old.GetNextHome() {
 			if err := t.addNoticesRow(&logpb.Notices{Put: notices}, region); err != nil {

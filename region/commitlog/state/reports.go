@@ -108,7 +108,7 @@ func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 		return refuseNotMember(conv), err
 	}
 	message, err := t.Event(conv, id)
-	if err != nil || !c.mayHaveMessage(id, message) || message != nil && message.IsDeleted() {
+	if err != nil || !c.mayHaveMessage(id, message) || (message != nil && message.IsDeleted()) {
 		return Result{Refusal: NoSuchMessage()}, err
 	}
 	x := &logpb.Report{
@@ -250,7 +250,7 @@ func compareReports(a, b *logpb.Report) int {
 func (t *txn) mergeReport(x *logpb.Report, destinations ...string) error {
 	old, err := t.report(x.GetId())
 	isExpired := x.GetOutcome() != "" && reportExpiry(x) < t.now
-	if err != nil || old == nil && isExpired || old != nil && compareReports(x, old) <= 0 {
+	if err != nil || (old == nil && isExpired) || (old != nil && compareReports(x, old) <= 0) {
 		return err
 	}
 	errs := []error{t.removeReport(old), t.pruneReports(), t.put(reportKey(x.GetId()), x)}

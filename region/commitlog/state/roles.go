@@ -15,7 +15,7 @@ import (
 // setRoles gives the role of the first member in the request to all members in it.
 func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	named := uniqueMembers(m.GetMembers())
-	if len(named) == 0 || named[0].Role != event.RoleOwner && named[0].Role != event.RoleMember {
+	if len(named) == 0 || (named[0].Role != event.RoleOwner && named[0].Role != event.RoleMember) {
 		return refuse(BadRequest, "role: want %s or %s, and users", event.RoleOwner, event.RoleMember), nil
 	}
 	role := named[0].Role
@@ -37,14 +37,14 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 		if membership == nil || membership.GetLeft() {
 			return refuse(NotFound, "%s isn't in this room.", member.User), nil
 		}
-		if r, err := t.rankOf(member.User); err != nil || r == rankDeactivated && role == event.RoleOwner {
+		if r, err := t.rankOf(member.User); err != nil || (r == rankDeactivated && role == event.RoleOwner) {
 			return refuseDeactivated(member.User), err
 		}
 		if role == event.RoleOwner && isOwner(membership) && member.User != m.GetBy() {
 			owners = append(owners, member.User)
 		}
 		isRecorded := membership.GetMember().GetRole() != role ||
-			role == event.RoleMember && mustRecord && member.User != c.successor
+			(role == event.RoleMember && mustRecord && member.User != c.successor)
 		if isRecorded &&
 			!slices.ContainsFunc(given, func(m event.Member) bool { return m.User == member.User }) {
 			given = append(given, event.Member{User: member.User, Home: membership.GetMember().GetHome(), Role: role})
@@ -72,7 +72,7 @@ func roleEvent(by, role string, given []event.Member) *event.Event {
 // setRole sets a user's role, unless there is a later one.
 func (t *txn) setRole(c *conversation, r *logpb.Role) error {
 	old, err := t.role(c.id, r.GetUser())
-	if err != nil || old != nil && !rolePlace(old).Before(rolePlace(r)) {
+	if err != nil || (old != nil && !rolePlace(old).Before(rolePlace(r))) {
 		return err
 	}
 	if err := t.put(roleKey(c.id, r.GetUser()), r); err != nil {

@@ -64,7 +64,7 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) e
 	if e.Kind == event.KindRename && e.Said == 0 {
 		t.setName(c, e.Text, e.Place())
 	}
-	if e.Kind == event.KindTopic && (e.Said == 0 || t.isErasableTopic(e) && e.IsDeleted()) {
+	if e.Kind == event.KindTopic && (e.Said == 0 || (t.isErasableTopic(e) && e.IsDeleted())) {
 		t.setTopic(c, t.topicOf(e))
 	}
 	if e.Kind == event.KindPin || e.Kind == event.KindUnpin {

@@ -190,7 +190,7 @@ func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ 
 		return true, nil, nil
 	}
 	c, err := p.t.loadConversation(id)
-	if err != nil || !slices.Contains(p.deleted, id) && (c == nil || !c.settings.IsDeleted()) {
+	if err != nil || (!slices.Contains(p.deleted, id) && (c == nil || !c.settings.IsDeleted())) {
 		return false, nil, err
 	}
 	p.t.recordDeletion() // the entry may have content
@@ -201,7 +201,7 @@ func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ 
 // third region, or from the database.
 func (t *txn) applyTombstone(from string, id event.Conv, zone *logpb.Zone) error {
 	c, err := t.loadConversation(id)
-	if err != nil || c != nil && c.settings.IsDeleted() {
+	if err != nil || (c != nil && c.settings.IsDeleted()) {
 		return err
 	}
 	if c == nil {

@@ -61,7 +61,7 @@ func (c *conversation) matchesScope(scope logpb.RoomsQuery_Scope) bool {
 		return c.kind == event.ConvRoom && !c.settings.IsDeleted()
 	}
 	isDefault := c.settings.IsDefault() && !c.settings.IsArchived()
-	return c.settings.IsPublic() && (scope == logpb.RoomsQuery_PUBLIC || scope == logpb.RoomsQuery_DEFAULT && isDefault)
+	return c.settings.IsPublic() && (scope == logpb.RoomsQuery_PUBLIC || (scope == logpb.RoomsQuery_DEFAULT && isDefault))
 }
 
 // excludesArchived reports whether the entry's version keeps a room out of a scope because it is archived.
@@ -75,7 +75,7 @@ func (r Reader) isInScope(c *conversation, scope logpb.RoomsQuery_Scope) (bool, 
 	switch {
 	case c == nil || !c.matchesScope(scope):
 		return false, nil
-	case c.membersAt(r.region) > 0 || scope == logpb.RoomsQuery_ALL && c.memberCount() == 0:
+	case c.membersAt(r.region) > 0 || (scope == logpb.RoomsQuery_ALL && c.memberCount() == 0):
 		return true, nil
 	}
 	return r.keepsRoom(c)

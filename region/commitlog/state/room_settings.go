@@ -63,7 +63,7 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 		return t.setRoles(c, &logpb.ConversationChange{By: event.Administrator, Members: m.GetMembers()})
 	}
 	isOpen, err := t.admits(c, logpb.RoomsQuery_PUBLIC)
-	if err != nil || slices.Contains(m.GetSettings(), event.SettingDefault) && (!isOpen || c.settings.IsArchived()) {
+	if err != nil || (slices.Contains(m.GetSettings(), event.SettingDefault) && (!isOpen || c.settings.IsArchived())) {
 		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), err
 	}
 	return t.changeSettings(c, event.Administrator, m.GetSettings())

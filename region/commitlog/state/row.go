@@ -353,7 +353,7 @@ func (r Reader) snapshotForDropped(conv event.Conv, id event.ID) (*logpb.Convers
 	if c != nil && c.settings.IsDeleted() {
 		return c.tombstone(), nil
 	}
-	if c == nil || c.historyStart.Get(id.Origin) < id.Seq && !c.isInGap(id) {
+	if c == nil || (c.historyStart.Get(id.Origin) < id.Seq && !c.isInGap(id)) {
 		return nil, fmt.Errorf("event %s of %s is missing", id, conv)
 	}
 	return &logpb.ConversationSnapshot{Conv: conv[:], Kind: c.kind, Name: c.name, Zone: c.zone, Heads: logpb.FromCursor(event.Cursor{{Origin: id.Origin, Seq: id.Seq}}), Brief: true}, nil

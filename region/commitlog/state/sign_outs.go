@@ -93,7 +93,7 @@ func (t *txn) signOutAll(user string) error {
 	}
 	isKnown, err := t.isNameTaken(user)
 	bots, botsErr := t.Bots(user)
-	if err = errors.Join(err, botsErr); err != nil || !isKnown && len(bots) == 0 {
+	if err = errors.Join(err, botsErr); err != nil || (!isKnown && len(bots) == 0) {
 		return err // a login would keep anyone from registering a free name
 	}
 	_, err = t.changeLogin(&logpb.LoginChange{User: user, Remove: []string{FieldLink}, SignsOut: true})
@@ -238,7 +238,7 @@ func (r Reader) lostApproval(device *logpb.LoginField) (*logpb.Revocation, error
 	chain := approvalChain(device)
 	for i, id := range device.GetApprovers() {
 		x, err := r.Revocation(&logpb.Revocation{TokenId: id})
-		if spared := x.GetSpared(); err != nil || spared != nil && !slices.Contains(spared.GetDevices(), chain[i+1]) {
+		if spared := x.GetSpared(); err != nil || (spared != nil && !slices.Contains(spared.GetDevices(), chain[i+1])) {
 			return x, err
 		}
 	}

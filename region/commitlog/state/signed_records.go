@@ -297,7 +297,7 @@ func (t *txn) updateDigest(of *logpb.RecordSet) error {
 	if isEmpty {
 		x.Digest = nil
 	}
-	if err != nil || isEmpty && len(x.GetConv()) > 0 {
+	if err != nil || (isEmpty && len(x.GetConv()) > 0) {
 		return err
 	}
 	return t.put(setKey(tableRecordSet, x), x)

@@ -37,7 +37,7 @@ func (t *txn) rankOf(user string) (rank, error) {
 
 // findSuccessor finds the successor of a room that may have lost its last owner.
 func (t *txn) findSuccessor(c *conversation) error {
-	if t.version < versionRoomChanges || c.kind != event.ConvRoom || c.successorKnown && c.successor == "" {
+	if t.version < versionRoomChanges || c.kind != event.ConvRoom || (c.successorKnown && c.successor == "") {
 		return nil
 	}
 	var first *logpb.Membership
@@ -47,12 +47,12 @@ func (t *txn) findSuccessor(c *conversation) error {
 	err := t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
 		// Members who joined by the same event are compared by name.
 		isEarlier := first == nil || t.seniorityOf(m).Before(t.seniorityOf(first))
-		if m.GetLeft() || !isOwner(m) && (!isEarlier && firstRank == rankPerson || t.isOnlyVisiting(c, m)) {
+		if m.GetLeft() || (!isOwner(m) && ((!isEarlier && firstRank == rankPerson) || t.isOnlyVisiting(c, m))) {
 			return true
 		}
 		var r rank
 		r, rankErr = t.rankOf(m.GetMember().GetUser())
-		if first == nil || r < firstRank || r == firstRank && isEarlier {
+		if first == nil || r < firstRank || (r == firstRank && isEarlier) {
 			first, firstRank = m, r
 		}
 		hasOwner = isOwner(m) && r != rankDeactivated
@@ -121,7 +121,7 @@ func (t *txn) mayRemove(c *conversation, actor *logpb.Member, user string) (bool
 	if actor.GetUser() == user || actor.GetRole() == event.RoleOwner {
 		return true, nil
 	}
-	if t.version < versionGrants || !IsBot(user) || IsBot(actor.GetUser()) || c.successor != "" && !IsBot(c.successor) {
+	if t.version < versionGrants || !IsBot(user) || IsBot(actor.GetUser()) || (c.successor != "" && !IsBot(c.successor)) {
 		return false, nil
 	}
 	if m, err := t.membership(c, actor.GetUser()); err != nil || t.isOnlyVisiting(c, m) {

@@ -262,7 +262,7 @@ func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) 
 	if err != nil {
 		return err
 	}
-	if root != nil && (!isSelected(q.Thread) || q.Before.Origin != "" && !root.Place().Before(q.Before)) {
+	if root != nil && (!isSelected(q.Thread) || (q.Before.Origin != "" && !root.Place().Before(q.Before))) {
 		root = nil
 	}
 	if q.Forward && root != nil && !f(root) {

@@ -47,7 +47,7 @@ func followStamp(m *logpb.ThreadMark) event.Stamp { return logpb.ToStamp(m.GetTs
 // mergeThreadMarks returns the mark that results from two. a may be nil. Following wins a tie.
 func mergeThreadMarks(a, b *logpb.ThreadMark) *logpb.ThreadMark {
 	later := b
-	if order := followStamp(a).Compare(followStamp(b)); order > 0 || order == 0 && a.GetFollowing() {
+	if order := followStamp(a).Compare(followStamp(b)); order > 0 || (order == 0 && a.GetFollowing()) {
 		later = a
 	}
 	return &logpb.ThreadMark{
@@ -95,13 +95,13 @@ func (t *txn) markThread(x *logpb.MarkThread) (Result, error) {
 
 // mayHave reports whether an event, whose thread is th, is stored here or lies below the history start.
 func (c *conversation) mayHave(id event.ID, th thread) bool {
-	return th.root != nil || th.id != id || id.Seq > 0 && id.Seq <= c.historyStart.Get(id.Origin)
+	return th.root != nil || th.id != id || (id.Seq > 0 && id.Seq <= c.historyStart.Get(id.Origin))
 }
 
 // followsByDefault reports whether a member follows a thread unless they have unfollowed it.
 func (c *conversation) followsByDefault(th thread, user string) bool {
-	return c.kind == event.ConvDM || th.root != nil && th.root.From == user &&
-		th.root.Kind == event.KindMessage && !th.root.IsDeleted()
+	return c.kind == event.ConvDM || (th.root != nil && th.root.From == user &&
+		th.root.Kind == event.KindMessage && !th.root.IsDeleted())
 }
 
 // followThread makes users follow the thread of a new reply, or of an edit that mentions them in one.
@@ -110,7 +110,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 		c.threadHeads = c.threadHeads.With(e.Origin, e.Seq)
 	}
 	isEditedReply := e.Kind == event.KindEdit && !e.Thread.IsZero() && len(e.Mentions) > 0
-	if t.version < VersionThreads || source.isBackfilled || e.Imported || !isReply(e) && !isEditedReply {
+	if t.version < VersionThreads || source.isBackfilled || e.Imported || (!isReply(e) && !isEditedReply) {
 		return nil
 	}
 	th, err := t.findThread(c.id, e.Root())
@@ -301,7 +301,7 @@ func (t *txn) removeThreadMark(c *conversation, user string, root event.ID) erro
 // isThreadOver reports whether the root of a thread and all replies are deleted or have expired.
 func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
 	th, err := t.findThread(c.id, root)
-	if err != nil || th.root != nil && !th.root.IsDeleted() {
+	if err != nil || (th.root != nil && !th.root.IsDeleted()) {
 		return false, err
 	}
 	if replies, err := t.repliesTo(c.id, th.copies); err != nil || replies > 0 {
@@ -367,7 +367,7 @@ func (p *itemPlan) planThreadMark(item *logpb.ReplicationItem) (*Refusal, error)
 		return refuse(BadRequest, "%v", err).Refusal, nil
 	}
 	switch _, known, err := p.head(conv); {
-	case err != nil || !known && p.reconciling:
+	case err != nil || (!known && p.reconciling):
 		return nil, err
 	case !known:
 		return p.refuseMissing(conv, nil)

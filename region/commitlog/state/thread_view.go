@@ -38,7 +38,7 @@ func (m ThreadMarks) Follows(e *event.Event) bool { return m[e.Root()].GetFollow
 
 // HasRead reports whether the user has read an event, in its thread or in the room. read is their mark in the room.
 func (m ThreadMarks) HasRead(e *event.Event, read event.Cursor) bool {
-	return e.Imported || !e.InThread && read.Get(e.Origin) >= e.Seq ||
+	return e.Imported || (!e.InThread && read.Get(e.Origin) >= e.Seq) ||
 		logpb.ToCursor(m[rootOrSelf(e)].GetUpto()).Get(e.Origin) >= e.Seq
 }
 
@@ -245,7 +245,7 @@ func (r Reader) placeInList(x *followedThread, q *logpb.ThreadsQuery) (err error
 		return err
 	}
 	x.view, err = r.threadFor(x.conv, x.thread, q.GetUser())
-	if err != nil || !x.view.GetFollowing() || q.GetOnlyUnread() && x.view.GetUnread() == 0 {
+	if err != nil || !x.view.GetFollowing() || (q.GetOnlyUnread() && x.view.GetUnread() == 0) {
 		return err
 	}
 	return r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {

@@ -18,7 +18,7 @@ func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 		return Result{}, err
 	}
 	for _, r := range rows {
-		if r.N > x.GetUpto() || r.Event() != nil && t.isRecent(r.Event().Stamp, x.GetBefore()) {
+		if r.N > x.GetUpto() || (r.Event() != nil && t.isRecent(r.Event().Stamp, x.GetBefore())) {
 			break
 		}
 		if r.Event() != nil {
@@ -48,7 +48,7 @@ func (t *txn) trimEvent(e *event.Event) error {
 	if c != nil && c.settings.IsDeleted() {
 		return nil // the database drops the room
 	}
-	if !e.HasContent() || e.ServerMade() || e.Kind == event.KindDelete || c != nil && c.lastListed == e.ID() {
+	if !e.HasContent() || e.ServerMade() || e.Kind == event.KindDelete || (c != nil && c.lastListed == e.ID()) {
 		return nil
 	}
 	if isLast, err := t.isLastMessage(c, e); isLast || err != nil {

@@ -22,7 +22,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 		return result, err
 	}
 	isNew := !u.GetExisting()
-	if result, err := t.refuseIfUnregistered(u.GetUser()); isNew && result.Refusal != nil || err != nil {
+	if result, err := t.refuseIfUnregistered(u.GetUser()); (isNew && result.Refusal != nil) || err != nil {
 		return result, err
 	}
 	u = &logpb.UserHome{User: u.GetUser(), Home: u.GetHome(), NextHome: u.GetNextHome(), Moves: u.GetMoves()}

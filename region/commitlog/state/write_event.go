@@ -64,7 +64,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	}
 	recipients := destinations
 	if source.region != "" && !source.isInGap {
-		isForAll := t.version >= versionReplicas && e.Kind == event.KindLeave || restricts(decision)
+		isForAll := (t.version >= versionReplicas && e.Kind == event.KindLeave) || restricts(decision)
 		destinations = source.replicasToNotify(destinations, e, isForAll)
 	}
 	if source.isBackfilled {
@@ -150,7 +150,7 @@ func union(a, b []string) []string {
 
 // isListed reports whether a conversation list may show e as the latest event, by the rules of a version.
 func isListed(e *event.Event, version uint32) bool {
-	return e.Kind == event.KindMessage || e.ServerMade() || e.IsCall() && version >= VersionCalls
+	return e.Kind == event.KindMessage || e.ServerMade() || (e.IsCall() && version >= VersionCalls)
 }
 
 // writeServerEvent writes an event that the server creates.

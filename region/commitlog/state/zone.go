@@ -28,7 +28,7 @@ func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
 
 // checkZone refuses a conversation that this region may not store, and a zone that contradicts the ID.
 func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
-	if t.version < VersionZones || zone == nil && !id.IsPinned() {
+	if t.version < VersionZones || (zone == nil && !id.IsPinned()) {
 		return nil
 	}
 	if !id.IsPinned() {

@@ -109,7 +109,7 @@ func (d *Disk) check() error {
 			d.reserve = min(usage.TotalBytes/100*reservePercent, maxReserve)
 		}
 	}
-	d.low = d.free < d.reserve || d.low && d.free < d.reserve+d.reserve/aboveReserveDivisor
+	d.low = d.free < d.reserve || (d.low && d.free < d.reserve+d.reserve/aboveReserveDivisor)
 	switch cause := d.causeLocked(); {
 	case cause != nil:
 		d.breakLocked(cause)

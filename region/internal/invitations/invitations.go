@@ -164,7 +164,7 @@ func (in *Invitations) passInvitationChange(
 		}
 	} else {
 		c, err := in.shards.Of(id.conv).Conversation(ctx, id.conv)
-		if err != nil || own.GetMovedTo() == "" && (c == nil || c.NeedsReplica) {
+		if err != nil || (own.GetMovedTo() == "" && (c == nil || c.NeedsReplica)) {
 			return false, err
 		}
 		if holder, err = in.Move(ctx, own); err != nil {

@@ -142,7 +142,7 @@ func writeJoins(ctx context.Context, sh shard.Shard, id invitationID, batch []*p
 	}
 	result, err := sh.Execute(ctx, &logpb.Command{Joins: joins})
 	var refusal *state.Refusal
-	if !errors.As(err, &refusal) || len(batch) == 1 && refusal.Code != state.Unsupported {
+	if !errors.As(err, &refusal) || (len(batch) == 1 && refusal.Code != state.Unsupported) {
 		for _, j := range batch {
 			j.result <- err
 		}

@@ -82,7 +82,7 @@ func MayStore(region string, holdings []string, zone *logpb.Zone) bool {
 		return isStorage && !zone.Allows(at)
 	}
 	return zone == nil ||
-		zone.Allows(region) && slices.Contains(holdings, zone.GetName()) && !slices.ContainsFunc(holdings, isOutside)
+		(zone.Allows(region) && slices.Contains(holdings, zone.GetName()) && !slices.ContainsFunc(holdings, isOutside))
 }
 
 // NewZone returns the zone for a new room. If this region does not hold it, the error is a Refusal.

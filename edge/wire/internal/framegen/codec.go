@@ -94,7 +94,7 @@ func printEncoder(w *printer, m *message) error {
 			continue
 		}
 		write, when := f.writer()
-		if write == "" || when == "" && !f.Required {
+		if write == "" || (when == "" && !f.Required) {
 			return fmt.Errorf("%s: no encoder for Go type %q: want write and when", f.Name, f.Go)
 		}
 		if f.Required && f.When == "" {
@@ -151,7 +151,7 @@ func printDecoder(w *printer, m *message) error {
 		result = "f"
 	}
 	for _, f := range m.ordered(m.Order.Decode) {
-		if f.Field == none || f.Read == none || f.Name == "" && f.Read == "" {
+		if f.Field == none || f.Read == none || (f.Name == "" && f.Read == "") {
 			continue
 		}
 		code, err := f.reader(m)

@@ -69,7 +69,7 @@ var (
 
 // quote returns a string in YAML, or "" for "".
 func quote(s string) string {
-	if s == "" || plainWord.MatchString(s) && !reservedWord.MatchString(s) {
+	if s == "" || (plainWord.MatchString(s) && !reservedWord.MatchString(s)) {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", "''") + "'"

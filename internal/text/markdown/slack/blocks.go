@@ -133,7 +133,7 @@ func (c *converter) codeElement(e *value) string {
 	if text == "" {
 		text = strings.ReplaceAll(c.element(e), `\`, "")
 	}
-	c.hasGap = c.hasGap || text == "" && e.get("type").optional() != "text"
+	c.hasGap = c.hasGap || (text == "" && e.get("type").optional() != "text")
 	return text
 }
 
@@ -152,7 +152,7 @@ func (c *converter) richText(section *value) string {
 	texts := make([]string, len(elements)+1)
 	for i, e := range elements {
 		texts[i] = c.element(e)
-		c.hasGap = c.hasGap || texts[i] == "" && e.get("type").optional() != "text"
+		c.hasGap = c.hasGap || (texts[i] == "" && e.get("type").optional() != "text")
 	}
 	var out bytes.Buffer
 	var closing []string // the marks with which out ends, the outermost first

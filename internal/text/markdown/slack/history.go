@@ -82,7 +82,7 @@ func (w *Workspace) body(x *Exported) *converter {
 	for _, b := range blocks {
 		before := c.added
 		c.block(b)
-		c.hasGap = c.hasGap || c.added == before && b.get("type").optional() != "divider"
+		c.hasGap = c.hasGap || (c.added == before && b.get("type").optional() != "divider")
 	}
 	if c.added == 0 {
 		c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))

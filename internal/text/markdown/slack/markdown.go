@@ -61,7 +61,7 @@ func isMark(before, r, after rune) bool {
 		return !isWord(before) || !isWord(after)
 	case '~':
 		mayOpen, mayClose := !isWord(before) && unicode.IsLetter(after), !unicode.IsSpace(before) && !isWord(after)
-		return before == '~' || after == '~' || mayOpen || mayClose && after != '/'
+		return before == '~' || after == '~' || mayOpen || (mayClose && after != '/')
 	case '(':
 		return before == ']'
 	}
@@ -75,7 +75,7 @@ func link(words, url string) string {
 		words = ""
 	}
 	switch {
-	case url == "" || words != "" && (url == "mailto:"+words || url == "tel:"+words):
+	case url == "" || (words != "" && (url == "mailto:"+words || url == "tel:"+words)):
 		return words
 	case !webURL.MatchString(url) && words == "":
 		return escape(oneLine(url))
@@ -152,7 +152,7 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 // mayOpen reports whether an emphasis or a mention may begin after a character. None does in a path or an expression.
 func mayOpen(before rune) bool {
 	return unicode.IsSpace(before) || strings.ContainsRune(`([{"'*_~:;,>-`, before) ||
-		before > unicode.MaxASCII && !isWord(before)
+		(before > unicode.MaxASCII && !isWord(before))
 }
 
 func isWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }

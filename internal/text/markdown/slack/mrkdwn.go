@@ -129,7 +129,7 @@ func (c *converter) inline(line string, s syntax) string {
 func (c *converter) token(text string, before, after rune, s syntax) string {
 	switch {
 	case text[0] == ':' && (before != ':' || after != ':') && !isASCIIWord(after) &&
-		(!isASCIIWord(before) || c.workspace != nil && unicode.IsLetter(before)):
+		(!isASCIIWord(before) || (c.workspace != nil && unicode.IsLetter(before))):
 		// Not in 10:100:5, job:x:rate5m or std::thread::spawn. People do write "Released:tada:".
 		if markdown := emoji.Expand(text, escape); markdown != escape(text) {
 			return markdown

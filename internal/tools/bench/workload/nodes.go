@@ -155,7 +155,7 @@ func startProcess(ctx context.Context, args ...string) (*exec.Cmd, error) {
 		return nil, err
 	}
 	lines := bufio.NewReader(out)
-	for line := ""; line == "" || args[0] == "dev" && !strings.HasPrefix(line, "Ctrl-C"); {
+	for line := ""; line == "" || (args[0] == "dev" && !strings.HasPrefix(line, "Ctrl-C")); {
 		if line, err = lines.ReadString('\n'); err != nil {
 			_ = p.Wait()
 			return nil, fmt.Errorf("parley %s exited: %s", strings.Join(args, " "), output.String())

@@ -83,7 +83,7 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--regions %d: want 1 to %d", c.Regions, dev.MaxRegions)
 	case c.Span < 0 || c.Span > min(c.Members, cmp.Or(len(c.URLs), c.Regions)):
 		return fmt.Errorf("--span %d: want at most the number of regions, and of a room's members", c.Span)
-	case c.Idle < 0 || c.Idle > 0 && len(c.URLs) > 0:
+	case c.Idle < 0 || (c.Idle > 0 && len(c.URLs) > 0):
 		return fmt.Errorf("--idle %s: want a positive duration, and no --url", c.Idle)
 	case c.Shards < 1 || c.Shards > config.MaxShards:
 		return fmt.Errorf("--shards %d: want 1 to %d", c.Shards, config.MaxShards)

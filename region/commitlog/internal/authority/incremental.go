@@ -109,7 +109,7 @@ func (l *Ledger) withDependents(changes []*Change) []*Change {
 				continue // found already
 			}
 			r := l.relate(other, c.Of)
-			isRelevant := r == Earlier || r == Concurrent && !c.GetIsGrant()
+			isRelevant := r == Earlier || (r == Concurrent && !c.GetIsGrant())
 			if isNewFirst || isRelevant || slices.Contains(l.causesOf(other), c) {
 				other.isOpen, found = true, append(found, other)
 			}

@@ -105,7 +105,7 @@ func Order(a, b *logpb.Decision) int {
 // HasSeen reports whether the region of b had a when it took b. Decisions without a basis are from an earlier version,
 // in which the latest stamp won, so they count as having seen each other in that order.
 func HasSeen(b, a *logpb.Decision) bool {
-	isByStamp := len(b.GetSeen()) == 0 || a.GetBasis() == nil && b.GetBasis() == nil
+	isByStamp := len(b.GetSeen()) == 0 || (a.GetBasis() == nil && b.GetBasis() == nil)
 	return (isByStamp || Covers(b.GetSeen(), a)) && Order(a, b) < 0
 }
 
