@@ -22,8 +22,9 @@ const maxName = 63
 
 // CheckNode returns an error if s is no valid name of a node.
 func CheckNode(s string) error {
-	plain := func(c rune) bool { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') }
-	if s == "" || len(s) > maxName || !plain(rune(s[0])) || strings.ContainsFunc(s, func(c rune) bool { return !plain(c) && c != '-' && c != '.' }) {
+	isPlain := func(c rune) bool { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') }
+	isInvalid := func(c rune) bool { return !isPlain(c) && c != '-' && c != '.' }
+	if s == "" || len(s) > maxName || !isPlain(rune(s[0])) || strings.ContainsFunc(s, isInvalid) {
 		return fmt.Errorf("%q: want up to %d lowercase letters, digits, hyphens or dots, "+
 			"starting with a letter or digit, such as us-east-1", s, maxName)
 	}
@@ -225,7 +226,9 @@ func (c *Config) IsAdminOpen() bool {
 func (r *reader) checkVoters(c *Config) {
 	voters := c.Log.Voters
 	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(address string) bool { return address == c.Gossip.Advertise })
-	if (len(c.Gossip.Join) > 0 && len(others) == 0) || (c.Gossip.Enabled() && len(voters) > 0 && len(c.Gossip.Join) == 0) {
+	joinsOnlyItself := len(c.Gossip.Join) > 0 && len(others) == 0
+	joinsNobody := c.Gossip.Enabled() && len(voters) > 0 && len(c.Gossip.Join) == 0
+	if joinsOnlyItself || joinsNobody {
 		// Otherwise a node that has lost its disk would bootstrap a new log.
 		r.fail("gossip.join", `want the gossip address of another node in the region, such as ["10.0.0.2:7947"]; `+
 			"a single node doesn't need gossip")
@@ -322,7 +325,9 @@ func (r *reader) checkKeys(a Auth) {
 // checkSignIn checks the URL of the sign-in page. It needs TLS, because the page sends tokens.
 func (r *reader) checkSignIn(page string) {
 	u, err := url.Parse(page)
-	if page != "" && (err != nil || u.Host == "" || u.User != nil || u.Fragment != "" || (u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname())))) {
+	isPage := err == nil && u.Host != "" && u.User == nil && u.Fragment == ""
+	isSecurePage := isPage && (u.Scheme == "https" || (u.Scheme == "http" && isLoopback(u.Hostname())))
+	if page != "" && !isSecurePage {
 		r.fail("auth.sign_in_url", "%q: want the https URL of a page, such as https://accounts.example.net/chat", page)
 	}
 }

@@ -63,5 +63,6 @@ func (r *reader) checkAdmission(o OIDC) {
 // isPrivate reports whether requests to a URL are encrypted, or stay on this machine.
 func isPrivate(u *url.URL) bool {
 	host := u.Hostname()
-	return host != "" && (u.Scheme == "https" || (u.Scheme == "http" && (isLoopback(host) || strings.HasSuffix(host, ".localhost"))))
+	isLocal := isLoopback(host) || strings.HasSuffix(host, ".localhost")
+	return host != "" && (u.Scheme == "https" || (u.Scheme == "http" && isLocal))
 }

@@ -172,7 +172,8 @@ func (q *queue) reset() (failed []*request) {
 	clear(q.heldUntil)
 	q.outage = Outage{}
 	q.list = slices.DeleteFunc(q.list, func(r *request) bool {
-		isFailed := (!r.isMessage() && (r.isInFlight || r.isThrottled)) || (r.answer == nil && r.isInFlight)
+		isInterrupted := r.isInFlight || r.isThrottled
+		isFailed := (!r.isMessage() && isInterrupted) || (r.answer == nil && r.isInFlight)
 		if isFailed {
 			failed = append(failed, r)
 		}

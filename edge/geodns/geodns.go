@@ -52,7 +52,8 @@ func ParseRegion(s string) (Region, error) {
 	var err, err2 error
 	r.Lat, err = strconv.ParseFloat(lat, 64)
 	r.Lon, err2 = strconv.ParseFloat(lon, 64)
-	if err != nil || err2 != nil || !(r.Lat >= -90 && r.Lat <= 90 && r.Lon >= -180 && r.Lon <= 180) { // NaN is none of these
+	isOnEarth := r.Lat >= -90 && r.Lat <= 90 && r.Lon >= -180 && r.Lon <= 180 // false for NaN
+	if err != nil || err2 != nil || !isOnEarth {
 		return Region{}, fmt.Errorf("%q: want latitude and longitude in degrees, such as 53.35,-6.26", words[1])
 	}
 	for _, word := range words[2:] {

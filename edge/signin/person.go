@@ -162,8 +162,9 @@ func (i *Issuer) checksEmailDomain() bool { return len(i.cfg.Domains) > 0 && i.c
 // lacksClaims reports whether the userinfo endpoint may have claims that admit needs.
 func (i *Issuer) lacksClaims(claims claimSet) bool {
 	_, isKnown := claims.emailVerified()
-	return (i.checksEmail() && (!isKnown || claims.text("email") == "")) ||
-		(len(i.cfg.Groups) > 0 && claims[i.cfg.GroupsClaim] == nil)
+	lacksEmail := i.checksEmail() && (!isKnown || claims.text("email") == "")
+	lacksGroups := len(i.cfg.Groups) > 0 && claims[i.cfg.GroupsClaim] == nil
+	return lacksEmail || lacksGroups
 }
 
 // admit returns a refusal unless the configuration lets the person in claims sign in.

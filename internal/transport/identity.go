@@ -68,7 +68,9 @@ func (i Identity) String() string {
 // certificate without a region is valid for all the regions that its authority signs for.
 func (i Identity) Check(region, node string) error {
 	valid := i.validRegion()
-	if len(i.Nodes) == 0 || ((region == "" || valid == "" || valid == region) && (node == "" || slices.Contains(i.Nodes, node))) {
+	regionMatches := region == "" || valid == "" || valid == region
+	nodeMatches := node == "" || slices.Contains(i.Nodes, node)
+	if len(i.Nodes) == 0 || (regionMatches && nodeMatches) {
 		return nil
 	}
 	want := Identity{Region: region, Nodes: []string{node}}.String()

@@ -127,7 +127,8 @@ func combine(parts ...shard.FoundProfiles) (all shard.FoundProfiles) {
 func (d *Directory) eraseProfile(ctx context.Context, user string) error {
 	x, err := d.Profile(ctx, user)
 	hasDetails := x.GetStatus() != nil || x.GetTimeZone() != "" || x.GetHidesTime()
-	if err != nil || (len(x.GetWords()) == 0 && x.GetName() == "" && len(x.GetPictureHash()) == 0 && !hasDetails) {
+	isEmpty := len(x.GetWords()) == 0 && x.GetName() == "" && len(x.GetPictureHash()) == 0 && !hasDetails
+	if err != nil || isEmpty {
 		return err
 	}
 	return d.SetProfile(ctx, &logpb.Profile{User: user})

@@ -54,6 +54,7 @@ func ProfileWords(name, user string) []string {
 // IsInvisible reports whether a character could hide or reorder a part of a name. It permits the joiners
 // U+200C and U+200D, which some scripts and emoji need.
 func IsInvisible(r rune) bool {
-	return unicode.IsControl(r) || (unicode.Is(unicode.Cf, r) && r != '\u200c' && r != '\u200d') ||
-		r == '\u2028' || r == '\u2029'
+	isJoiner := r == '\u200c' || r == '\u200d'
+	isLineBreak := r == '\u2028' || r == '\u2029'
+	return unicode.IsControl(r) || isLineBreak || (unicode.Is(unicode.Cf, r) && !isJoiner)
 }

@@ -64,7 +64,11 @@ func (s *Shard) SetOnlyCandidate(only bool) { s.onlyCandidate.Store(only) }
 
 // refusesMessages reports whether new messages are refused.
 func (s *Shard) refusesMessages() bool {
-	return (s.isBacklogFull != nil && s.isBacklogFull(s.number)) || ((s.isSolo || s.onlyCandidate.Load()) && s.disk.IsLow())
+	if s.isBacklogFull != nil && s.isBacklogFull(s.number) {
+		return true
+	}
+	mustLead := s.isSolo || s.onlyCandidate.Load()
+	return mustLead && s.disk.IsLow()
 }
 
 // changeRaftConfig changes the configuration of Raft while it runs. It may be called concurrently.

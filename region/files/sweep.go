@@ -221,8 +221,9 @@ func (s *sweeper) sweep(ctx context.Context) error {
 // owner's regions or one that watchRegions notices can change that.
 func (s *sweeper) staysSettled(x *findings, owner homes) bool {
 	self, keepers := s.cfg.Region, s.keepers(x, owner)
-	return len(x.uses[self]) > 0 && len(keepers) > 0 && x.holdings[self].GetIsKept() == slices.Contains(keepers, self) &&
-		!slices.ContainsFunc(keepers, func(name string) bool { return !x.holdings[name].GetIsKept() || !owner.has(name, x.id) })
+	lacksFile := func(name string) bool { return !x.holdings[name].GetIsKept() || !owner.has(name, x.id) }
+	isHoldingCurrent := x.holdings[self].GetIsKept() == slices.Contains(keepers, self)
+	return len(x.uses[self]) > 0 && len(keepers) > 0 && isHoldingCurrent && !slices.ContainsFunc(keepers, lacksFile)
 }
 
 // eachFile locates files, and calls visit for each of them, in parallel. It continues after a failure of visit, and

@@ -65,7 +65,8 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	if c == nil && len(q.AskedRegions) > 0 {
 		return pageOfLostConversation(ctx, sh, q)
 	}
-	isDeleted := c != nil && (c.Settings.IsDeleted() || (c.Settings.IsHidden() && (q.Member != "" || q.IsForPerson)))
+	isForUser := q.Member != "" || q.IsForPerson
+	isDeleted := c != nil && (c.Settings.IsDeleted() || (c.Settings.IsHidden() && isForUser))
 	if isDeleted && q.Member == "" {
 		return Page{IsDeleted: true}, nil // an error would stop readers that go through all conversations
 	}

@@ -168,7 +168,12 @@ func (w *worker) settingsOf(ctx context.Context, questions []*question) (map[str
 
 // isReachable reports whether there is a way to notify a user.
 func (w *worker) isReachable(x *logpb.NotificationSettings) bool {
-	return x != nil && (w.cfg.Webhook != nil || (w.cfg.Push != nil && len(x.GetSubscriptions()) > 0) || (w.cfg.Mail != nil && state.ConfirmedEmail(x) != ""))
+	if x == nil {
+		return false
+	}
+	getsPush := w.cfg.Push != nil && len(x.GetSubscriptions()) > 0
+	getsMail := w.cfg.Mail != nil && state.ConfirmedEmail(x) != ""
+	return w.cfg.Webhook != nil || getsPush || getsMail
 }
 
 // findUnread returns a notification for each of the members who has unread messages of which they were not notified.

@@ -142,9 +142,13 @@ func (ix *indexer) find(ctx context.Context, r state.Reader, q *query, s commitl
 // includes reports whether the query includes a conversation. A user sees a direct conversation under the other user's name.
 func (q *query) includes(v *state.View, user string) bool {
 	return len(q.in) == 0 || slices.ContainsFunc(q.in, func(name string) bool {
-		other := strings.TrimPrefix(name, "@")
-		return name == v.ID.String() || (v.Kind == event.ConvDM && v.ID == event.Direct(user, other)) ||
-			(v.Kind != event.ConvDM && fold.Name(name) == fold.Name(v.Name))
+		switch {
+		case name == v.ID.String():
+			return true
+		case v.Kind == event.ConvDM:
+			return v.ID == event.Direct(user, strings.TrimPrefix(name, "@"))
+		}
+		return fold.Name(name) == fold.Name(v.Name)
 	})
 }
 

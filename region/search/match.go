@@ -9,7 +9,9 @@ import (
 
 // matches reports whether a document has all that a query demands, besides its time and conversation.
 func (q *query) matches(d *document) bool {
-	if (q.hasFile && !d.hasFile) || (q.hasLink && !d.hasLink) || (len(q.from) > 0 && !slices.Contains(q.from, d.from)) {
+	lacksContent := (q.hasFile && !d.hasFile) || (q.hasLink && !d.hasLink)
+	isFromOthers := len(q.from) > 0 && !slices.Contains(q.from, d.from)
+	if lacksContent || isFromOthers {
 		return false
 	}
 	return q.matchesWords(d.words)

@@ -33,9 +33,12 @@ func wordsOf(text string) []word { return split(text, false) }
 func readingsOf(text string) []word {
 	words, gap := wordsOf(text), word{start: len(text), end: len(text)}
 	for i := range len(words) - 1 {
-		if a, b := words[i], words[i+1]; a.text[0] >= utf8.RuneSelf && b.text[0] >= utf8.RuneSelf &&
-			(slices.Contains(persianPrefixes, a.text) || slices.Contains(persianSuffixes, b.text)) &&
-			len(a.text+b.text) <= maxWord {
+		a, b := words[i], words[i+1]
+		if a.text[0] < utf8.RuneSelf || b.text[0] < utf8.RuneSelf {
+			continue
+		}
+		hasAffix := slices.Contains(persianPrefixes, a.text) || slices.Contains(persianSuffixes, b.text)
+		if hasAffix && len(a.text+b.text) <= maxWord {
 			words = append(words, gap, word{text: a.text + b.text, start: a.start, end: b.end})
 		}
 	}

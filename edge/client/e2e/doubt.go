@@ -46,8 +46,11 @@ func (v *view) weigh() {
 	}
 	isConfirmed := func(add, via *record) bool {
 		return slices.ContainsFunc(v.room.removals, func(r *record) bool {
-			return r.ends(via, add.principal) && (v.sure[r.principal] != nil || v.isOwn(r.principal) ||
-				(r.User == add.User && v.accounts[r.User].isLatest(r.Root)))
+			if !r.ends(via, add.principal) {
+				return false
+			}
+			isByTrusted := v.sure[r.principal] != nil || v.isOwn(r.principal)
+			return isByTrusted || (r.User == add.User && v.accounts[r.User].isLatest(r.Root))
 		})
 	}
 	for before := -1; len(reached) > before; {

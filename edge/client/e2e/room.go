@@ -62,8 +62,8 @@ func followAdditions(records []*record, counts func(add, via *record) bool) []*r
 	reached := map[string]*record{}
 	settle(records, func(r *record) bool {
 		via := reached[r.Via]
-		ok := r.Type == typeCreate ||
-			(r.Type == typeAdd && via != nil && slices.Contains(via.added(), r.principal) && counts(r, via))
+		isByMember := r.Type == typeAdd && via != nil && slices.Contains(via.added(), r.principal)
+		ok := r.Type == typeCreate || (isByMember && counts(r, via))
 		if ok {
 			reached[r.id] = r
 		}

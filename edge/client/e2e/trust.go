@@ -33,7 +33,8 @@ func (t trust) clone() trust {
 func (t *trust) add(b batch) error {
 	for i, key := range b.Accepted {
 		t.accepted[key] = true
-		if i == len(b.Accepted)-1 && b.Turn > 0 && (b.Turn > t.turn || (b.Turn == t.turn && key > t.pinned)) {
+		isLater := b.Turn > t.turn || (b.Turn == t.turn && key > t.pinned)
+		if i == len(b.Accepted)-1 && b.Turn > 0 && isLater {
 			t.pinned, t.turn = key, b.Turn
 		}
 	}

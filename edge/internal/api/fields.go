@@ -77,8 +77,10 @@ func isLiteral(frame, name, value string) bool {
 	if f == nil {
 		return false
 	}
-	return (f.Kind() == protoreflect.Uint64Kind && isNumber(value)) ||
-		(f.Kind() == protoreflect.BoolKind && (value == "true" || value == "false"))
+	if f.Kind() == protoreflect.BoolKind {
+		return value == "true" || value == "false"
+	}
+	return f.Kind() == protoreflect.Uint64Kind && isNumber(value)
 }
 
 // addKey adds the Idempotency-Key of a request, or else a random key, because withSession may repeat the request.

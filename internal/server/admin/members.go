@@ -63,9 +63,12 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 	}
 	sh := b.Region.ShardOf(conv)
 	v, err := b.Conversation(ctx, conv)
-	if err != nil || v == nil || v.Kind != event.ConvRoom || (!v.NeedsReplica && !v.IsKeptOpen()) ||
-		!b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
+	if err != nil || v == nil || v.Kind != event.ConvRoom {
 		return nil, err
+	}
+	isCurrent := v.NeedsReplica || v.IsKeptOpen()
+	if !isCurrent || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
+		return nil, nil
 	}
 	found, err := sh.Members(ctx, conv, "", req.After, req.page().size())
 	if err != nil {

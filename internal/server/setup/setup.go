@@ -160,8 +160,9 @@ func (d *deployment) planNode(r regionArgument, a address, requested []*Node) (*
 		n.DataDir = packagedDataDir
 	}
 	for _, other := range d.nodes {
-		if other.Region == n.Region && other.Host == n.Host && !slices.Contains(requested, other) &&
-			(portOf(other.Peer.Listen) == portOf(n.Peer.Listen) || portOf(other.Edge.Listen) == a.port) {
+		sharesHost := other.Region == n.Region && other.Host == n.Host
+		sharesPort := portOf(other.Peer.Listen) == portOf(n.Peer.Listen) || portOf(other.Edge.Listen) == a.port
+		if sharesHost && sharesPort && !slices.Contains(requested, other) {
 			return other, nil
 		}
 	}
@@ -269,7 +270,8 @@ func (d *deployment) result(requested []*Node) *Result {
 		}
 		makesThree := len(n.Log.Voters) == 1 && len(region) >= 3 &&
 			slices.Contains(region[:3], n) && slices.Contains(requested, region[2])
-		if d.Role == transport.RoleVoter && !n.IsFirstVoter() && (makesThree || (n.IsNew && n.Log.Replicas > 0)) {
+		joinsPlacement := n.IsNew && n.Log.Replicas > 0
+		if d.Role == transport.RoleVoter && !n.IsFirstVoter() && (makesThree || joinsPlacement) {
 			r.Promote = append(r.Promote, n)
 		}
 

@@ -119,8 +119,9 @@ func (b *Builder) probeMinutes(region string) []probeMinute {
 // wasLinkDown reports whether the link between two regions was down in a minute, in either direction.
 func (b *Builder) wasLinkDown(p Pair, minute time.Time) bool {
 	return slices.ContainsFunc(b.incidents, func(i slo.Incident) bool {
-		return i.Kind == slo.KindLinkDown && (p == Pair{i.Peer, i.Region} || p == Pair{i.Region, i.Peer}) &&
-			i.Start.Before(minute.Add(time.Minute+noticeSlack)) && !i.End.Before(minute)
+		isSamePair := p == Pair{i.Peer, i.Region} || p == Pair{i.Region, i.Peer}
+		overlaps := i.Start.Before(minute.Add(time.Minute+noticeSlack)) && !i.End.Before(minute)
+		return i.Kind == slo.KindLinkDown && isSamePair && overlaps
 	})
 }
 

@@ -150,9 +150,9 @@ func (s *TraceSearch) AddPart(p *latencypb.RecordPart) error {
 
 func (s *TraceSearch) matches(x *logpb.Exemplar) bool {
 	start := time.UnixMicro(x.GetTrace().GetAcceptedAt())
-	return !start.Before(s.Since) && (s.Until.IsZero() || start.Before(s.Until)) &&
-		cmp.Or(s.From, x.GetFrom()) == x.GetFrom() && cmp.Or(s.To, x.GetTo()) == x.GetTo() &&
-		(s.ID == "" || s.ID == traceID(x))
+	isInPeriod := !start.Before(s.Since) && (s.Until.IsZero() || start.Before(s.Until))
+	isOnPath := cmp.Or(s.From, x.GetFrom()) == x.GetFrom() && cmp.Or(s.To, x.GetTo()) == x.GetTo()
+	return isInPeriod && isOnPath && (s.ID == "" || s.ID == traceID(x))
 }
 
 // Result returns what the search has found.

@@ -39,8 +39,8 @@ type Login struct {
 // New returns a Login. It fails only if the URL is invalid.
 func New(cfg Config) (*Login, error) {
 	u, err := url.Parse(strings.TrimRight(cfg.URL, "/"))
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.User != nil ||
-		u.RawQuery != "" || u.Fragment != "" {
+	isWebURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
+	if !isWebURL || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		return nil, errors.New("want a URL such as https://chat.example.net, without credentials or a query")
 	}
 	u.Host = strings.ToLower(u.Host)

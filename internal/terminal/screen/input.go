@@ -181,8 +181,10 @@ func (m *model) isCommand(text string) bool {
 func (m *model) inputChanged(before string) {
 	m.resize()
 	t, text := m.thread(), m.input.Value()
-	if t == nil || t.hasLeft || !m.online || text == before || strings.TrimSpace(text) == "" || m.target.kind != "" ||
-		(strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//")) || time.Since(m.typingSentAt) < typingInterval {
+	canSend := t != nil && !t.hasLeft && m.online
+	isCommand := strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//")
+	isTypingMessage := text != before && strings.TrimSpace(text) != "" && m.target.kind == "" && !isCommand
+	if !canSend || !isTypingMessage || time.Since(m.typingSentAt) < typingInterval {
 		return
 	}
 	if t.checkWritable(event.KindMessage) != nil {

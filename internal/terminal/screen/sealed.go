@@ -55,7 +55,8 @@ func (m *model) openNext(t *thread) tea.Cmd {
 	var batch []*event.Event
 	for _, e := range slices.Concat(t.events, t.window.changes) {
 		o, ok := s.opened[e.ID()]
-		if len(batch) < openBatch && chate2e.NeedsOpening(e) && (!ok || o.isStale || (o.at != changes && o.MayChange())) {
+		isDue := !ok || o.isStale || (o.at != changes && o.MayChange())
+		if len(batch) < openBatch && chate2e.NeedsOpening(e) && isDue {
 			batch = append(batch, e)
 		}
 	}

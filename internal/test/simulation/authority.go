@@ -169,8 +169,8 @@ func (a *authority) isVoid(d *decision, knows knowledge) bool {
 				}
 			}
 		}
-		return (grants > 0 || n.fact.kind == isOwner) && grants == voidGrants && !n.fact.kind.holdsAtFirst() &&
-			!a.mayBeInherited(n.fact, d, knows)
+		allAreVoid := (grants > 0 || n.fact.kind == isOwner) && grants == voidGrants
+		return allAreVoid && !n.fact.kind.holdsAtFirst() && !a.mayBeInherited(n.fact, d, knows)
 	})
 }
 

@@ -134,9 +134,11 @@ func (r *run) checkDeliveries(a *authority) {
 			isExcluded := isCertain && v.value == no && p.outcome == acknowledged
 			r.noteIf(isExcluded && v.because != nil, stakeExcluded)
 			r.noteIf(isExcluded && v.despite == voidDecision, stakeEvicted)
-			if isCertain && v.value == no && slices.ContainsFunc(session.Received(), func(e *event.Event) bool {
-				return (p.is(e) && e.HasContent()) || (p.frame.Key == "" && p.content != "" && e.Text == p.content)
-			}) {
+			revealsPost := func(e *event.Event) bool {
+				hasSameText := p.frame.Key == "" && p.content != "" && e.Text == p.content
+				return hasSameText || (p.is(e) && e.HasContent())
+			}
+			if isCertain && v.value == no && slices.ContainsFunc(session.Received(), revealsPost) {
 				detail := fmt.Sprintf("%s@%s received %q%s", at.Name, at.Home, p.step, v.explain())
 				r.report(Violation{Promise: onlyMembersRead, Case: v.label("delivery"), Detail: detail})
 			}

@@ -130,8 +130,10 @@ func (s *scanner) link() {
 func (s *scanner) address(prefix int) {
 	rest, last := s.text[s.at:], ' '
 	if end := strings.IndexFunc(rest, func(r rune) bool {
-		isEnd := unicode.IsSpace(r) || unicode.Is(unicode.C, r) || strings.ContainsRune("<>\"`\\", r) ||
-			(r > unicode.MaxASCII && unicode.IsPunct(r)) || (isUnspaced(r) && last <= unicode.MaxASCII && isWord(last))
+		isDelimiter := unicode.IsSpace(r) || unicode.Is(unicode.C, r) || strings.ContainsRune("<>\"`\\", r)
+		isUnicodePunctuation := r > unicode.MaxASCII && unicode.IsPunct(r)
+		changesScript := isUnspaced(r) && last <= unicode.MaxASCII && isWord(last)
+		isEnd := isDelimiter || isUnicodePunctuation || changesScript
 		last = r
 		return isEnd
 	}); end >= 0 {
@@ -205,7 +207,8 @@ func canClose(mark string, before rune, after string) bool {
 		return !isSpacedWord(next)
 	}
 	second, _ := utf8.DecodeRuneInString(after[size:])
-	return !isWord(next) && next != '(' && next != '[' && (!strings.ContainsRune(`./\`, next) || !isWord(second))
+	continuesPath := strings.ContainsRune(`./\`, next) && isWord(second)
+	return !isWord(next) && next != '(' && next != '[' && !continuesPath
 }
 
 // isEmphasis reports whether delimiters format their content. They don't in *_*, **/tmp/** and __init__.

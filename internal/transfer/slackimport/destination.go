@@ -83,7 +83,8 @@ func (r *run) findDestination(
 			continue
 		}
 		d.isPublic = d.isPublic && (found.IsPublic || !found.Exists) // what is private here or in Slack stays so
-		if !found.IsInUse && (isOurs || found.LastKey == "") && found.IsPublic == (d.isPublic && found.Exists) {
+		isAvailable := !found.IsInUse && (isOurs || found.LastKey == "")
+		if isAvailable && found.IsPublic == (d.isPublic && found.Exists) {
 			d.exists, d.ownFirst, d.region = found.Exists, found.FirstKey, cmp.Or(found.Region, members[0].home)
 			return d, nil
 		}

@@ -58,7 +58,8 @@ func (t *txn) putAudit(x *logpb.AuditEntry) (Result, error) {
 func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 	old := &logpb.AuditEntry{}
 	isKnown, err := t.get(auditKey(x), old)
-	if err != nil || (isKnown && (old.GetIsFinished() || !x.GetIsFinished())) || auditExpiry(x) < t.now {
+	addsNothing := isKnown && (old.GetIsFinished() || !x.GetIsFinished())
+	if err != nil || addsNothing || auditExpiry(x) < t.now {
 		return err
 	}
 	if !isKnown {

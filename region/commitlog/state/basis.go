@@ -124,8 +124,9 @@ func needsOf(d *logpb.Decision, c *logpb.RightChange) (rights []authority.Right,
 // isResignation reports whether a member gives up a right of their own or of their bot, which needs no authority.
 func isResignation(d *logpb.Decision, c *logpb.RightChange) bool {
 	author, rank := d.GetBasis().GetUser(), d.GetBasis().GetRank()
-	return isRestriction(c) && c.GetUser() != "" && (rank == logpb.Basis_MEMBER || rank == logpb.Basis_OWNER) &&
-		(c.GetUser() == author || BotCreator(c.GetUser()) == author)
+	isByMember := rank == logpb.Basis_MEMBER || rank == logpb.Basis_OWNER
+	isAboutAuthor := c.GetUser() != "" && (c.GetUser() == author || BotCreator(c.GetUser()) == author)
+	return isRestriction(c) && isByMember && isAboutAuthor
 }
 
 // absenceOfBans returns the rights that a ban takes, the administrators' first.

@@ -103,7 +103,8 @@ func (t *txn) judgeArrival(c *conversation, d *logpb.Decision, isNew bool) error
 	// A region that had all these decisions has reached the same verdicts, and checked d against them. So the usual
 	// decision needs no ledger.
 	hasSeenAll, err := t.hasSeenAll(c.id, d)
-	if err != nil || (hasSeenAll && len(d.GetBasis().GetUnseen()) == 0 && isNew) || !c.canSettle() {
+	cannotConflict := hasSeenAll && len(d.GetBasis().GetUnseen()) == 0 && isNew
+	if err != nil || cannotConflict || !c.canSettle() {
 		return err
 	}
 	ledger, flipped, err := t.judge(c)

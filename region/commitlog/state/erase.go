@@ -52,7 +52,8 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 		}
 		isByUser := target != nil && (target.From == x.GetUser() || target.Forwarded == x.GetUser())
 		isPermanent := target != nil && t.isRoomChange(target) && !t.isErasableTopic(target)
-		if isDeleted || isPermanent || (target != nil && (!isByUser || target.ServerMade())) {
+		isByOthers := target != nil && (!isByUser || target.ServerMade())
+		if isDeleted || isPermanent || isByOthers {
 			continue
 		}
 		t.assignSeq(c, e)

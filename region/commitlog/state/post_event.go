@@ -24,8 +24,8 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		e.Mentions, e.Forwarded = x.GetMentions(), x.GetForwarded()
 	}
 	e.InThread = x.GetInThread() && t.version >= VersionThreads
-	if e.ServerMade() || (e.ChangesRoom() && t.version >= versionRoomChanges) ||
-		e.Kind == event.KindDup || e.Kind == event.KindLost {
+	changesRoom := e.ChangesRoom() && t.version >= versionRoomChanges
+	if e.ServerMade() || changesRoom || e.Kind == event.KindDup || e.Kind == event.KindLost {
 		return refuse(BadRequest, "kind: only the server creates %s events", e.Kind), nil
 	}
 	dbKey := idempotencyKeyOf(e)

@@ -114,9 +114,9 @@ func (t *txn) mergeProfile(x *logpb.Profile, destinations ...string) error {
 	}
 	merged := profileOf(x.GetUser(), s)
 	for _, former := range []*logpb.Profile{old, x} {
-		if (former.GetName() != "" && former.GetName() != merged.GetName()) ||
-			(len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture())) ||
-			losesDetail(former, merged) {
+		losesName := former.GetName() != "" && former.GetName() != merged.GetName()
+		losesPicture := len(former.GetPicture()) > 0 && !bytes.Equal(former.GetPicture(), merged.GetPicture())
+		if losesName || losesPicture || losesDetail(former, merged) {
 			t.recordDeletion()
 		}
 	}

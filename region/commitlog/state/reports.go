@@ -250,7 +250,8 @@ func compareReports(a, b *logpb.Report) int {
 func (t *txn) mergeReport(x *logpb.Report, destinations ...string) error {
 	old, err := t.report(x.GetId())
 	isExpired := x.GetOutcome() != "" && reportExpiry(x) < t.now
-	if err != nil || (old == nil && isExpired) || (old != nil && compareReports(x, old) <= 0) {
+	isOutdated := old != nil && compareReports(x, old) <= 0
+	if err != nil || (old == nil && isExpired) || isOutdated {
 		return err
 	}
 	errs := []error{t.removeReport(old), t.pruneReports(), t.put(reportKey(x.GetId()), x)}

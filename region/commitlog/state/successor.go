@@ -47,7 +47,11 @@ func (t *txn) findSuccessor(c *conversation) error {
 	err := t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
 		// Members who joined by the same event are compared by name.
 		isEarlier := first == nil || t.seniorityOf(m).Before(t.seniorityOf(first))
-		if m.GetLeft() || (!isOwner(m) && ((!isEarlier && firstRank == rankPerson) || t.isOnlyVisiting(c, m))) {
+		if m.GetLeft() {
+			return true
+		}
+		isOutranked := !isEarlier && firstRank == rankPerson
+		if !isOwner(m) && (isOutranked || t.isOnlyVisiting(c, m)) {
 			return true
 		}
 		var r rank
@@ -121,7 +125,8 @@ func (t *txn) mayRemove(c *conversation, actor *logpb.Member, user string) (bool
 	if actor.GetUser() == user || actor.GetRole() == event.RoleOwner {
 		return true, nil
 	}
-	if t.version < versionGrants || !IsBot(user) || IsBot(actor.GetUser()) || (c.successor != "" && !IsBot(c.successor)) {
+	hasHumanSuccessor := c.successor != "" && !IsBot(c.successor)
+	if t.version < versionGrants || !IsBot(user) || IsBot(actor.GetUser()) || hasHumanSuccessor {
 		return false, nil
 	}
 	if m, err := t.membership(c, actor.GetUser()); err != nil || t.isOnlyVisiting(c, m) {

@@ -100,8 +100,8 @@ func (c *conversation) mayHave(id event.ID, th thread) bool {
 
 // followsByDefault reports whether a member follows a thread unless they have unfollowed it.
 func (c *conversation) followsByDefault(th thread, user string) bool {
-	return c.kind == event.ConvDM || (th.root != nil && th.root.From == user &&
-		th.root.Kind == event.KindMessage && !th.root.IsDeleted())
+	wroteRoot := th.root != nil && th.root.From == user && th.root.Kind == event.KindMessage && !th.root.IsDeleted()
+	return c.kind == event.ConvDM || wroteRoot
 }
 
 // followThread makes users follow the thread of a new reply, or of an edit that mentions them in one.

@@ -111,9 +111,13 @@ func HasSeen(b, a *logpb.Decision) bool {
 
 // hasSeen is HasSeen, apart from the decisions that were lost to the region of b.
 func (l *Ledger) hasSeen(b, a *logpb.Decision) bool {
-	return HasSeen(b, a) && (!l.HeedsGaps || !slices.ContainsFunc(b.GetBasis().GetUnseen(), func(s *logpb.Span) bool {
+	if !HasSeen(b, a) {
+		return false
+	}
+	containsA := func(s *logpb.Span) bool {
 		return s.GetOrigin() == a.GetOrigin() && s.GetAfter() < a.GetSeq() && a.GetSeq() <= s.GetUpto()
-	}))
+	}
+	return !l.HeedsGaps || !slices.ContainsFunc(b.GetBasis().GetUnseen(), containsA)
 }
 
 // Covers reports whether a cursor covers a decision.
