@@ -69,7 +69,8 @@ func (a Access) Check(from transport.Identity, method string, first any) error {
 		return nil
 	}
 	region, node := claimedSender(first)
-	if region == a.Region || slices.ContainsFunc(regionOnly, func(prefix string) bool { return strings.HasPrefix(method, prefix) }) {
+	if region == a.Region ||
+		slices.ContainsFunc(regionOnly, func(prefix string) bool { return strings.HasPrefix(method, prefix) }) {
 		if err := from.Check(a.Region, ""); err != nil {
 			return a.refuse(codes.PermissionDenied, method, err)
 		}

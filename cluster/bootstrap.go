@@ -90,7 +90,8 @@ func (p raftPeers) Bootstrap(ctx context.Context, shardNum int) (_ commitlog.Boo
 		}
 		switch {
 		case othersHaveLog && hasMark:
-			return none, nil // this voter has lost nothing: it took part in the bootstrap, and stopped before its first write
+			// This voter has lost nothing: it took part in the bootstrap, and stopped before its first write.
+			return none, nil
 		case p.cluster.isRegionPlaced():
 			return none, errPlaced
 		case othersHaveLog:
@@ -137,7 +138,9 @@ func hasMovedLog(dir string) bool {
 
 // poll asks all other voters. It reports whether one of them has a log, and which are not ready for the bootstrap. If
 // begin is true, voters that are ready start the bootstrap.
-func (p raftPeers) poll(ctx context.Context, shard int, voters []string, begin bool) (othersHaveLog bool, missing []string) {
+func (p raftPeers) poll(
+	ctx context.Context, shard int, voters []string, begin bool,
+) (othersHaveLog bool, missing []string) {
 	nodes := slices.Clone(voters)
 	for _, n := range p.cluster.cfg.Members.Nodes() {
 		if n.Voter && !slices.Contains(nodes, n.Name) {
@@ -189,8 +192,8 @@ func (f *shardBootstrap) writeMark() error {
 	return errors.Join(file.Sync(), file.Close())
 }
 
-// Found implements the gRPC service. It tells another voter whether this one has a log, or is ready to bootstrap one. If
-// Begin is set, this voter starts the bootstrap.
+// Found implements the gRPC service. It tells another voter whether this one has a log, or is ready to bootstrap one.
+// If Begin is set, this voter starts the bootstrap.
 func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterpb.FoundReply, error) {
 	number := int(q.GetShard())
 	if local, err := s.cluster.localShard(number); err == nil {

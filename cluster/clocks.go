@@ -46,8 +46,9 @@ type clocks struct {
 	regionClocks atomic.Pointer[RegionClocksFunc] // nil until UseRegionClocks
 	answered     atomic.Pointer[map[string]bool]  // the nodes of the latest comparison, and whether each has answered
 
-	requests chan chan struct{} // run compares all clocks, those of other regions too, and closes the channel it received
-	ended    chan struct{}      // closed when run has ended
+	// run compares all clocks, those of other regions too, and closes the channel it received.
+	requests chan chan struct{}
+	ended    chan struct{} // closed when run has ended
 
 	// The fields below belong to run.
 
@@ -77,7 +78,14 @@ func (w *wrongClock) Error() string {
 }
 
 func newClocks(c *Cluster) *clocks {
-	return &clocks{cluster: c, now: c.cfg.Log.Now, steady: c.cfg.Log.StampClock, requests: make(chan chan struct{}), ended: make(chan struct{}), nodes: make(map[string]*slo.Clock)}
+	return &clocks{
+		cluster:  c,
+		now:      c.cfg.Log.Now,
+		steady:   c.cfg.Log.StampClock,
+		requests: make(chan chan struct{}),
+		ended:    make(chan struct{}),
+		nodes:    make(map[string]*slo.Clock),
+	}
 }
 
 // run compares clocks until ctx ends.
@@ -150,9 +158,10 @@ func (c *clocks) updateVerdict(now time.Time, ahead time.Duration) {
 	}
 }
 
-// updateWithoutMajority updates the verdict if there is no majority. A wrong clock stays wrong until it is set right: each
-// change of the clock corrects the offset that the last majority found. If a right clock is set, the node continues with
-// its previous time until another clock agrees with the new one or, if there is no other clock, for up to a minute.
+// updateWithoutMajority updates the verdict if there is no majority. A wrong clock stays wrong until it is set right:
+// each change of the clock corrects the offset that the last majority found. If a right clock is set, the node
+// continues with its previous time until another clock agrees with the new one or, if there is no other clock, for up
+// to a minute.
 func (c *clocks) updateWithoutMajority(now time.Time, others []clock.Offset) {
 	if wrong := c.wrong.Load(); wrong != nil {
 		c.updateVerdict(now, wrong.majorityAhead-clock.SetBetween(wrong.at, now))

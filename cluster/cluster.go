@@ -41,7 +41,8 @@ type Config struct {
 	Voters []string
 	// Replicas is the number of voters of each shard; 0 means that every voter has every shard.
 	Replicas int
-	// ReplaceAfter is how long a voter of a placed region may be down before its shards move to others; 0 means forever.
+	// ReplaceAfter is how long a voter of a placed region may be down before its shards move to others; 0 means
+	// forever.
 	ReplaceAfter time.Duration
 	// IndexProgress returns the part of a local shard's search index that is built, from 0 to 1. In a placed region, a
 	// voter gets its vote only at 1. It must not block. Nil means that there is no index.
@@ -107,7 +108,13 @@ type conn struct {
 func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	cfg.ManageInterval = cmp.Or(cfg.ManageInterval, defaultManageInterval)
 	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
-	access := Access{Region: cfg.Log.Region, Members: cfg.Members, Voters: cfg.Voters, Logger: cfg.Logger, Refused: &transport.Refusals{}}
+	access := Access{
+		Region:  cfg.Log.Region,
+		Members: cfg.Members,
+		Voters:  cfg.Voters,
+		Logger:  cfg.Logger,
+		Refused: &transport.Refusals{},
+	}
 	c := &Cluster{
 		cfg:           cfg,
 		port:          newPort(cfg.Listener, access, cfg.Logger),
@@ -344,13 +351,23 @@ var _ commitlog.Peers = raftPeers{}
 
 // Transport implements commitlog.Peers.
 func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.Transport {
-	l := &raftLayer{portListener: newPortListener(nodeAddr(p.cluster.cfg.Node)), region: p.cluster.cfg.Log.Region, shard: byte(shard), bootstrappedAt: bootstrappedAt, network: p.cluster.cfg.Network, find: p.cluster.address}
+	l := &raftLayer{
+		portListener:   newPortListener(nodeAddr(p.cluster.cfg.Node)),
+		region:         p.cluster.cfg.Log.Region,
+		shard:          byte(shard),
+		bootstrappedAt: bootstrappedAt,
+		network:        p.cluster.cfg.Network,
+		find:           p.cluster.address,
+	}
 	l.segments, l.window = &p.cluster.segments, p.cluster.windowTo
 	p.cluster.port.mu.Lock()
 	p.cluster.port.rafts[l.shard] = l
 	p.cluster.port.mu.Unlock()
 	pace := func(to string, snapshot io.Reader) io.Reader { return p.cluster.paceCopy(shard, to, snapshot) }
 	return newRaftTransport(pace, raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: l, MaxPool: 3, Timeout: raftTimeout, Logger: commitlog.Logger(p.cluster.cfg.Logger.With("shard", shard)),
+		Stream:  l,
+		MaxPool: 3,
+		Timeout: raftTimeout,
+		Logger:  commitlog.Logger(p.cluster.cfg.Logger.With("shard", shard)),
 	}))
 }

@@ -13,11 +13,24 @@ import (
 )
 
 func fromResult(r state.Result) *clusterpb.Result {
-	x := &clusterpb.Result{Origin: r.ID.Origin, Seq: r.ID.Seq, Ts: r.Stamp.Packed(), N: uint32(r.Stamp.N), Dup: r.Dup, Home: r.Home, Progress: r.Progress}
+	x := &clusterpb.Result{
+		Origin:   r.ID.Origin,
+		Seq:      r.ID.Seq,
+		Ts:       r.Stamp.Packed(),
+		N:        uint32(r.Stamp.N),
+		Dup:      r.Dup,
+		Home:     r.Home,
+		Progress: r.Progress,
+	}
 	if f := r.Refusal; f != nil {
 		code, message := f.Encode()
 		x.Refusal = &clusterpb.Refusal{
-			Code: string(code), Message: message, Conv: f.Conv[:], Have: logpb.FromCursor(f.Have), Want: logpb.FromCursor(f.Want), UnknownConversation: f.UnknownConversation,
+			Code:                string(code),
+			Message:             message,
+			Conv:                f.Conv[:],
+			Have:                logpb.FromCursor(f.Have),
+			Want:                logpb.FromCursor(f.Want),
+			UnknownConversation: f.UnknownConversation,
 		}
 	}
 	return x
@@ -25,7 +38,10 @@ func fromResult(r state.Result) *clusterpb.Result {
 
 func toResult(x *clusterpb.Result) (state.Result, error) {
 	r := state.Result{
-		ID: event.ID{Origin: x.GetOrigin(), Seq: x.GetSeq()}, Stamp: logpb.ToStamp(x.GetTs(), x.GetN()), Dup: x.GetDup(), Home: x.GetHome(),
+		ID:       event.ID{Origin: x.GetOrigin(), Seq: x.GetSeq()},
+		Stamp:    logpb.ToStamp(x.GetTs(), x.GetN()),
+		Dup:      x.GetDup(),
+		Home:     x.GetHome(),
 		Progress: x.GetProgress(),
 	}
 	if f := x.GetRefusal(); f != nil {
@@ -46,9 +62,13 @@ func toResult(x *clusterpb.Result) (state.Result, error) {
 func fromBatch(b commitlog.Batch) *clusterpb.Batch {
 	x := &clusterpb.Batch{Upto: b.Upto, Tenure: b.Tenure, Rows: make([]*clusterpb.Row, 0, len(b.Rows))}
 	for _, r := range b.Rows {
-		if c, ok := r.Change.(*state.ReadMarksRaised); ok && len(c.Marks) > 1 { // nodes of earlier versions can read only rows with a single mark
+		if c, ok := r.Change.(*state.ReadMarksRaised); ok && len(c.Marks) > 1 {
+			// Nodes of earlier versions can read only rows with a single mark.
 			for _, m := range c.Marks {
-				x.Rows = append(x.Rows, &clusterpb.Row{N: r.N, Row: &logpb.Row{Destinations: r.Destinations, ReadMark: m}})
+				x.Rows = append(x.Rows, &clusterpb.Row{
+					N:   r.N,
+					Row: &logpb.Row{Destinations: r.Destinations, ReadMark: m},
+				})
 			}
 			continue
 		}
@@ -59,7 +79,10 @@ func fromBatch(b commitlog.Batch) *clusterpb.Batch {
 		x.Rows = append(x.Rows, row)
 	}
 	for _, a := range b.Conversations {
-		x.Attached = append(x.Attached, &clusterpb.Attached{User: a.User, Conversations: querypb.FromViews(a.Conversations)})
+		x.Attached = append(x.Attached, &clusterpb.Attached{
+			User:          a.User,
+			Conversations: querypb.FromViews(a.Conversations),
+		})
 	}
 	return x
 }

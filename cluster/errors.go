@@ -14,9 +14,9 @@ import (
 
 // A request to the leader of a shard can fail temporarily in three ways, each with its own error and gRPC code:
 //
-//	the node does not lead the shard     *commitlog.NotLeader              FAILED_PRECONDITION
-//	the node cannot be reached           errUnreachable                    UNAVAILABLE, which gRPC itself returns
-//	the request cannot be done now       shard.ErrUnavailable alone        ABORTED; for a command a refusal with the code unavailable
+//	the node does not lead the shard     *commitlog.NotLeader         FAILED_PRECONDITION
+//	the node cannot be reached           errUnreachable               UNAVAILABLE, which gRPC itself returns
+//	the request cannot be done now       shard.ErrUnavailable alone   ABORTED, or a command's refusal "unavailable"
 //
 // All three wrap shard.ErrUnavailable. Only the first two lead to a search for another leader. Older nodes return
 // UNAVAILABLE in the third case too, so a node that seems unreachable is first asked whether it still leads.

@@ -67,8 +67,8 @@ func (s *routedShard) findInTime(ctx context.Context) (shard.Client, error) {
 	return s.find(ctx)
 }
 
-// localLeaderOrHint returns the shard if this node leads it. Otherwise it returns the name of the leader, if this node is a
-// voter and knows it.
+// localLeaderOrHint returns the shard if this node leads it. Otherwise it returns the name of the leader, if this node
+// is a voter and knows it.
 func (s *routedShard) localLeaderOrHint() (led shard.Client, leader string) {
 	local, err := s.cluster.localShard(s.number)
 	if err != nil {
@@ -209,7 +209,8 @@ func (s *routedShard) useLeader(r *remoteShard) *remoteShard {
 	defer s.mu.Unlock()
 	s.remoteDoubtful = false
 	if before := s.remote; before != nil {
-		if r != nil && before.node == r.node && before.client == r.client && !before.hasFailed() { // the same node and address, and a stream that works
+		if r != nil && before.node == r.node && before.client == r.client && !before.hasFailed() {
+			// The same node and address, and a stream that works.
 			return before
 		}
 		go before.close() // fails all pending commands

@@ -35,7 +35,13 @@ type port struct {
 }
 
 func newPort(l net.Listener, access Access, log *slog.Logger) *port {
-	return &port{listener: l, grpc: newPortListener(l.Addr()), access: access, log: log, rafts: make(map[byte]*raftLayer)}
+	return &port{
+		listener: l,
+		grpc:     newPortListener(l.Addr()),
+		access:   access,
+		log:      log,
+		rafts:    make(map[byte]*raftLayer),
+	}
 }
 
 // run accepts connections until the listener is closed. It retries after other errors, such as a lack of file
@@ -92,7 +98,8 @@ func (p *port) raftListener(shard byte, bootstrappedAt int64) *portListener {
 	if l == nil {
 		return nil
 	}
-	if localBootstrap := l.bootstrappedAt(); localBootstrap != 0 && bootstrappedAt != 0 && localBootstrap != bootstrappedAt {
+	localBootstrap := l.bootstrappedAt()
+	if localBootstrap != 0 && bootstrappedAt != 0 && localBootstrap != bootstrappedAt {
 		return nil
 	}
 	return l.portListener
@@ -210,7 +217,8 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	if err := transport.IdentityOf(conn).CheckVoter(); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	if _, err := conn.Write(binary.BigEndian.AppendUint64([]byte{raftMark, l.shard}, uint64(l.bootstrappedAt()))); err != nil {
+	header := binary.BigEndian.AppendUint64([]byte{raftMark, l.shard}, uint64(l.bootstrappedAt()))
+	if _, err := conn.Write(header); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	transport.LimitUnsent(conn, raftPieceBytes) // so that a finished write shows progress

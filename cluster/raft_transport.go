@@ -24,7 +24,9 @@ func newRaftTransport(pace func(string, io.Reader) io.Reader, t *raft.NetworkTra
 }
 
 // AppendEntries implements raft.Transport.
-func (t *raftTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
+func (t *raftTransport) AppendEntries(
+	id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse,
+) error {
 	if len(q.Entries) == 0 && q.PrevLogEntry == 0 && q.LeaderCommitIndex == 0 { // only heartbeats have none of these
 		t.awaitHeartbeats()
 	}
@@ -41,7 +43,11 @@ func (*raftTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // InstallSnapshot implements raft.Transport.
 func (t *raftTransport) InstallSnapshot(
-	id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, data io.Reader,
+	id raft.ServerID,
+	to raft.ServerAddress,
+	q *raft.InstallSnapshotRequest,
+	r *raft.InstallSnapshotResponse,
+	data io.Reader,
 ) error {
 	return t.NetworkTransport.InstallSnapshot(id, to, q, r, t.pace(string(id), data))
 }

@@ -47,7 +47,9 @@ func (r *remoteShard) Append(_ context.Context, cmd *logpb.Command, onResult com
 }
 
 // addPending adds the callback of a command, and returns the stream for the command. The caller holds sendOrder.
-func (r *remoteShard) addPending(onResult commitlog.ResultFunc) (grpc.BidiStreamingClient[clusterpb.AppendRequest, clusterpb.AppendReply], error) {
+func (r *remoteShard) addPending(
+	onResult commitlog.ResultFunc,
+) (grpc.BidiStreamingClient[clusterpb.AppendRequest, clusterpb.AppendReply], error) {
 	if err := r.openStream(); err != nil {
 		return nil, err
 	}

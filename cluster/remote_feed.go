@@ -36,7 +36,9 @@ func (r *remoteShard) Feed(ctx context.Context, after uint64, to string) (shard.
 }
 
 // ClientFeed implements shard.Client. A leader of an earlier version ignores subscriptions, and returns all rows.
-func (r *remoteShard) ClientFeed(ctx context.Context, after uint64, subscribed func() commitlog.Subscription) (shard.ClientFeed, error) {
+func (r *remoteShard) ClientFeed(
+	ctx context.Context, after uint64, subscribed func() commitlog.Subscription,
+) (shard.ClientFeed, error) {
 	requests := []*clusterpb.FeedRequest{{}}
 	for part := range splitSubscription(subscribed()) {
 		requests[len(requests)-1].Subscribe = part
@@ -199,7 +201,8 @@ func (s *service) Feed(stream grpc.BidiStreamingServer[clusterpb.FeedRequest, cl
 			for _, user := range q.GetAttach() {
 				feed.RequestConversations(user)
 			}
-			if ended, err := toSubscription(q.GetUnsubscribe()); err == nil { // after an invalid request the feed only has more rows than needed
+			if ended, err := toSubscription(q.GetUnsubscribe()); err == nil {
+				// After an invalid request the feed only has more rows than needed.
 				feed.Unsubscribe(ended, q.GetBatches())
 			}
 		}
@@ -220,7 +223,9 @@ func (s *service) Feed(stream grpc.BidiStreamingServer[clusterpb.FeedRequest, cl
 }
 
 // openLocalFeed opens the feed that the first requests of a stream describe.
-func (s *service) openLocalFeed(first *clusterpb.FeedRequest, stream grpc.BidiStreamingServer[clusterpb.FeedRequest, clusterpb.Batch]) (*commitlog.Feed, error) {
+func (s *service) openLocalFeed(
+	first *clusterpb.FeedRequest, stream grpc.BidiStreamingServer[clusterpb.FeedRequest, clusterpb.Batch],
+) (*commitlog.Feed, error) {
 	leader, err := s.localLeader(first.GetShard())
 	if err != nil {
 		return nil, err
@@ -234,7 +239,8 @@ func (s *service) openLocalFeed(first *clusterpb.FeedRequest, stream grpc.BidiSt
 		if err != nil {
 			return nil, err
 		}
-		all.Users, all.Conversations = slices.Concat(all.Users, part.Users), slices.Concat(all.Conversations, part.Conversations)
+		all.Users = slices.Concat(all.Users, part.Users)
+		all.Conversations = slices.Concat(all.Conversations, part.Conversations)
 		if !q.GetSubscribe().GetMore() {
 			return leader.ClientFeed(first.GetAfter(), all)
 		}

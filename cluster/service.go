@@ -91,7 +91,8 @@ func (s *service) Append(stream grpc.BidiStreamingServer[clusterpb.AppendRequest
 	ctx, cancel := context.WithCancel(stream.Context())
 	defer cancel()
 	reading := make(chan error, 1)
-	go func() { reading <- s.read(ctx, stream, a) }() // ends with the stream, whose context ends when this handler returns
+	// Ends with the stream, whose context ends when this handler returns.
+	go func() { reading <- s.read(ctx, stream, a) }()
 	var answers []appendResult
 	for {
 		select {
@@ -121,7 +122,11 @@ func (s *service) Append(stream grpc.BidiStreamingServer[clusterpb.AppendRequest
 }
 
 // read passes the commands of a stream to the log until the stream ends or the log accepts no more.
-func (s *service) read(ctx context.Context, stream grpc.BidiStreamingServer[clusterpb.AppendRequest, clusterpb.AppendReply], a *appendStream) error {
+func (s *service) read(
+	ctx context.Context,
+	stream grpc.BidiStreamingServer[clusterpb.AppendRequest, clusterpb.AppendReply],
+	a *appendStream,
+) error {
 	var leader *commitlog.Leader
 	for isFirst := true; ; isFirst = false {
 		batch, err := stream.Recv()

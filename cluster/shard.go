@@ -109,8 +109,12 @@ func (s *routedShard) Feed(ctx context.Context, after uint64, to string) (shard.
 }
 
 // ClientFeed implements shard.Client. It finds the leader as Feed does.
-func (s *routedShard) ClientFeed(ctx context.Context, after uint64, subscribed func() commitlog.Subscription) (shard.ClientFeed, error) {
-	return askLeader(ctx, s, func(l shard.Client) (shard.ClientFeed, error) { return l.ClientFeed(ctx, after, subscribed) })
+func (s *routedShard) ClientFeed(
+	ctx context.Context, after uint64, subscribed func() commitlog.Subscription,
+) (shard.ClientFeed, error) {
+	return askLeader(ctx, s, func(l shard.Client) (shard.ClientFeed, error) {
+		return l.ClientFeed(ctx, after, subscribed)
+	})
 }
 
 // Query implements shard.Client.

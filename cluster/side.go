@@ -177,7 +177,8 @@ func (c *Cluster) logRivals() {
 		}
 	}
 	if len(names) > 0 && !slices.Equal(names, c.side.rivals) {
-		c.cfg.Logger.Error("the region has two commit logs, whose nodes stay apart: run parley status to compare them, "+
+		c.cfg.Logger.Error("the region has two commit logs, whose nodes stay apart: "+
+			"run parley status to compare them, "+
 			"then stop the nodes of one and empty their data_dir", "other", names)
 	}
 	c.side.rivals = names

@@ -158,7 +158,10 @@ func logIDOf(n gossip.Node) commitlog.LogID {
 func (c *Cluster) advertiseLog(log *commitlog.Log) (commitlog.LogID, error) {
 	id := log.ID()
 	return id, c.cfg.Members.UpdateSelf(func(n *gossip.Node) {
-		n.Voter, n.FirstOrigin, n.BootstrappedAt, n.MaxEntryVersion = true, id.FirstOrigin, id.BootstrappedAt, state.Version
+		n.Voter = true
+		n.FirstOrigin = id.FirstOrigin
+		n.BootstrappedAt = id.BootstrappedAt
+		n.MaxEntryVersion = state.Version
 	})
 }
 

@@ -27,7 +27,8 @@ func (c *Cluster) FinalizeUpgrade(ctx context.Context) ([]Voters, error) {
 		return nil, err
 	}
 	for i, v := range all {
-		if v.Format.InUse < state.Version { // an earlier program ignores the field and answers a plain request for voters
+		if v.Format.InUse < state.Version {
+			// An earlier program ignores the field and answers a plain request for voters.
 			return nil, fmt.Errorf("shard %d: its leader, node %s, runs an older version: upgrade it first",
 				i, v.Leader)
 		}
@@ -97,12 +98,13 @@ type finalizer struct {
 	after time.Duration // Config.FinalizeAfter
 	log   *slog.Logger
 
-	possibleSince time.Time // since when all voters support a newer version, whichever of them has led; zero if they do not
+	// Since when all voters support a newer version, whichever of them has led; zero if they do not.
+	possibleSince time.Time
 }
 
-// check upgrades the shards that this node leads, once all voters have supported the new version for long enough. It does
-// not wait if another shard is upgraded, because no voter can go back then anyway. Only this program's version counts:
-// while some voters support only a version in between, the time for a rollback has not begun.
+// check upgrades the shards that this node leads, once all voters have supported the new version for long enough. It
+// does not wait if another shard is upgraded, because no voter can go back then anyway. Only this program's version
+// counts: while some voters support only a version in between, the time for a rollback has not begun.
 func (f *finalizer) check(ctx context.Context, shards []shardVersion) error {
 	if !slices.ContainsFunc(shards, shardVersion.canUpgrade) {
 		f.possibleSince = time.Time{}

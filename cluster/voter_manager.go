@@ -144,7 +144,8 @@ func (m *voterManager) manageShard(ctx context.Context, number int, s *commitlog
 	} else {
 		m.leaderlessChecks[number] = 0
 	}
-	if slices.Contains(voters, commitlog.Voter{Name: m.cluster.cfg.Node, Votes: true}) && m.leaderlessChecks[number] < maxLeaderlessChecks {
+	if slices.Contains(voters, commitlog.Voter{Name: m.cluster.cfg.Node, Votes: true}) &&
+		m.leaderlessChecks[number] < maxLeaderlessChecks {
 		return nil
 	}
 	_, err = m.cluster.admit(ctx, number, false, s.LastEntry())
@@ -182,7 +183,9 @@ func (m *voterManager) balanceLeaders(
 }
 
 // transferFromLowDisk hands a shard over to any voter that can lead it, because this node's disk is low.
-func (m *voterManager) transferFromLowDisk(ctx context.Context, number int, s *commitlog.Shard, leader *commitlog.Leader, voters []commitlog.Voter) error {
+func (m *voterManager) transferFromLowDisk(
+	ctx context.Context, number int, s *commitlog.Shard, leader *commitlog.Leader, voters []commitlog.Voter,
+) error {
 	for _, v := range voters {
 		if v.Name == m.cluster.cfg.Node {
 			continue
@@ -200,8 +203,8 @@ func (m *voterManager) transferFromLowDisk(ctx context.Context, number int, s *c
 	return nil
 }
 
-// canLead asks another voter whether it could lead a shard at once. A new leader accepts no commands until it has caught
-// up.
+// canLead asks another voter whether it could lead a shard at once. A new leader accepts no commands until it has
+// caught up.
 func (c *Cluster) canLead(ctx context.Context, node string, number int, s *commitlog.Shard) (bool, error) {
 	client, err := c.client(node)
 	if err != nil {

@@ -86,7 +86,9 @@ func (c *Cluster) AddVoter(ctx context.Context, node string) ([]Voters, error) {
 	if c.IsPlaced() {
 		return c.changePool(ctx, &clusterpb.VotersRequest{Add: node})
 	}
-	return c.voters(ctx, func(shard uint32) *clusterpb.VotersRequest { return &clusterpb.VotersRequest{Shard: shard, Add: node} })
+	return c.voters(ctx, func(shard uint32) *clusterpb.VotersRequest {
+		return &clusterpb.VotersRequest{Shard: shard, Add: node}
+	})
 }
 
 // RemoveVoter removes a voter permanently. The node moves its log aside and continues to serve clients. After an error,
@@ -102,7 +104,9 @@ func (c *Cluster) RemoveVoter(ctx context.Context, node string) ([]Voters, error
 }
 
 // voters sends a request about voters to the leader of each shard, and returns the voters afterwards.
-func (c *Cluster) voters(ctx context.Context, newRequest func(shard uint32) *clusterpb.VotersRequest) ([]Voters, error) {
+func (c *Cluster) voters(
+	ctx context.Context, newRequest func(shard uint32) *clusterpb.VotersRequest,
+) ([]Voters, error) {
 	all := make([]Voters, len(c.shards))
 	for i := range all {
 		request, timeout := newRequest(uint32(i)), c.callTimeout()
@@ -142,7 +146,9 @@ func plainError(err error) error {
 
 // callLeader sends a request to the leader of a shard, which may be this node, and to the next one if the leadership
 // changes, until the timeout.
-func (c *Cluster) callLeader(ctx context.Context, timeout time.Duration, shardNum int, ask func(leader clusterpb.NodeClient) error) error {
+func (c *Cluster) callLeader(
+	ctx context.Context, timeout time.Duration, shardNum int, ask func(leader clusterpb.NodeClient) error,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for {
@@ -216,7 +222,9 @@ func (s *service) Voters(ctx context.Context, q *clusterpb.VotersRequest) (*clus
 }
 
 // changeVoters adds or removes a voter as an operator has asked.
-func (s *service) changeVoters(ctx context.Context, local *commitlog.Shard, l *commitlog.Leader, add, remove string) error {
+func (s *service) changeVoters(
+	ctx context.Context, local *commitlog.Shard, l *commitlog.Leader, add, remove string,
+) error {
 	switch isPlaced := s.cluster.IsPlaced(); {
 	case isPlaced && local.Number() == 0:
 		return s.cluster.editPool(ctx, local, add, remove)
@@ -232,7 +240,9 @@ func (s *service) changeVoters(ctx context.Context, local *commitlog.Shard, l *c
 }
 
 // describe returns the members of a shard that this node leads. If committed is true, a majority confirms them first.
-func (s *service) describe(local *commitlog.Shard, l *commitlog.Leader, committed bool) (*clusterpb.VotersReply, error) {
+func (s *service) describe(
+	local *commitlog.Shard, l *commitlog.Leader, committed bool,
+) (*clusterpb.VotersReply, error) {
 	read := local.Voters
 	if committed {
 		read = l.CommittedVoters
@@ -275,7 +285,9 @@ func (c *Cluster) checkVoter(ctx context.Context, node string) error {
 }
 
 // remove removes a voter, unless the remaining voters would have no majority present.
-func (s *service) remove(ctx context.Context, number int, local *commitlog.Shard, l *commitlog.Leader, name string) error {
+func (s *service) remove(
+	ctx context.Context, number int, local *commitlog.Shard, l *commitlog.Leader, name string,
+) error {
 	voters, err := local.Voters()
 	if err != nil {
 		return err
@@ -329,8 +341,8 @@ func (c *Cluster) isLeadershipDeclined(shard int) bool {
 	return time.Now().Before(c.declinedUntil[shard])
 }
 
-// absentVoters returns the voters that do not answer or have no log. It asks each voter, because gossip and Raft detect a
-// crashed voter only after a second or more.
+// absentVoters returns the voters that do not answer or have no log. It asks each voter, because gossip and Raft detect
+// a crashed voter only after a second or more.
 func (c *Cluster) absentVoters(ctx context.Context, shard int, names []string) []string {
 	hasLog := func(ctx context.Context, name string) (bool, error) {
 		if name == c.cfg.Node {

@@ -22,7 +22,8 @@ func (r *reader) checkBackup(c *Config) {
 		r.fail("backup.keep", "%v: want at least backup.every (%v)", b.Keep, b.Every)
 	}
 	if !b.InS3() {
-		if below, err := filepath.Rel(c.DataDir, b.To); !strings.Contains(b.To, "://") && err == nil && filepath.IsLocal(below) {
+		below, err := filepath.Rel(c.DataDir, b.To)
+		if !strings.Contains(b.To, "://") && err == nil && filepath.IsLocal(below) {
 			r.fail("backup.to",
 				"%q: inside data_dir, so it would be lost with the data: want a directory on another disk", b.To)
 		}

@@ -63,7 +63,8 @@ func (r *reader) check(c *Config) {
 	r.checkSignIn(c.Auth.SignInURL)
 	r.checkOIDC(c)
 	r.checkAccounts(c)
-	if u, err := url.Parse(c.Store.URL); c.Store.URL != "" && (err != nil || (u.Scheme != "postgres" && u.Scheme != "postgresql")) {
+	u, err := url.Parse(c.Store.URL)
+	if c.Store.URL != "" && (err != nil || (u.Scheme != "postgres" && u.Scheme != "postgresql")) {
 		r.fail("store.url", "want a URL such as postgres://parley@db.example.net/parley")
 	}
 	r.checkBackup(c)
@@ -131,7 +132,8 @@ func (r *reader) checkListeners(c *Config) {
 	if (edge.CertFile == "") != (edge.KeyFile == "") {
 		r.fail("edge.tls", "want both cert_file and key_file, or neither")
 	}
-	if all := []string{peer.CAFile, peer.CertFile, peer.KeyFile}; slices.Contains(all, "") && strings.Join(all, "") != "" {
+	all := []string{peer.CAFile, peer.CertFile, peer.KeyFile}
+	if slices.Contains(all, "") && strings.Join(all, "") != "" {
 		r.fail("peer.tls", "want all of ca_file, cert_file and key_file, or none")
 	}
 	for _, l := range []struct {
@@ -177,7 +179,9 @@ func (r *reader) checkAdvertised(c *Config) {
 	}
 	for i, origin := range c.Edge.Origins {
 		if !isOrigin(origin) {
-			r.fail(fmt.Sprintf("edge.origins[%d]", i), "%q: want a URL without a path, such as https://app.example.net, https://*.example.net or capacitor://localhost", origin)
+			r.fail(fmt.Sprintf("edge.origins[%d]", i),
+				"%q: want a URL without a path, such as https://app.example.net, "+
+					"https://*.example.net or capacitor://localhost", origin)
 		}
 	}
 	for i, proxy := range c.Edge.Proxies {
@@ -225,7 +229,9 @@ func (c *Config) IsAdminOpen() bool {
 
 func (r *reader) checkVoters(c *Config) {
 	voters := c.Log.Voters
-	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(address string) bool { return address == c.Gossip.Advertise })
+	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(address string) bool {
+		return address == c.Gossip.Advertise
+	})
 	joinsOnlyItself := len(c.Gossip.Join) > 0 && len(others) == 0
 	joinsNobody := c.Gossip.Enabled() && len(voters) > 0 && len(c.Gossip.Join) == 0
 	if joinsOnlyItself || joinsNobody {
@@ -285,7 +291,8 @@ func (r *reader) checkStandby(c *Config) {
 		r.fail("standby", "%q: want one of the regions in links", c.Standby)
 	}
 	checkRange(r, "standby_after", c.StandbyAfter, 2*time.Second, 24*time.Hour)
-	if least := 3 * c.Log.ElectionTimeout; c.Standby != "" && c.StandbyAfter >= 2*time.Second && c.StandbyAfter < least {
+	least := 3 * c.Log.ElectionTimeout
+	if c.Standby != "" && c.StandbyAfter >= 2*time.Second && c.StandbyAfter < least {
 		r.fail("standby_after",
 			"%v: want at least %v (three times log.election_timeout), so that an election doesn't trigger a failover",
 			c.StandbyAfter, least)
@@ -346,8 +353,8 @@ func isWildcard(host string) bool {
 	return host == "" || (ip != nil && ip.IsUnspecified())
 }
 
-// listensEverywhere reports whether a listen address is valid but names no particular address of the machine. Other machines
-// then need an advertised address.
+// listensEverywhere reports whether a listen address is valid but names no particular address of the machine. Other
+// machines then need an advertised address.
 func listensEverywhere(listen string) bool {
 	host, _, err := splitAddress(listen)
 	return err == nil && isWildcard(host)
@@ -359,8 +366,8 @@ func isLoopback(host string) bool {
 	return host == "localhost" || (ip != nil && ip.IsLoopback())
 }
 
-// reachableAddress returns the address at which other machines connect to a listener, or "" if the listen address does not
-// contain it.
+// reachableAddress returns the address at which other machines connect to a listener, or "" if the listen address does
+// not contain it.
 func reachableAddress(listen string) string {
 	if host, port, err := splitAddress(listen); err != nil || port == "0" || isWildcard(host) {
 		return ""

@@ -26,8 +26,8 @@ type Config struct {
 	Probes  Probes              `yaml:"probes"`
 	// Standby is the region that serves this region's users while this region is lost, or "" for none.
 	Standby string `yaml:"standby"`
-	// StandbyAfter is after how long without an answer a region counts as lost. Its standby then serves its users, and new
-	// users are registered without asking it.
+	// StandbyAfter is after how long without an answer a region counts as lost. Its standby then serves its users, and
+	// new users are registered without asking it.
 	StandbyAfter time.Duration `yaml:"standby_after"`
 	Homes        Homes         `yaml:"homes"`
 	// Zones has the regions of each zone to which rooms can be pinned.
@@ -71,14 +71,15 @@ type Probes struct {
 // Edge is the listener for clients.
 type Edge struct {
 	Listen string `yaml:"listen"`
-	// Advertise is the region's public URL. It is empty only if the port is 0; the URL then follows from the listener's port.
+	// Advertise is the region's public URL. It is empty only if the port is 0; the URL then follows from the listener's
+	// port.
 	Advertise string  `yaml:"advertise"`
 	TLS       EdgeTLS `yaml:"tls"`
 	Insecure  bool    `yaml:"insecure"` // allows other machines to connect without TLS
 	// Origins are the origins of other web pages that may connect, besides the regions' own.
 	Origins []string `yaml:"origins"`
-	// Proxies are the addresses and networks of load balancers, which send the client's address by the PROXY protocol. From other
-	// addresses, the protocol is refused.
+	// Proxies are the addresses and networks of load balancers, which send the client's address by the PROXY protocol.
+	// From other addresses, the protocol is refused.
 	Proxies []string `yaml:"proxies"`
 	// Compression compresses large frames for the WebSocket clients that support it.
 	Compression bool `yaml:"compression"`
@@ -95,16 +96,19 @@ type EdgeTLS struct {
 type Admin struct {
 	Listen   string `yaml:"listen"`
 	Insecure bool   `yaml:"insecure"` // allows requests from other machines without a credential
-	// ObjectivesFile has the service-level objectives, for the buckets of metrics. The default is slo.yaml of this package.
+	// ObjectivesFile has the service-level objectives, for the buckets of metrics. The default is slo.yaml of this
+	// package.
 	ObjectivesFile string `yaml:"objectives_file"`
-	// CredentialsFile has the credentials for requests from other machines, one on each line. Those in ReadCredentialsFile are read-only.
+	// CredentialsFile has the credentials for requests from other machines, one on each line. Those in
+	// ReadCredentialsFile are read-only.
 	CredentialsFile     string `yaml:"credentials_file"`
 	ReadCredentialsFile string `yaml:"read_credentials_file"`
 	// Hosts are names by which programs on this machine reach the listener, besides addresses and names without a dot.
 	Hosts []string `yaml:"hosts"`
 }
 
-// Metrics is the listener for Prometheus, which can be open to other machines. The admin listener serves the metrics too.
+// Metrics is the listener for Prometheus, which can be open to other machines. The admin listener serves the metrics
+// too.
 type Metrics struct {
 	Listen string `yaml:"listen"` // "" for none
 }
@@ -112,7 +116,8 @@ type Metrics struct {
 // Peer is the listener for other nodes, of this region and of others.
 type Peer struct {
 	Listen string `yaml:"listen"`
-	// Advertise is the address for the other nodes of the region. It may be empty if there are none, or if the port is 0.
+	// Advertise is the address for the other nodes of the region. It may be empty if there are none, or if the port is
+	// 0.
 	Advertise string  `yaml:"advertise"`
 	TLS       PeerTLS `yaml:"tls"`
 	Insecure  bool    `yaml:"insecure"` // allows connections with other machines without TLS
@@ -139,8 +144,8 @@ type Gossip struct {
 // Enabled reports whether the region may have other nodes.
 func (g Gossip) Enabled() bool { return g.Listen != "" }
 
-// Log has the settings of the region's log, and those of the messages on standard error. Voters and Shards apply only to the bootstrap of the
-// log.
+// Log has the settings of the region's log, and those of the messages on standard error. Voters and Shards apply only
+// to the bootstrap of the log.
 type Log struct {
 	Voters []string `yaml:"voters"` // nodes of this region
 	Shards int      `yaml:"shards"` // the same in all regions
@@ -156,7 +161,8 @@ type Log struct {
 	PurgeWithin time.Duration `yaml:"purge_within"`
 	// ReserveBytes is the space that stays free on the disk of data_dir. 0 means 2 % of the disk, at most 1 GiB.
 	ReserveBytes int `yaml:"reserve_bytes"`
-	// FinalizeAfter is how long voters of a new version write entries that the former version can read, so that a rollback is possible.
+	// FinalizeAfter is how long voters of a new version write entries that the former version can read, so that a
+	// rollback is possible.
 	FinalizeAfter time.Duration `yaml:"finalize_after"`
 	// Format is LogText or LogJSON. Level is the lowest level that is logged: debug, info, warn or error.
 	Format string `yaml:"format"`
@@ -172,7 +178,8 @@ const (
 // Store is the SQL database for the region's history. Without a URL there is none.
 type Store struct {
 	URL string `yaml:"url"` // postgres://...; the password can also be in PGPASSWORD or in the file named by PGPASSFILE
-	// UnflushedBytes is the approximate limit for the rows of a shard that the database lacks. At the limit, the shard refuses messages.
+	// UnflushedBytes is the approximate limit for the rows of a shard that the database lacks. At the limit, the shard
+	// refuses messages.
 	UnflushedBytes int `yaml:"unflushed_bytes"`
 	// Zone is the zone or region in which the database stores this region's rows, with all their replicas.
 	Zone string `yaml:"zone"`
@@ -191,7 +198,8 @@ type Backup struct {
 	Every time.Duration `yaml:"every"`
 	Keep  time.Duration `yaml:"keep"` // how long a backup is kept; the latest one always is
 	Zone  string        `yaml:"zone"` // the zone or region in which To is
-	// Access to an S3-compatible store. Without CredentialsFile and IAMRole, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are used.
+	// Access to an S3-compatible store. Without CredentialsFile and IAMRole, AWS_ACCESS_KEY_ID and
+	// AWS_SECRET_ACCESS_KEY are used.
 	Endpoint        string `yaml:"endpoint"`         // URL; "" for AWS
 	CredentialsFile string `yaml:"credentials_file"` // in the format of ~/.aws/credentials
 	IAMRole         bool   `yaml:"iam_role"`         // use the role of the machine or pod in AWS
@@ -203,7 +211,8 @@ func (b Backup) InS3() bool { return strings.HasPrefix(b.To, s3Scheme) }
 
 const s3Scheme = "s3://"
 
-// Recover makes a node recover a region that has permanently lost most of its voters. All nodes may have this section: the other nodes ignore it.
+// Recover makes a node recover a region that has permanently lost most of its voters. All nodes may have this section:
+// the other nodes ignore it.
 type Recover struct {
 	Node   string `yaml:"node"`   // the node that continues the log alone, once
 	Backup string `yaml:"backup"` // a folder, or s3://bucket/prefix; "" for the data of the node
@@ -229,8 +238,8 @@ type Files struct {
 	Insecure        bool   `yaml:"insecure"`
 }
 
-// FilesTo returns where the region stores files, or "" if it accepts none. By default, a region of one node uses a folder in
-// its data.
+// FilesTo returns where the region stores files, or "" if it accepts none. By default, a region of one node uses a
+// folder in its data.
 func (c *Config) FilesTo() string {
 	switch {
 	case c.Files.FileBytes == 0:
@@ -296,7 +305,8 @@ type Limits struct {
 	ConnectionsPerAddress int `yaml:"connections_per_address"`
 	// RequestsPerAddress is the rate per second from one address on each route that needs no token; 0 means no limit.
 	RequestsPerAddress int `yaml:"requests_per_address"`
-	// Changes create rooms or change their members. All other frames except messages are requests. A large one counts as several.
+	// Changes create rooms or change their members. All other frames except messages are requests. A large one counts
+	// as several.
 	RequestsPerSecond int `yaml:"requests_per_second"`
 	RequestBurst      int `yaml:"request_burst"`
 	ChangesPerSecond  int `yaml:"changes_per_second"`
@@ -308,7 +318,8 @@ type Limits struct {
 	ServiceRequestBurst      int `yaml:"service_request_burst"`
 	ServiceChangesPerSecond  int `yaml:"service_changes_per_second"`
 	ServiceChangeBurst       int `yaml:"service_change_burst"`
-	// ReconnectsPerSecond is the maximum rate at which clients sign in at this node, and at which it disconnects them when it stops.
+	// ReconnectsPerSecond is the maximum rate at which clients sign in at this node, and at which it disconnects them
+	// when it stops.
 	ReconnectsPerSecond int `yaml:"reconnects_per_second"`
 	// QueueDelay is how long requests may wait in this node before it refuses some; 0 means any time.
 	QueueDelay time.Duration `yaml:"queue_delay"`
@@ -343,7 +354,12 @@ func Defaults() *Config {
 		Search:        true,
 		Auth: Auth{
 			Leeway: 30 * time.Second,
-			OIDC:   OIDC{Scopes: []string{"profile", "email"}, UserClaim: "preferred_username", GroupsClaim: "groups", SessionLife: 7 * 24 * time.Hour},
+			OIDC: OIDC{
+				Scopes:      []string{"profile", "email"},
+				UserClaim:   "preferred_username",
+				GroupsClaim: "groups",
+				SessionLife: 7 * 24 * time.Hour,
+			},
 
 			Accounts: Accounts{Inviters: "everyone", SessionLife: 30 * 24 * time.Hour, AttemptsPerAddress: 20},
 		},
@@ -404,7 +420,8 @@ func (c *Config) complete() {
 	if peer.Advertise == "" {
 		peer.Advertise = reachableAddress(peer.Listen)
 	}
-	if gossip.Listen != "" || gossip.Advertise != "" || len(gossip.Join) > 0 || gossip.KeyFile != "" || gossip.Insecure {
+	if gossip.Listen != "" || gossip.Advertise != "" || len(gossip.Join) > 0 || gossip.KeyFile != "" ||
+		gossip.Insecure {
 		listen(&gossip.Listen, "7947", gossip.Insecure || gossip.KeyFile != "")
 		if gossip.Advertise == "" {
 			gossip.Advertise = reachableAddress(gossip.Listen)
@@ -445,7 +462,8 @@ func (c *Config) files() []*string {
 	files := []*string{
 		&c.Edge.TLS.CertFile, &c.Edge.TLS.KeyFile, &c.Probes.CAFile, &c.Encryption.KeyFile, &c.TURN.SecretFile,
 		&c.Peer.TLS.CAFile, &c.Peer.TLS.CertFile, &c.Peer.TLS.KeyFile, &c.Gossip.KeyFile, &c.Admin.ObjectivesFile,
-		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile, &c.Auth.OIDC.SecretFile,
+		&c.Admin.CredentialsFile, &c.Admin.ReadCredentialsFile, &c.Backup.CredentialsFile, &c.Files.CredentialsFile,
+		&c.Auth.OIDC.SecretFile,
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,
 		&c.Edge.TLS.ACME.CAFile, &c.SendHook.SecretFile,
 	}

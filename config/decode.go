@@ -34,7 +34,8 @@ func (r *reader) decodeDocument(data []byte, v reflect.Value, key string) {
 
 // parseDocuments returns the content of each YAML document, without empty ones.
 func (r *reader) parseDocuments(data []byte) []ast.Node {
-	text := bytes.ReplaceAll(textfile.Decode(data), []byte("\u00a0"), []byte(" ")) // as they come with text from a web page
+	// As they come with text from a web page.
+	text := bytes.ReplaceAll(textfile.Decode(data), []byte("\u00a0"), []byte(" "))
 	lines := bytes.Split(text, []byte("\n"))
 	for i, line := range lines {
 		if !utf8.Valid(line) || bytes.IndexByte(line, 0) >= 0 {
@@ -130,7 +131,8 @@ func textOf(n ast.Node) (string, bool) {
 		// The parser takes 10.1.0.1:7946 for a key with a value if it is in a list within braces. In YAML that needs a
 		// space after the colon.
 		rest, ok := textOf(n.Value)
-		return n.Key.GetToken().Value + ":" + rest, ok && n.Value.GetToken().Position.Offset == n.Start.Position.Offset+1
+		return n.Key.GetToken().Value + ":" +
+			rest, ok && n.Value.GetToken().Position.Offset == n.Start.Position.Offset+1
 	case *ast.MappingNode:
 		if len(n.Values) == 1 {
 			return textOf(n.Values[0])

@@ -53,7 +53,8 @@ func (r *reader) overrideFrom(c *Config, environ []string) {
 // override sets one setting. A list of names is separated by commas; settings with keys of their own are in YAML.
 func (r *reader) override(c *Config, s setting, text string) {
 	r.variable = s.variable
-	maps.DeleteFunc(r.keyPositions, func(key, _ string) bool { return strings.HasPrefix(key, s.key) }) // the values of the file no longer apply
+	// The values of the file no longer apply.
+	maps.DeleteFunc(r.keyPositions, func(key, _ string) bool { return strings.HasPrefix(key, s.key) })
 	r.keyPositions[s.key] = r.position(0)
 	switch s.value.Interface().(type) {
 	case []string:
@@ -121,8 +122,9 @@ func Variable(name string) (string, error) {
 	return text, nil
 }
 
-// reportUnknown reports a variable that is probably a misspelt setting. Other variables can have the same prefix: some images set
-// PARLEY_VERSION, and Kubernetes sets PARLEY_EDGE_SERVICE_HOST and PARLEY_EDGE_PORT for a service named parley-edge.
+// reportUnknown reports a variable that is probably a misspelt setting. Other variables can have the same prefix: some
+// images set PARLEY_VERSION, and Kubernetes sets PARLEY_EDGE_SERVICE_HOST and PARLEY_EDGE_PORT for a service named
+// parley-edge.
 func (r *reader) reportUnknown(name string, all []setting) {
 	if strings.Contains(name, "_SERVICE_") || strings.Contains(name, "_PORT") {
 		return
@@ -135,7 +137,8 @@ func (r *reader) reportUnknown(name string, all []setting) {
 		}
 	}
 	if len(similar) > 0 {
-		r.errors = append(r.errors, fmt.Errorf("%s: unknown setting: want one of %s", name, strings.Join(similar, ", ")))
+		r.errors = append(r.errors,
+			fmt.Errorf("%s: unknown setting: want one of %s", name, strings.Join(similar, ", ")))
 	}
 }
 

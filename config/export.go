@@ -42,7 +42,8 @@ func (r *reader) checkExport(all []ExportTarget) {
 }
 
 func (r *reader) checkExportURL(key string, t ExportTarget) {
-	const form = "want a URL such as amqps://parley@mq.example.net, kafkas://parley@kafka.example.net:9093 or https://example.net/events"
+	const form = "want a URL such as amqps://parley@mq.example.net, " +
+		"kafkas://parley@kafka.example.net:9093 or https://example.net/events"
 	scheme, address, _ := strings.Cut(t.URL, "://")
 	kind := strings.TrimSuffix(scheme, "s")
 	if t.URL == "" {
@@ -89,7 +90,8 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 		key, value string
 		isWanted   bool
 	}{
-		{"queue", t.Queue, kind == "amqp" && t.Exchange == ""}, {"exchange", t.Exchange, kind == "amqp" && t.Queue == ""}, {"topic", t.Topic, kind == "kafka"},
+		{"queue", t.Queue, kind == "amqp" && t.Exchange == ""},
+		{"exchange", t.Exchange, kind == "amqp" && t.Queue == ""}, {"topic", t.Topic, kind == "kafka"},
 	} {
 		switch {
 		case s.value != "" && !s.isWanted:

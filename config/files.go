@@ -8,7 +8,8 @@ import (
 // mediaType is the form of files.types.
 var mediaType = regexp.MustCompile(`^[a-z]+/(\*|[a-z0-9][a-z0-9.+-]*)$`)
 
-// completeQuota raises the default quota for a region that accepts large files, so that each user can store 100 of them.
+// completeQuota raises the default quota for a region that accepts large files, so that each user can store 100 of
+// them.
 func (r *reader) completeQuota(f *Files) {
 	if _, isSet := r.keyPositions["files.user_bytes"]; !isSet {
 		f.UserBytes = max(f.UserBytes, 100*f.FileBytes)

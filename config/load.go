@@ -16,7 +16,8 @@ import (
 // Load reads a node's configuration from a file, overrides it by the variables of environ ("NAME=value" each, as of
 // os.Environ), sets the defaults and validates it. The error has a line for each invalid setting.
 //
-// Relative file names become absolute. They are relative to the file, or to the working directory if they come from a variable.
+// Relative file names become absolute. They are relative to the file, or to the working directory if they come from a
+// variable.
 func Load(file string, environ []string) (*Config, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {

@@ -80,8 +80,11 @@ func (r *reader) checkWebhook(section string, w Webhook) {
 
 func (r *reader) checkSMTP(s SMTP) {
 	u, err := url.Parse(s.URL)
-	if err != nil || u.Hostname() == "" || (u.Scheme != "smtp" && u.Scheme != "smtps") || strings.Trim(u.Path, "/") != "" {
-		r.fail("notifications.smtp.url", "want a URL such as smtps://parley@mail.example.net, or smtp://... for STARTTLS") // without what may be a secret
+	if err != nil || u.Hostname() == "" || (u.Scheme != "smtp" && u.Scheme != "smtps") ||
+		strings.Trim(u.Path, "/") != "" {
+		// Without what may be a secret.
+		r.fail("notifications.smtp.url",
+			"want a URL such as smtps://parley@mail.example.net, or smtp://... for STARTTLS")
 		return
 	}
 	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {

@@ -64,8 +64,8 @@ func (l Limit) Of(way time.Duration) time.Duration {
 	return time.Duration(l.Times * float64(way+l.Plus)).Round(time.Microsecond)
 }
 
-// Limit returns the maximum duration between two regions, or 0 if only success counts. It returns false if the objective does not
-// apply to these regions, or if the file has neither the delay between them nor a default.
+// Limit returns the maximum duration between two regions, or 0 if only success counts. It returns false if the
+// objective does not apply to these regions, or if the file has neither the delay between them nor a default.
 func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration, bool) {
 	if (objective.Measure == BetweenRegions) != (from != to) {
 		return 0, false
@@ -136,8 +136,8 @@ func (o *Objectives) Regions() []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// LoadObjectives reads a file in the format of slo.yaml, or slo.yaml itself if the name is empty. The error has a line for each invalid
-// value.
+// LoadObjectives reads a file in the format of slo.yaml, or slo.yaml itself if the name is empty. The error has a line
+// for each invalid value.
 func LoadObjectives(file string) (*Objectives, error) {
 	if file == "" {
 		return ParseObjectives("slo.yaml", SLO())
@@ -177,7 +177,8 @@ func parseLimit(text string) (l Limit, err error) {
 	l.Times = 1
 	if times, inner, ok := strings.Cut(rest, "*"); ok {
 		l.Times, err = strconv.ParseFloat(times, 64)
-		if err != nil || !(l.Times >= 1 && l.Times <= 100) || !strings.HasPrefix(inner, "(") || !strings.HasSuffix(inner, ")") {
+		if err != nil || !(l.Times >= 1 && l.Times <= 100) || !strings.HasPrefix(inner, "(") ||
+			!strings.HasSuffix(inner, ")") {
 			return l, wrong
 		}
 		rest = inner[1 : len(inner)-1]

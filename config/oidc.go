@@ -11,17 +11,20 @@ import (
 // Enabled reports whether an OpenID provider signs users in.
 func (o OIDC) Enabled() bool { return o.Issuer != "" }
 
-// checkOIDC checks the OpenID provider. It needs TLS, and so does the region, because browsers store its session cookies
-// only then.
+// checkOIDC checks the OpenID provider. It needs TLS, and so does the region, because browsers store its session
+// cookies only then.
 func (r *reader) checkOIDC(c *Config) {
 	o := c.Auth.OIDC
 	if !o.Enabled() {
-		if o.ClientID != "" || o.SecretFile != "" || len(o.Audiences)+len(o.Domains)+len(o.Groups) > 0 || o.RequireVerifiedEmail {
-			r.fail("auth.oidc.issuer", "missing: want the URL of the OpenID provider, such as https://accounts.example.net")
+		if o.ClientID != "" || o.SecretFile != "" || len(o.Audiences)+len(o.Domains)+len(o.Groups) > 0 ||
+			o.RequireVerifiedEmail {
+			r.fail("auth.oidc.issuer",
+				"missing: want the URL of the OpenID provider, such as https://accounts.example.net")
 		}
 		return
 	}
-	if u, err := url.Parse(o.Issuer); err != nil || !isPrivate(u) || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
+	u, err := url.Parse(o.Issuer)
+	if err != nil || !isPrivate(u) || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		r.fail("auth.oidc.issuer", "%q: want the https URL of the OpenID provider, "+
 			"exactly as in the issuer field of its /.well-known/openid-configuration", o.Issuer)
 	}

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/net/idna"
 )
 
-// canonicalOrigin returns an origin as browsers send it: in lower case, without a trailing slash, and with an internationalised host in
-// its xn-- form. It returns invalid origins unchanged, for the check.
+// canonicalOrigin returns an origin as browsers send it: in lower case, without a trailing slash, and with an
+// internationalised host in its xn-- form. It returns invalid origins unchanged, for the check.
 func canonicalOrigin(s string) string {
 	s = strings.TrimSuffix(s, "/")
 	u, err := url.Parse(s)
@@ -50,8 +50,8 @@ func isBase(s string) bool {
 
 // isOrigin reports whether s can be the origin of pages, or of all hosts below a name, as in https://*.example.net.
 //
-// Pages of applications can have other schemes, as in capacitor://localhost. Their hosts are no DNS names: if the host has a dot, the
-// scheme is probably misspelt.
+// Pages of applications can have other schemes, as in capacitor://localhost. Their hosts are no DNS names: if the host
+// has a dot, the scheme is probably misspelt.
 func isOrigin(s string) bool {
 	if isBase(s) {
 		return true

@@ -15,13 +15,25 @@ import (
 func (c *Config) Storage() []storage.Place {
 	var all []storage.Place
 	add := func(kind storage.Kind, location, setting, zone string) {
-		all = append(all, storage.Place{Kind: kind, Location: location, Setting: setting, Zone: zone, Regions: c.StorageZones()[zone]})
+		all = append(all, storage.Place{
+			Kind:     kind,
+			Location: location,
+			Setting:  setting,
+			Zone:     zone,
+			Regions:  c.StorageZones()[zone],
+		})
 	}
 	if c.Store.URL != "" {
 		add(storage.Database, DatabaseLocation(c.Store.URL), "store.zone", c.Store.Zone)
 	}
 	if to := c.FilesTo(); to != "" && c.Files.To == "" && c.Files.Zone == "" { // a folder in data_dir, beside the log
-		all = append(all, storage.Place{Kind: storage.Files, Location: to, Setting: "files.zone", Zone: c.Region, Regions: []string{c.Region}})
+		all = append(all, storage.Place{
+			Kind:     storage.Files,
+			Location: to,
+			Setting:  "files.zone",
+			Zone:     c.Region,
+			Regions:  []string{c.Region},
+		})
 	} else if to != "" {
 		add(storage.Files, to, "files.zone", c.Files.Zone)
 	}
@@ -38,12 +50,16 @@ func (c *Config) Storage() []storage.Place {
 func (c *Config) ExportPlace(i int) storage.Place {
 	t := c.Export[i]
 	return storage.Place{
-		Kind: storage.Export, Location: t.Name, Setting: fmt.Sprintf("export[%d].zone", i), Zone: t.Zone, Regions: c.StorageZones()[t.Zone],
+		Kind:     storage.Export,
+		Location: t.Name,
+		Setting:  fmt.Sprintf("export[%d].zone", i),
+		Zone:     t.Zone,
+		Regions:  c.StorageZones()[t.Zone],
 	}
 }
 
-// StorageZones returns the names that storage can declare, each with the regions in which it then may be: the zones, and
-// each single region. A zone hides a region of the same name.
+// StorageZones returns the names that storage can declare, each with the regions in which it then may be: the zones,
+// and each single region. A zone hides a region of the same name.
 func (c *Config) StorageZones() map[string][]string {
 	all := map[string][]string{c.Region: {c.Region}}
 	for region := range c.Links {

@@ -116,7 +116,8 @@ func (r *reader) checkLoneRelay(c *Config) {
 		return
 	}
 	if c.TURN.SecretFile == "" {
-		r.fail("turn.secret_file", "missing: want a file with the secret of the region's nodes, because turn.only is set")
+		r.fail("turn.secret_file",
+			"missing: want a file with the secret of the region's nodes, because turn.only is set")
 	}
 	if c.TURN.TLSListen != "" && c.Edge.TLS.ACME.Enabled {
 		r.fail("edge.tls.acme.enabled", "not available with turn.only: want edge.tls.cert_file and edge.tls.key_file")
@@ -148,7 +149,8 @@ func (r *reader) checkTURNListeners(c *Config) {
 	for _, l := range [][2]string{{"turn.listen", t.Listen}, {"gossip.listen", c.Gossip.Listen}} {
 		_, digits, _ := splitAddress(l[1])
 		if port, _ := strconv.Atoi(digits); port >= t.MinPort && port <= t.MaxPort {
-			r.fail(l[0], "%q: want a port outside turn.min_port to turn.max_port (%d to %d)", l[1], t.MinPort, t.MaxPort)
+			r.fail(l[0], "%q: want a port outside turn.min_port to turn.max_port (%d to %d)",
+				l[1], t.MinPort, t.MaxPort)
 		}
 	}
 }

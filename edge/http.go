@@ -51,7 +51,12 @@ func (s *Server) newGate(page http.Handler) *api.Gate {
 		routes = append(routes, api.ExportRoute(s.cfg.Export))
 	}
 	if page != nil {
-		routes = append(routes, api.Route{Pattern: "/", Policy: policy.Public, Serve: page.ServeHTTP, IsStateless: true})
+		routes = append(routes, api.Route{
+			Pattern:     "/",
+			Policy:      policy.Public,
+			Serve:       page.ServeHTTP,
+			IsStateless: true,
+		})
 	}
 	streams := new(api.Streams)
 	if s.cfg.Streams != nil {

@@ -99,7 +99,9 @@ func (m *Manager) Run(ctx context.Context, jobs *job.Runner) {
 	var releasing sync.WaitGroup
 	defer releasing.Wait()
 	releasing.Go(func() {
-		jobs.Leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) { jobs.Run(ctx, releaseJob, m.releaseDrained) })
+		jobs.Leadership.RunWhileLeader(ctx, 0, func(ctx context.Context) {
+			jobs.Run(ctx, releaseJob, m.releaseDrained)
+		})
 	})
 	failures := retry.NewFailureLog(m.cfg.Logger, "cannot follow the region's encryption keys")
 	for delays := retry.New(pendingInterval, pollInterval); ; {

@@ -20,7 +20,7 @@
 //
 // # Ownership
 //
-// The roster receives memberlist's callbacks, under memberlist's lock. Its mutex is never held while calling memberlist.
-// The goroutines that update the list and find its problems end before Leave or Close returns. The one that joins other
-// nodes may end later, after its current lookup or exchange.
+// The roster receives memberlist's callbacks, under memberlist's lock. Its mutex is never held while calling
+// memberlist. The goroutines that update the list and find its problems end before Leave or Close returns. The one that
+// joins other nodes may end later, after its current lookup or exchange.
 package gossip

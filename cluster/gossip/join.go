@@ -13,8 +13,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
-// keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer as a FailureLog does, and the nodes
-// with other keys when they change.
+// keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer as a FailureLog does, and the
+// nodes with other keys when they change.
 func (m *Members) keepJoining(ctx context.Context) {
 	var loggedKeys []string
 	failures := retry.NewFailureLog(m.log,
@@ -79,8 +79,8 @@ func (m *Members) AwaitFirstJoin() {
 // UseJoin replaces Config.Join.
 func (m *Members) UseJoin(addrs []string) { m.join.Store(&addrs) }
 
-// NodesWithOtherKeys returns the nodes that run but are not in the list, because they and this node cannot decrypt each other's
-// messages. A node that was never in the list is returned by its gossip address.
+// NodesWithOtherKeys returns the nodes that run but are not in the list, because they and this node cannot decrypt each
+// other's messages. A node that was never in the list is returned by its gossip address.
 func (m *Members) NodesWithOtherKeys() []string {
 	if all := m.withOtherKeys.Load(); all != nil {
 		return *all

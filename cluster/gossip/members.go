@@ -76,8 +76,15 @@ func Start(cfg Config) (*Members, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	m := &Members{
-		list: list, keys: settings.Keyring, addr: list.LocalNode().Address(), roster: r, log: cfg.Logger, cancel: cancel,
-		addresses: openAddressBook(cfg.AddressFile, cfg.Logger), health: health, joined: make(chan struct{}),
+		list:      list,
+		keys:      settings.Keyring,
+		addr:      list.LocalNode().Address(),
+		roster:    r,
+		log:       cfg.Logger,
+		cancel:    cancel,
+		addresses: openAddressBook(cfg.AddressFile, cfg.Logger),
+		health:    health,
+		joined:    make(chan struct{}),
 	}
 	r.locked(func() { r.nameClaim.self.Address = m.addr })
 	m.join.Store(&cfg.Join)
@@ -105,7 +112,9 @@ func (m *Members) Changed() <-chan struct{} { return m.current.Load().replaced }
 // Find returns the node with the name, if it is in the list.
 func (m *Members) Find(name string) (Node, bool) {
 	nodes := m.Nodes()
-	i, ok := slices.BinarySearchFunc(nodes, name, func(n Node, name string) int { return strings.Compare(n.Name, name) })
+	i, ok := slices.BinarySearchFunc(nodes, name, func(n Node, name string) int {
+		return strings.Compare(n.Name, name)
+	})
 	if !ok {
 		return Node{}, false
 	}

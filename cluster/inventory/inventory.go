@@ -100,8 +100,8 @@ type Problem struct {
 	Why    string `json:"why"`
 }
 
-// Collect asks all regions. It first finds the subject's messages, and then their files: a region can have a copy of a file
-// without having the message.
+// Collect asks all regions. It first finds the subject's messages, and then their files: a region can have a copy of a
+// file without having the message.
 func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 	s := x.sources.Load()
 	q := &inventorypb.FindRequest{User: subject.User}
@@ -136,8 +136,8 @@ func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 	return result
 }
 
-// ask sends a request to regions in parallel, and adds their answers to result. It returns the regions that have answered,
-// and the files that they have named.
+// ask sends a request to regions in parallel, and adds their answers to result. It returns the regions that have
+// answered, and the files that they have named.
 func (x *Inventory) ask(
 	ctx context.Context, result *Result, regions []string,
 	local func(context.Context) (*inventorypb.Found, error),
@@ -168,8 +168,8 @@ func (x *Inventory) ask(
 	return answered, files
 }
 
-// add adds the answer of a region. A region also sees the partitions of others in its database. These count only if their
-// own region has not answered, for example because it was removed.
+// add adds the answer of a region. A region also sees the partitions of others in its database. These count only if
+// their own region has not answered, for example because it was removed.
 func (r *Result) add(name string, found *inventorypb.Found, answered []string) {
 	if found.GetZone() != "" {
 		r.Zone, r.AllowedRegions = found.GetZone(), found.GetAllowedRegions()
@@ -179,7 +179,8 @@ func (r *Result) add(name string, found *inventorypb.Found, answered []string) {
 	}
 	for _, p := range found.GetPlaces() {
 		isListed := func(other Place) bool { return other.Region == p.GetRegion() && other.Location == p.GetLocation() }
-		if p.GetRegion() != name && (slices.Contains(answered, p.GetRegion()) || slices.ContainsFunc(r.Places, isListed)) {
+		if p.GetRegion() != name &&
+			(slices.Contains(answered, p.GetRegion()) || slices.ContainsFunc(r.Places, isListed)) {
 			continue
 		}
 		r.Places = append(r.Places, Place{p.GetRegion(), p.GetKind(), p.GetLocation(), p.GetZones(), p.GetHolds()})

@@ -32,7 +32,10 @@ const (
 )
 
 // kinds are the kinds of places, in the order of a result.
-var kinds = []string{kindLog, kindSearch, string(storage.Database), string(storage.Files), string(storage.Backup), string(storage.Export)}
+var kinds = []string{
+	kindLog, kindSearch, string(storage.Database), string(storage.Files), string(storage.Backup),
+	string(storage.Export),
+}
 
 // Find implements the gRPC service.
 func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inventorypb.Found, error) {

@@ -36,7 +36,8 @@ type collector struct {
 type row struct {
 	path deliveryPath
 
-	origin                                string // the region where the event was written; "" for a row that is not measured
+	// The region where the event was written; "" for a row that is not measured.
+	origin                                string
 	acceptedAt, commit, link, write, skew int64
 	readAt                                int64 // when this node read the row, since the collector was started
 	deliveredAt                           int64 // when the last client received it, as far as reported, or noClient
@@ -49,7 +50,12 @@ func (c *collector) start(persistedUpTo uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.exemplars = make(exemplars)
-	c.startedAt, c.persistedUpTo, c.countedUpTo, c.rows, c.nodes, c.aggregator = c.recorder.cfg.Now(), persistedUpTo, persistedUpTo, nil, make(map[string]uint64), slo.NewAggregator()
+	c.startedAt = c.recorder.cfg.Now()
+	c.persistedUpTo = persistedUpTo
+	c.countedUpTo = persistedUpTo
+	c.rows = nil
+	c.nodes = make(map[string]uint64)
+	c.aggregator = slo.NewAggregator()
 	c.aggregator.SlowAbove, c.fastestLinks = c.recorder.cfg.slowAbove, make(map[string]int64)
 }
 
@@ -77,9 +83,14 @@ func rowOf(r *state.Row, read int64) row {
 	}
 	trace := added.Trace
 	return row{
-		path:   deliveryPath{trace: trace},
-		origin: event.RegionOf(added.Event.Origin), acceptedAt: trace.GetAcceptedAt(), readAt: read,
-		commit: micros(trace.GetCommit()), link: micros(trace.GetLink()), write: micros(trace.GetWrite()), skew: micros(trace.GetSkew()),
+		path:       deliveryPath{trace: trace},
+		origin:     event.RegionOf(added.Event.Origin),
+		acceptedAt: trace.GetAcceptedAt(),
+		readAt:     read,
+		commit:     micros(trace.GetCommit()),
+		link:       micros(trace.GetLink()),
+		write:      micros(trace.GetWrite()),
+		skew:       micros(trace.GetSkew()),
 	}
 }
 

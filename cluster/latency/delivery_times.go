@@ -102,9 +102,10 @@ func (d *DeliveryTimes) forget(upto uint64) {
 	d.dropLocked(upto + 1)
 }
 
-// timesAfter appends to times the delivery times of the rows after a row. It ends before the first row for which a client
-// waits, and when times has limit elements. The appended times belong to the rows that follow after. This is a later row
-// than the requested one if the node has no times that far back. firstKnown is the first row whose time the node has.
+// timesAfter appends to times the delivery times of the rows after a row. It ends before the first row for which a
+// client waits, and when times has limit elements. The appended times belong to the rows that follow after. This is a
+// later row than the requested one if the node has no times that far back. firstKnown is the first row whose time the
+// node has.
 func (d *DeliveryTimes) timesAfter(row uint64, limit int, times []int64) (firstKnown, after uint64, _ []int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

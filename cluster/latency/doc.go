@@ -1,9 +1,9 @@
 // Package latency measures how long events take to reach the clients of a region, and how long clients wait for
 // requests. It stores the measurements in the region's log, as aggregates of package slo.
 //
-// Each node records when the last of its clients received each row (DeliveryTimes), and reports that once a second to the
-// leader of the shard. The leader uses the latest time of all nodes. Once a minute it writes the aggregates to the log,
-// with the last row that they include. Nodes keep their times until then, so that a new leader can continue.
+// Each node records when the last of its clients received each row (DeliveryTimes), and reports that once a second to
+// the leader of the shard. The leader uses the latest time of all nodes. Once a minute it writes the aggregates to the
+// log, with the last row that they include. Nodes keep their times until then, so that a new leader can continue.
 //
 // # Guarantees
 //

@@ -14,7 +14,8 @@ import (
 // defaultBuckets are the bounds of all histograms, in seconds. Config.Bounds adds more.
 var defaultBuckets = []float64{.001, .0025, .005, .01, .03, .1, .3, 1, 3, 10}
 
-// metrics exports the Recorder's measurements to Prometheus. Events that were not delivered in time count above all bounds.
+// metrics exports the Recorder's measurements to Prometheus. Events that were not delivered in time count above all
+// bounds.
 type metrics struct {
 	cfg            Config
 	requests       *prometheus.HistogramVec // requests of clients
@@ -45,7 +46,8 @@ func newMetrics(cfg Config) *metrics {
 	}
 	for _, what := range []string{slo.Send, slo.Connect, slo.Resume} {
 		m.requests.WithLabelValues(what)
-		m.failedRequests.WithLabelValues(what) // exported from the start, so that the first failure shows as an increase
+		// Exported from the start, so that the first failure shows as an increase.
+		m.failedRequests.WithLabelValues(what)
 	}
 	return m
 }

@@ -105,7 +105,11 @@ func (c *collector) ensurePersistedRow(ctx context.Context) (uint64, error) {
 		return next - 1, nil
 	}
 	end := meta.GetRows()
-	return end, appendMeasurements(ctx, c.recorder.region.Shards()[c.shard], &logpb.Measurements{Rows: true, After: end, Upto: end})
+	return end, appendMeasurements(ctx, c.recorder.region.Shards()[c.shard], &logpb.Measurements{
+		Rows:  true,
+		After: end,
+		Upto:  end,
+	})
 }
 
 // nextWrite returns the time of the next write: soon after the end of a minute, so that most minutes are written

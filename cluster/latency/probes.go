@@ -43,7 +43,8 @@ func (rec *Recorder) LatestProbes(ctx context.Context, within time.Duration) (ma
 // don't count.
 func (rec *Recorder) FailedProbes(ctx context.Context, within time.Duration) (map[string]uint64, error) {
 	failed, now := make(map[string]uint64), rec.cfg.Now()
-	err := rec.readFromLeader(ctx, 0, now.Add(-within).Unix()/60, now.Unix()/60+1, func(part *logpb.Measurements) error {
+	err := rec.readFromLeader(ctx, 0, now.Add(-within).Unix()/60, now.Unix()/60+
+		1, func(part *logpb.Measurements) error {
 		for _, m := range part.GetMinutes() {
 			for _, c := range m.GetCells() {
 				if c.GetWhat() == slo.Probe {

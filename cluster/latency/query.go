@@ -19,16 +19,23 @@ import (
 // maxSentMinutes bounds the minutes in one message.
 const maxSentMinutes = 60
 
-// ReadMeasurements reads the measurements of a region in parts, and calls handle for each part. It begins with the minute
-// from, counted since 1970. conn leads to any node of the region; nil means this region.
-func (rec *Recorder) ReadMeasurements(ctx context.Context, conn grpc.ClientConnInterface, from int64, handle func(*logpb.Measurements) error) error {
+// ReadMeasurements reads the measurements of a region in parts, and calls handle for each part. It begins with the
+// minute from, counted since 1970. conn leads to any node of the region; nil means this region.
+func (rec *Recorder) ReadMeasurements(
+	ctx context.Context, conn grpc.ClientConnInterface, from int64, handle func(*logpb.Measurements) error,
+) error {
 	if conn == nil {
 		return rec.ReadLocalMeasurements(ctx, from, math.MaxInt64, handle)
 	}
 	return receiveRecord(ctx, conn, &latencypb.RecordRequest{From: from}, handle)
 }
 
-func receiveRecord(ctx context.Context, conn grpc.ClientConnInterface, q *latencypb.RecordRequest, handle func(*logpb.Measurements) error) error {
+func receiveRecord(
+	ctx context.Context,
+	conn grpc.ClientConnInterface,
+	q *latencypb.RecordRequest,
+	handle func(*logpb.Measurements) error,
+) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := latencypb.NewTallyClient(conn).Record(ctx, q)
@@ -51,7 +58,9 @@ func receiveRecord(ctx context.Context, conn grpc.ClientConnInterface, q *latenc
 
 // ReadLocalMeasurements reads this region's measurements in parts, and calls handle for each part. It reads the minutes
 // from one (inclusive) to another (exclusive), from the leader of one shard after the other.
-func (rec *Recorder) ReadLocalMeasurements(ctx context.Context, from, before int64, handle func(*logpb.Measurements) error) error {
+func (rec *Recorder) ReadLocalMeasurements(
+	ctx context.Context, from, before int64, handle func(*logpb.Measurements) error,
+) error {
 	for shard := range rec.collectors {
 		if err := rec.readFromLeader(ctx, shard, from, before, handle); err != nil {
 			if shard == 0 {

@@ -187,7 +187,8 @@ func (rec *Recorder) addSuccess(to *slo.Aggregator, what string, receivedAt time
 	rec.metrics.requests.WithLabelValues(what).Observe(elapsed.Seconds())
 }
 
-// Failed counts a request that the client made correctly, but that the service did not answer. what is as for Succeeded.
+// Failed counts a request that the client made correctly, but that the service did not answer. what is as for
+// Succeeded.
 func (rec *Recorder) Failed(what string, receivedAt time.Time) {
 	if rec == nil {
 		return

@@ -36,7 +36,13 @@ func (rec *Recorder) drainRequests() []slo.Aggregate {
 	for i, a := range all {
 		switch {
 		case a.What == slo.Send && !a.Times.IsEmpty():
-			more = append(more, slo.Aggregate{Minute: a.Minute, What: slo.LocalSend, From: a.From, To: a.To, Times: a.Times})
+			more = append(more, slo.Aggregate{
+				Minute: a.Minute,
+				What:   slo.LocalSend,
+				From:   a.From,
+				To:     a.To,
+				Times:  a.Times,
+			})
 		case a.What == slo.RelayedSend:
 			all[i].Bursts = nil // distance is no incident
 		}

@@ -54,8 +54,8 @@ func (r *reporter) report(ctx context.Context, within time.Duration) {
 	}
 }
 
-// reportOnce sends one report of up to maxReportedRows rows, and returns how many of them the leader has accepted. A new
-// leader accepts only rows that it has read itself. It first gets an empty request, to compare the clocks.
+// reportOnce sends one report of up to maxReportedRows rows, and returns how many of them the leader has accepted. A
+// new leader accepts only rows that it has read itself. It first gets an empty request, to compare the clocks.
 func (r *reporter) reportOnce(ctx context.Context) (accepted int, err error) {
 	if r.leader == "" {
 		if r.leader, err = r.recorder.cluster.Leader(ctx, r.shard); err != nil {
@@ -90,13 +90,16 @@ func (r *reporter) send(ctx context.Context, q *latencypb.TellRequest) error {
 	if err != nil {
 		return err
 	}
-	r.clock.Compare(r.leader, sentAt, time.UnixMicro(reply.GetAsked()), time.UnixMicro(reply.GetAnswered()), r.recorder.cfg.Now())
+	r.clock.Compare(r.leader, sentAt, time.UnixMicro(reply.GetAsked()), time.UnixMicro(reply.GetAnswered()),
+		r.recorder.cfg.Now())
 	r.reportedUpTo = reply.GetAfter()
 	r.recorder.deliveries[r.shard].forget(reply.GetCounted())
 	return nil
 }
 
-func (rec *Recorder) askLeader(ctx context.Context, leader string, q *latencypb.TellRequest) (*latencypb.TellReply, error) {
+func (rec *Recorder) askLeader(
+	ctx context.Context, leader string, q *latencypb.TellRequest,
+) (*latencypb.TellReply, error) {
 	if leader == rec.cfg.Node {
 		return rec.Tell(ctx, q)
 	}

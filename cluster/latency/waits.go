@@ -134,6 +134,7 @@ func (rec *Recorder) AddCatchUp(user string, delay time.Duration) {
 	}
 	now, lasted := rec.cfg.Now(), min(delay, slo.MaxWait)
 	if isRecorded, _ := rec.catchUps.add(user, wait{}, now); isRecorded {
-		rec.requests.Add(now.Add(-lasted), rec.cfg.Region, rec.cfg.Region, 0, slo.Timing{What: slo.CatchUp, Time: lasted})
+		rec.requests.Add(now.Add(-lasted), rec.cfg.Region, rec.cfg.Region, 0,
+			slo.Timing{What: slo.CatchUp, Time: lasted})
 	}
 }

@@ -129,7 +129,9 @@ func (tr *Tracker) disconnectAt(ctx context.Context, to target, user string) (in
 }
 
 // Disconnect implements the gRPC service.
-func (s *service) Disconnect(ctx context.Context, q *presencepb.DisconnectRequest) (*presencepb.DisconnectReply, error) {
+func (s *service) Disconnect(
+	ctx context.Context, q *presencepb.DisconnectRequest,
+) (*presencepb.DisconnectReply, error) {
 	if err := s.tracker.ready(); err != nil {
 		return nil, err
 	}

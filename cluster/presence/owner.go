@@ -73,7 +73,11 @@ func (u *ownedUser) setSessions(r *registrant, status Status) (hasLeft bool) {
 
 func newOwner(log *slog.Logger) *owner {
 	return &owner{
-		log: log, registrants: make(map[*registrant]struct{}), users: make(map[string]*ownedUser), delayed: make(map[string]*ownedUser), lastSeen: make(map[string]int64),
+		log:         log,
+		registrants: make(map[*registrant]struct{}),
+		users:       make(map[string]*ownedUser),
+		delayed:     make(map[string]*ownedUser),
+		lastSeen:    make(map[string]int64),
 	}
 }
 
@@ -174,7 +178,8 @@ func (o *owner) takeOverStatusLocked(u *ownedUser, from *registrant, known Statu
 		u.shown = known
 		switch {
 		case known.State != Offline:
-			u.lastSessionEnd = now.UnixMilli() // they were online before, so their last session has just ended unless one is registered
+			// They were online before, so their last session has just ended unless one is registered.
+			u.lastSessionEnd = now.UnixMilli()
 		case known.Since < u.lastSessionEnd:
 			u.shown.Since = u.lastSessionEnd
 		}

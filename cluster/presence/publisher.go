@@ -32,7 +32,13 @@ type publisher struct {
 }
 
 func newPublisher(tr *Tracker, to target) *publisher {
-	p := &publisher{tracker: tr, target: to, log: tr.log.With("to", to.String()), outbox: newOutbox[*presencepb.Registration](&tr.dropped), disconnectedAt: time.Now()}
+	p := &publisher{
+		tracker:        tr,
+		target:         to,
+		log:            tr.log.With("to", to.String()),
+		outbox:         newOutbox[*presencepb.Registration](&tr.dropped),
+		disconnectedAt: time.Now(),
+	}
 	p.ctx, p.cancel = context.WithCancel(tr.ctx)
 	return p
 }
@@ -98,8 +104,8 @@ type stream interface {
 	Recv() (*presencepb.TellReply, error)
 }
 
-// openStream opens a stream to the target. It returns when the target accepts registrations. If the target is this node,
-// the stream calls its owner directly.
+// openStream opens a stream to the target. It returns when the target accepts registrations. If the target is this
+// node, the stream calls its owner directly.
 func (p *publisher) openStream(ctx context.Context) (stream, error) {
 	hello := &presencepb.TellRequest{Region: p.tracker.cfg.Region, Node: p.tracker.cfg.Node}
 	if p.target == (target{hello.GetRegion(), hello.GetNode()}) {

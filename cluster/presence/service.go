@@ -69,8 +69,8 @@ type streamPeer interface {
 	close()
 }
 
-// acceptedStream is the receiving end of a stream: Send processes a request of the peer, and Recv returns the next reply
-// to it. It implements stream.
+// acceptedStream is the receiving end of a stream: Send processes a request of the peer, and Recv returns the next
+// reply to it. It implements stream.
 type acceptedStream struct {
 	ctx    context.Context // as a gRPC stream has one
 	log    *slog.Logger

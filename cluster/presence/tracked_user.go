@@ -21,7 +21,12 @@ type trackedUser struct {
 
 // registration returns the complete registration of u.
 func (u *trackedUser) registration() *presencepb.Registration {
-	return &presencepb.Registration{User: u.user, Local: u.local.proto(), Watched: len(u.watchers) > 0, LastKnown: u.lastKnown.proto()}
+	return &presencepb.Registration{
+		User:      u.user,
+		Local:     u.local.proto(),
+		Watched:   len(u.watchers) > 0,
+		LastKnown: u.lastKnown.proto(),
+	}
 }
 
 // trackedUserLocked returns a user, and adds one if necessary.

@@ -26,7 +26,8 @@ type Certificate struct {
 
 // IsRenewalOverdue reports whether the certificate should have been replaced by now.
 func (c Certificate) IsRenewalOverdue(now time.Time) bool {
-	return c.Days < renewDays && (c.Starts.IsZero() || c.Ends.Sub(now).Seconds() < renewShare*c.Ends.Sub(c.Starts).Seconds())
+	return c.Days < renewDays &&
+		(c.Starts.IsZero() || c.Ends.Sub(now).Seconds() < renewShare*c.Ends.Sub(c.Starts).Seconds())
 }
 
 func encodeCertificates(byUse map[string]transport.Validity) (all []*reportpb.Certificate) {
@@ -35,7 +36,11 @@ func encodeCertificates(byUse map[string]transport.Validity) (all []*reportpb.Ce
 		if use == PeerAuthority {
 			setting = "peer.tls.ca_file"
 		}
-		all = append(all, &reportpb.Certificate{Setting: setting, Starts: byUse[use].Start.Unix(), Ends: byUse[use].End.Unix()})
+		all = append(all, &reportpb.Certificate{
+			Setting: setting,
+			Starts:  byUse[use].Start.Unix(),
+			Ends:    byUse[use].End.Unix(),
+		})
 	}
 	return all
 }

@@ -3,7 +3,8 @@
 //
 // # Guarantees
 //
-//   - The report includes nodes that did not answer, with the reason. Region and Tell return when their context ends, even if a node or a disk does not respond.
+//   - The report includes nodes that did not answer, with the reason. Region and Tell return when their context ends,
+//     even if a node or a disk does not respond.
 //   - Fields of the JSON format keep their names and meaning. New fields may be added.
 //
 // # Left to others

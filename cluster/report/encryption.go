@@ -153,7 +153,8 @@ func encryptionOf(reports map[string]*reportpb.Node) *Encryption {
 func nodesWithout(id keyring.ID, nodes []string, reports map[string]*reportpb.Node) (lacking []string) {
 	for _, node := range nodes {
 		x := reports[node].GetEncryption()
-		if x != nil && id != keyring.Plaintext && !slices.Contains(slices.Concat(x.GetKeys(), x.GetLost()), uint32(id)) {
+		if x != nil && id != keyring.Plaintext &&
+			!slices.Contains(slices.Concat(x.GetKeys(), x.GetLost()), uint32(id)) {
 			lacking = append(lacking, node)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 // maxMisroutedNetworks is how many networks the report of a node and that of a region contain.
 const maxMisroutedNetworks = 20
 
-// Misrouted counts clients that GeoDNS has sent to this region although another one is clearly nearer to them, in the last 12 to 24
-// hours. Clients that do not measure their distances are missing.
+// Misrouted counts clients that GeoDNS has sent to this region although another one is clearly nearer to them, in the
+// last 12 to 24 hours. Clients that do not measure their distances are missing.
 type Misrouted struct {
 	Clients  int                `json:"clients"`
 	Networks []MisroutedNetwork `json:"networks"` // those with the most clients, in that order
@@ -34,7 +34,11 @@ func encodeMisrouted(networks []MisroutedNetwork) *reportpb.Misrouted {
 	for i, n := range networks {
 		m.Clients += uint64(n.Clients)
 		if i < maxMisroutedNetworks {
-			m.Networks = append(m.Networks, &reportpb.MisroutedNetwork{Network: n.Network, Nearest: n.Nearest, Clients: uint64(n.Clients)})
+			m.Networks = append(m.Networks, &reportpb.MisroutedNetwork{
+				Network: n.Network,
+				Nearest: n.Nearest,
+				Clients: uint64(n.Clients),
+			})
 		}
 	}
 	return m
@@ -47,11 +51,17 @@ func sumMisrouted(reports map[string]*reportpb.Node) *Misrouted {
 		sum.Clients += int(n.GetMisrouted().GetClients())
 		for _, at := range n.GetMisrouted().GetNetworks() {
 			clients := int(at.GetClients())
-			i := slices.IndexFunc(sum.Networks, func(m MisroutedNetwork) bool { return m.Network == at.GetNetwork() && m.Nearest == at.GetNearest() })
+			i := slices.IndexFunc(sum.Networks, func(m MisroutedNetwork) bool {
+				return m.Network == at.GetNetwork() && m.Nearest == at.GetNearest()
+			})
 			if i >= 0 {
 				sum.Networks[i].Clients += clients
 			} else {
-				sum.Networks = append(sum.Networks, MisroutedNetwork{Network: at.GetNetwork(), Nearest: at.GetNearest(), Clients: clients})
+				sum.Networks = append(sum.Networks, MisroutedNetwork{
+					Network: at.GetNetwork(),
+					Nearest: at.GetNearest(),
+					Clients: clients,
+				})
 			}
 		}
 	}

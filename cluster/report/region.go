@@ -92,8 +92,8 @@ type Shard struct {
 	Number int     `json:"shard"`
 	Leader string  `json:"leader,omitempty"` // missing if there is no leader
 	Voters []Voter `json:"voters"`
-	// MostComplete are the voters with the most complete log, of those that answered. It is missing if there is a leader, or if another
-	// voter runs but cannot be asked.
+	// MostComplete are the voters with the most complete log, of those that answered. It is missing if there is a
+	// leader, or if another voter runs but cannot be asked.
 	MostComplete []string          `json:"most_complete,omitempty"`
 	Format       *commitlog.Format `json:"format,omitempty"`  // the versions of the log's entries; missing if the voters do not report them
 	Backlog      *Backlog          `json:"backlog,omitempty"` // missing if the region has no database, or if the leader did not answer
@@ -119,8 +119,9 @@ func (s Shard) HasMajority() bool {
 
 // Voter is a voter of a shard.
 type Voter struct {
-	Name   string  `json:"node"`
-	Behind *uint64 `json:"behind,omitempty"`  // number of entries that other voters have applied and this one has not; missing if the voter did not answer
+	Name string `json:"node"`
+	// Number of entries that other voters have applied and this one has not; missing if the voter did not answer.
+	Behind *uint64 `json:"behind,omitempty"`
 	NoVote bool    `json:"no_vote,omitempty"` // it is catching up
 }
 
@@ -162,7 +163,8 @@ func backupOf(reports map[string]*reportpb.Node) *Backup {
 	var b *Backup
 	for node, n := range reports {
 		t := n.GetBackup()
-		if t == nil || (b != nil && b.Began != nil && b.Began.Unix() >= t.GetBegan()) { // if two nodes answer, one has just lost the leadership
+		if t == nil || (b != nil && b.Began != nil && b.Began.Unix() >= t.GetBegan()) {
+			// If two nodes answer, one has just lost the leadership.
 			continue
 		}
 		b = &Backup{Node: node, Name: t.GetName(), Bytes: t.GetBytes(), Every: float64(t.GetEvery()), Why: t.GetError()}
@@ -175,8 +177,8 @@ func backupOf(reports map[string]*reportpb.Node) *Backup {
 	return b
 }
 
-// setClocks sets the offset of each node's clock from the majority's. offsets has, by node, the offset from the clock of
-// the node self.
+// setClocks sets the offset of each node's clock from the majority's. offsets has, by node, the offset from the clock
+// of the node self.
 func setClocks(nodes []Node, offsets map[string]clock.Offset, self string) {
 	var others []clock.Offset
 	for name, offset := range offsets {
@@ -187,7 +189,10 @@ func setClocks(nodes []Node, offsets map[string]clock.Offset, self string) {
 	majority, _ := clock.Majority(others) // 0 without one
 	for i := range nodes {
 		if offset, known := offsets[nodes[i].Name]; known {
-			nodes[i].Clock = &Clock{AheadMS: milliseconds(offset.Ahead - majority), DoubtMS: milliseconds(offset.Uncertainty)}
+			nodes[i].Clock = &Clock{
+				AheadMS: milliseconds(offset.Ahead - majority),
+				DoubtMS: milliseconds(offset.Uncertainty),
+			}
 		}
 	}
 }

@@ -69,7 +69,8 @@ type Sources struct {
 	// Certificates returns the validity of the node's certificates, by the section of the configuration (edge or peer),
 	// and that of PeerAuthority. It is nil for a node without TLS.
 	Certificates func() map[string]transport.Validity
-	// Misrouted returns the networks with clients to which another region is clearly nearer, the most clients first. It may be nil.
+	// Misrouted returns the networks with clients to which another region is clearly nearer, the most clients first. It
+	// may be nil.
 	Misrouted func() []MisroutedNetwork
 	// FailedNotifications returns the reason for each way by which users cannot be notified. It may be nil.
 	FailedNotifications func() map[string]string
@@ -156,7 +157,10 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	if sources.FailedNotifications != nil {
 		failed := sources.FailedNotifications()
 		for _, way := range slices.Sorted(maps.Keys(failed)) {
-			n.FailedNotifications = append(n.FailedNotifications, &reportpb.FailedNotifications{Way: way, Error: failed[way]})
+			n.FailedNotifications = append(n.FailedNotifications, &reportpb.FailedNotifications{
+				Way:   way,
+				Error: failed[way],
+			})
 		}
 	}
 	if sources.CertificateProblem != nil {
@@ -210,8 +214,13 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		at, format := s.Status(), s.Format()
 		n.NoVote = n.NoVote || !at.HasVote
 		shard := &reportpb.Shard{
-			Leader: at.Leader, Voters: at.Voters, Applied: at.Applied, Format: &reportpb.Format{InUse: format.InUse, Possible: format.Possible},
-			LastTerm: at.Last.Term, LastIndex: at.Last.Index, NonVoters: at.NonVoters,
+			Leader:    at.Leader,
+			Voters:    at.Voters,
+			Applied:   at.Applied,
+			Format:    &reportpb.Format{InUse: format.InUse, Possible: format.Possible},
+			LastTerm:  at.Last.Term,
+			LastIndex: at.Last.Index,
+			NonVoters: at.NonVoters,
 		}
 		if r := s.Rollback(); r != nil {
 			shard.Rollback = state.DescribeRollback(r)
@@ -366,7 +375,8 @@ const maxUnreportedVersion = 2
 // isOutdated reports whether a voter runs a program that cannot read the entries of a shard.
 func isOutdated(n *reportpb.Node, shards []Shard) bool {
 	for i, s := range n.GetShards() {
-		if s.GetFormat() == nil && i < len(shards) && shards[i].Format != nil && shards[i].Format.InUse > maxUnreportedVersion {
+		if s.GetFormat() == nil && i < len(shards) && shards[i].Format != nil &&
+			shards[i].Format.InUse > maxUnreportedVersion {
 			return true
 		}
 	}
@@ -443,8 +453,10 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 				continue
 			}
 			s := n.GetShards()[number]
-			applied[name], last[name] = s.GetApplied(), commitlog.Position{Term: s.GetLastTerm(), Index: s.GetLastIndex()}
-			if best == nil || s.GetApplied() > best.GetApplied() || (s.GetApplied() == best.GetApplied() && s.GetLeader() == name) {
+			applied[name] = s.GetApplied()
+			last[name] = commitlog.Position{Term: s.GetLastTerm(), Index: s.GetLastIndex()}
+			if best == nil || s.GetApplied() > best.GetApplied() ||
+				(s.GetApplied() == best.GetApplied() && s.GetLeader() == name) {
 				best = s
 			}
 		}
@@ -461,7 +473,12 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 		}
 		if shards := reports[best.GetLeader()].GetShards(); number < len(shards) && shards[number].GetBacklog() != nil {
 			b := shards[number].GetBacklog()
-			shard.Backlog = &Backlog{Rows: b.GetRows(), Bytes: b.GetBytes(), Seconds: float64(b.GetWaitsMs()) / 1000, Why: b.GetError()}
+			shard.Backlog = &Backlog{
+				Rows:    b.GetRows(),
+				Bytes:   b.GetBytes(),
+				Seconds: float64(b.GetWaitsMs()) / 1000,
+				Why:     b.GetError(),
+			}
 			shard.Backlog.Unrestored, shard.Backlog.UnrestoredWhy = b.GetUnrestored(), b.GetUnrestoredWhy()
 		}
 		for _, name := range slices.Sorted(slices.Values(best.GetVoters())) {

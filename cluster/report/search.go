@@ -26,5 +26,11 @@ func decodeSearch(s *reportpb.Search) *Search {
 	if s == nil {
 		return nil
 	}
-	return &Search{Messages: s.GetMessages(), Bytes: s.GetBytes(), MissingRows: s.GetRows(), Built: s.GetBuilt(), Why: s.GetError()}
+	return &Search{
+		Messages:    s.GetMessages(),
+		Bytes:       s.GetBytes(),
+		MissingRows: s.GetRows(),
+		Built:       s.GetBuilt(),
+		Why:         s.GetError(),
+	}
 }

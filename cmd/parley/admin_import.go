@@ -68,7 +68,8 @@ Run this against any node in any region. All regions must be reachable.`,
 	f.StringVar(&s.FilesFolder, "files", "", "`FOLDER` with the files that the export only links to")
 	f.BoolVar(&s.Downloads, "download", false, "download files from Slack with the export's own token")
 	f.StringVar(&s.tokenFile, "token-file", "", "download files with the Slack token in `FILE`")
-	f.BoolVar(&s.SkipsFiles, "skip-files", false, "leave out files that can't be fetched or stored, instead of stopping")
+	f.BoolVar(&s.SkipsFiles, "skip-files", false,
+		"leave out files that can't be fetched or stored, instead of stopping")
 	f.BoolVar(&s.printsJSON, "json", false, "print the report as JSON")
 	return c
 }
@@ -91,7 +92,8 @@ func (s *slackImport) run(cmd *cobra.Command, api *admin.Client) (err error) {
 	}
 	if len(report.Links) > 0 {
 		err = errors.Join(err, s.saveLinks(report))
-		defer notef(cmd, "Added the claim links of new users to %s. Send each person theirs: it works once, for 14 days.",
+		defer notef(cmd,
+			"Added the claim links of new users to %s. Send each person theirs: it works once, for 14 days.",
 			s.linksFile)
 	}
 	if err != nil && len(report.People) > 0 && !s.DryRun {

@@ -13,7 +13,8 @@ import (
 func newWAN(api *admin.Client) *cobra.Command {
 	var change admin.WANChange
 	c := &cobra.Command{
-		Use:   "wan (--from REGION --to REGION (--delay 200ms | --kbit 1000 | --cut | --reset) | --isolate REGION | --reset)",
+		Use: "wan (--from REGION --to REGION (--delay 200ms | --kbit 1000 | --cut | --reset) | --isolate " +
+			"REGION | --reset)",
 		Short: "Change the emulated network between the regions of parley dev",
 		Long: `Change the emulated network between the regions of parley dev.
 

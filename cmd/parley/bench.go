@@ -148,7 +148,8 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.IntVar(&cfg.Regions, "regions", 3, "without --url: number of regions to start, with one node each")
 		f.IntVar(&cfg.Shards, "shards", 1, "without --url: the nodes' log.shards")
 		f.DurationVar(&cfg.Idle, "idle", 0,
-			"without --url: how long to measure the idle regions first, to report the CPU time per message without theirs")
+			"without --url: how long to measure the idle regions first, "+
+				"to report the CPU time per message without theirs")
 		return
 	case "storm":
 		f.BoolVar(&cfg.Kill, "kill", false,
@@ -159,7 +160,8 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.DurationVar(&cfg.QueueDelay, "queue-delay", cfg.QueueDelay,
 			"without --url: the nodes' limits.queue_delay; 0 never rejects messages")
 	}
-	f.IntVar(&cfg.Nodes, "nodes", 1, "without --url: number of nodes to start: 1, 3 or 5, or any number with --replicas")
+	f.IntVar(&cfg.Nodes, "nodes", 1,
+		"without --url: number of nodes to start: 1, 3 or 5, or any number with --replicas")
 	f.IntVar(&cfg.Shards, "shards", config.Defaults().Log.Shards, "without --url: the nodes' log.shards")
 	f.IntVar(&cfg.Replicas, "replicas", 0,
 		"without --url: the nodes' log.replicas, 3 or 5 (default: every node has every shard)")

@@ -73,7 +73,8 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 		},
 	}
 	f := c.Flags()
-	f.StringSliceVar(&cfg.Regions, "regions", dev.RegionNames(3), "comma-separated region names, or a number of regions")
+	f.StringSliceVar(&cfg.Regions, "regions", dev.RegionNames(3),
+		"comma-separated region names, or a number of regions")
 	f.IntVar(&cfg.Nodes, "nodes", 3, "nodes per region, all voters: 1, 3 or 5; applies only to new data")
 	f.IntVar(&cfg.Port, "port", dev.DefaultPort, "client port of the first node; 0 picks free ports")
 	f.StringVar(&delays, "wan", "true",
@@ -82,7 +83,8 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 	f.StringVar(&cfg.Data, "data", "", "`DIR` that keeps the data between runs (default: a temporary directory)")
 	f.IntVar(&cfg.Shards, "shards", 1, "shards per region; applies only to new data")
 	f.StringToStringVar(&cfg.Standby, "standby", nil, "regions and their standbys, such as us-east=eu-west")
-	f.StringSliceVar(&cfg.Origins, "origins", nil, "origins of web apps that may connect, such as http://localhost:5173")
+	f.StringSliceVar(&cfg.Origins, "origins", nil,
+		"origins of web apps that may connect, such as http://localhost:5173")
 	f.StringVar(&cfg.SendHook, "send-hook", "", "`URL` at which your backend accepts or rejects each message")
 	f.StringVar(&cfg.Database, "store", "", "`URL` of a history database, such as postgres://parley@127.0.0.1/parley")
 	f.DurationVar(&cfg.Keep, "keep", 7*24*time.Hour, "with --store: how long the commit log keeps message content")

@@ -128,7 +128,8 @@ func initSummary(dir string, r *setup.Result) string {
 		if n.Edge.TLS.ACME.Enabled {
 			note("%s gets its certificate when it starts. Port 443 of %s must lead to it.", n.Node, n.Edge.Advertise)
 		} else if m := n.Model; m != nil && m.Region == n.Region && m.Edge.TLS.ACME.Enabled {
-			note("ACME serves only one node per name. In %s, replace edge.tls.acme with the certificate below.", m.File())
+			note("ACME serves only one node per name. In %s, replace edge.tls.acme with the certificate below.",
+				m.File())
 		}
 		if t := n.TURN; t.Listen != "" {
 			note("For calls, open port 3478 for UDP and TCP, and ports %d to %d for UDP.", t.MinPort, t.MaxPort)

@@ -3,7 +3,8 @@
 //
 // # Guarantees
 //
-//   - A token is accepted only if it is signed with HS256 by a configured key, has an exp claim, and names a valid user.
+//   - A token is accepted only if it is signed with HS256 by a configured key, has an exp claim, and names a valid
+//     user.
 //   - A token with a key ID (kid) is verified with that key only. If no configured key has an ID, all keys are tried.
 //   - A token has the Role of the key that signed it. No claim or header can change that.
 //   - With Config.MaxLife, a token is refused if it expires later than that after its issue (iat). A token without iat

@@ -79,7 +79,8 @@ func New(c Config) (*Verifier, error) {
 		}
 		for j, earlier := range c.Keys[:i] {
 			if earlier.Role != k.Role && earlier.sharesSecretWith(k) {
-				return nil, fmt.Errorf("auth: keys %d and %d have the same secret: want another one for each role", j, i)
+				return nil, fmt.Errorf("auth: keys %d and %d have the same secret: want another one for each role",
+					j, i)
 			}
 		}
 		if k.Role != "" {

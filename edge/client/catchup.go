@@ -291,7 +291,13 @@ func (c *Client) handleMissedPage(s *conversation, f wire.ServerFrame) (bool, er
 	for _, e := range page.Events {
 		next := s.delivered.Get(e.Origin) + 1
 		if e.Seq != next {
-			c.reportViolation(Violation{Kind: holeOrRepeat(e.Seq, next), Conv: s.id, Origin: e.Origin, Want: next, Got: e.Seq})
+			c.reportViolation(Violation{
+				Kind:   holeOrRepeat(e.Seq, next),
+				Conv:   s.id,
+				Origin: e.Origin,
+				Want:   next,
+				Got:    e.Seq,
+			})
 		}
 		if e.Seq >= next {
 			c.deliver(s, e)

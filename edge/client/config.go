@@ -34,8 +34,8 @@ type Config struct {
 	Calls bool
 	// Resume is where delivery continues, from Client.ResumeState of an earlier client of the same user.
 	Resume ResumeState
-	// Cursors are the events that the application has, from an earlier call of Client.Cursors, in place of Resume. Other
-	// conversations begin after their head, even if they are new.
+	// Cursors are the events that the application has, from an earlier call of Client.Cursors, in place of Resume.
+	// Other conversations begin after their head, even if they are new.
 	Cursors map[event.Conv]event.Cursor
 	// Handlers receive events and other notifications.
 	Handlers Handlers
@@ -52,15 +52,16 @@ type Config struct {
 	Compression bool
 	// Logger logs lost connections and violations. The default logs nothing.
 	Logger *slog.Logger
-	// MinBackoff and MaxBackoff bound the delay before the next connection. Within these bounds, the delay is a quarter of
-	// the time without a connection, so that clients return soon after a short restart of a node. Each client then adds or
-	// subtracts up to half of the delay at random. The defaults are 250 ms and 30 s.
+	// MinBackoff and MaxBackoff bound the delay before the next connection. Within these bounds, the delay is a quarter
+	// of the time without a connection, so that clients return soon after a short restart of a node. Each client then
+	// adds or subtracts up to half of the delay at random. The defaults are 250 ms and 30 s.
 	MinBackoff, MaxBackoff time.Duration
 	// MaxWaiting bounds the messages and requests that wait for an answer. The default is 1024.
 	MaxWaiting int
 
 	helloBytes int // maximum size of the cursors in a hello; smaller in tests
-	// socketDelay is how long an event stream lasts before the client tries a WebSocket again. It doubles with each attempt.
+	// socketDelay is how long an event stream lasts before the client tries a WebSocket again. It doubles with each
+	// attempt.
 	socketDelay time.Duration
 }
 

@@ -101,7 +101,12 @@ func (c *Client) connect(url string) connectionEnd {
 	welcome, err := l.handshake(url, token)
 	if err != nil {
 		refused := c.checkRefusedToken(token, err)
-		return connectionEnd{err: fmt.Errorf("handshake with %s: %w", url, l.errorCause(err)), retry: l.retry, reason: l.reason, tokenRefused: refused}
+		return connectionEnd{
+			err:          fmt.Errorf("handshake with %s: %w", url, l.errorCause(err)),
+			retry:        l.retry,
+			reason:       l.reason,
+			tokenRefused: refused,
+		}
 	}
 	start := time.Now()
 	c.startSession(url, welcome)
@@ -121,7 +126,12 @@ func (c *Client) connect(url string) connectionEnd {
 	others.Wait()
 	c.endSession()
 	return connectionEnd{
-		err: err, retry: l.retry, reason: l.reason, lasted: max(time.Since(start), 1), isSentAway: l.isSentAway, tokenRefused: refused,
+		err:          err,
+		retry:        l.retry,
+		reason:       l.reason,
+		lasted:       max(time.Since(start), 1),
+		isSentAway:   l.isSentAway,
+		tokenRefused: refused,
 	}
 }
 
@@ -193,8 +203,8 @@ func (l *connection) trySocket(url string) bool {
 	return err == nil
 }
 
-// cancelIfIdle ends a connection, and reports whether it did. It does not while a request would fail with the connection.
-// Messages do not: the client sends them again.
+// cancelIfIdle ends a connection, and reports whether it did. It does not while a request would fail with the
+// connection. Messages do not: the client sends them again.
 func (c *Client) cancelIfIdle(l *connection, reason error) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -226,8 +236,8 @@ func (l *connection) dial(url string) (transport, error) {
 
 // dialSocket opens a WebSocket. After an error, isBlocked reports whether a proxy may be the reason.
 //
-// A node that hangs still accepts connections. So the upgrade is given up after dialPatience, plus three times as long as it
-// took to connect, for the round trips of TLS and HTTP.
+// A node that hangs still accepts connections. So the upgrade is given up after dialPatience, plus three times as long
+// as it took to connect, for the round trips of TLS and HTTP.
 func (l *connection) dialSocket(url string) (to transport, isBlocked bool, err error) {
 	ctx, cancel := context.WithTimeout(l.ctx, handshakeTimeout)
 	defer cancel()

@@ -128,7 +128,13 @@ func (c *Client) handleEvent(e *event.Event) {
 	}
 	next := s.live.Get(e.Origin) + 1
 	if e.Seq != next {
-		c.reportViolation(Violation{Kind: holeOrRepeat(e.Seq, next), Conv: e.Conv, Origin: e.Origin, Want: next, Got: e.Seq})
+		c.reportViolation(Violation{
+			Kind:   holeOrRepeat(e.Seq, next),
+			Conv:   e.Conv,
+			Origin: e.Origin,
+			Want:   next,
+			Got:    e.Seq,
+		})
 	}
 	if e.Seq < next {
 		return

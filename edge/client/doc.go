@@ -7,7 +7,8 @@
 //   - Post and Send repeat a message, with the same idempotency key, until the server answers. Messages of one
 //     conversation are accepted in the order given. Read marks are repeated until the server has them.
 //   - A gap, repetition or wrong order on a connection is reported to Handlers.Violation and repaired from history.
-//   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that either.
+//   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that
+//     either.
 //   - The client waits as long as the server asks before it sends or connects again.
 //   - Post and Send refuse text for an end-to-end encrypted conversation. Package e2e encrypts it.
 //   - No handler is called after Close, unless a handler has called it. A handler never waits for its own client.
@@ -31,6 +32,7 @@
 //
 // # Ownership
 //
-// One goroutine connects, reads, and calls all handlers. It owns the conversations. Another one writes, and a third probes.
-// Client.mu guards the queue and what other goroutines read. It is never held during network I/O or handler calls.
+// One goroutine connects, reads, and calls all handlers. It owns the conversations. Another one writes, and a third
+// probes. Client.mu guards the queue and what other goroutines read. It is never held during network I/O or handler
+// calls.
 package client

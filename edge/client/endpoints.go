@@ -9,8 +9,9 @@ import (
 )
 
 const (
-	// maxTries is how often the client tries each configured URL before other regions, because a node may only be restarting.
-	// After it has tried all regions without success, it tries each URL once in a round, because a standby may take over soon.
+	// maxTries is how often the client tries each configured URL before other regions, because a node may only be
+	// restarting. After it has tried all regions without success, it tries each URL once in a round, because a standby
+	// may take over soon.
 	maxTries = 2
 	// minCheckDelay is how long a client waits before it checks whether another region is nearer. The delay doubles, up
 	// to maxCheckDelay, after each move that did not last.
@@ -28,7 +29,8 @@ type endpointList struct {
 	wait   time.Duration // see checkDelay
 	// hasTriedAll means that no URL has answered with a welcome since the latest session.
 	hasTriedAll bool
-	// hasMoved means that the client has selected another region because it is nearer, not because none of configured answers.
+	// hasMoved means that the client has selected another region because it is nearer, not because none of configured
+	// answers.
 	hasMoved bool
 }
 
@@ -50,8 +52,8 @@ func (l *endpointList) currentLocked() (url string, isRoaming bool) {
 	return l.configured[l.next%len(l.configured)], false
 }
 
-// recordFailure records an attempt without a welcome. It reports whether the client has tried all URLs of a round, and should wait
-// longer. At first the configured URLs are a round, and later all URLs.
+// recordFailure records an attempt without a welcome. It reports whether the client has tried all URLs of a round, and
+// should wait longer. At first the configured URLs are a round, and later all URLs.
 func (l *endpointList) recordFailure() (isRoundOver bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -34,9 +34,11 @@ func (c *Client) Upload(ctx context.Context, file event.File, content io.ReaderA
 	return c.UploadFor(ctx, event.Conv{}, file, content)
 }
 
-// UploadFor is Upload for a file that will be sent to a conversation. If that is a pinned room, the upload waits while a
-// region outside its zone serves the user.
-func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File, content io.ReaderAt) (id string, err error) {
+// UploadFor is Upload for a file that will be sent to a conversation. If that is a pinned room, the upload waits while
+// a region outside its zone serves the user.
+func (c *Client) UploadFor(
+	ctx context.Context, conv event.Conv, file event.File, content io.ReaderAt,
+) (id string, err error) {
 	if conv.IsEncrypted() && !isAgeStream(content) {
 		return "", plainContentError(conv)
 	}
@@ -52,7 +54,8 @@ func (c *Client) UploadFor(ctx context.Context, conv event.Conv, file event.File
 	}
 	at := ""
 	err = c.repeat(ctx, func() error {
-		answer, err := c.askForFile(ctx, web, http.MethodPost, "/v1/files", nil, "Upload-Length", strconv.FormatInt(file.Size, 10), "Upload-Metadata", metadata)
+		answer, err := c.askForFile(ctx, web, http.MethodPost, "/v1/files", nil, "Upload-Length",
+			strconv.FormatInt(file.Size, 10), "Upload-Metadata", metadata)
 		if err != nil {
 			return err
 		}
@@ -101,13 +104,16 @@ func (c *Client) repeat(ctx context.Context, do func() error) error {
 }
 
 // askForFile sends a request to the node to which the client is connected. Header fields are given as names and values.
-func (c *Client) askForFile(ctx context.Context, web *http.Client, method, path string, body io.Reader, header ...string) (*http.Response, error) {
+func (c *Client) askForFile(
+	ctx context.Context, web *http.Client, method, path string, body io.Reader, header ...string,
+) (*http.Response, error) {
 	token, err := c.cfg.Token(ctx)
 	if err != nil {
 		return nil, err
 	}
 	url, _ := c.endpoints.current()
-	q, err := http.NewRequestWithContext(ctx, method, "http"+strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "/v1/ws")+path, body)
+	q, err := http.NewRequestWithContext(ctx, method,
+		"http"+strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "/v1/ws")+path, body)
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +139,8 @@ func (c *Client) askForFile(ctx context.Context, web *http.Client, method, path 
 	}{Detail: answer.Status}
 	_ = json.NewDecoder(io.LimitReader(answer.Body, 1<<20)).Decode(&problem) // a proxy may answer otherwise
 	failure := &FileError{answer.StatusCode, problem.Code, problem.Detail}
-	if (answer.StatusCode >= http.StatusInternalServerError && answer.StatusCode != http.StatusNotImplemented) || answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusConflict {
+	if (answer.StatusCode >= http.StatusInternalServerError && answer.StatusCode != http.StatusNotImplemented) ||
+		answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusConflict {
 		return nil, &temporary{failure, time.Duration(problem.RetryMS) * time.Millisecond}
 	}
 	return nil, failure

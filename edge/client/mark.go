@@ -10,9 +10,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Mark sets how far this user has read a conversation. The client sends the mark at once or with the next connection, and
-// repeats it until the server has it. Handlers.Notice receives read marks as *wire.MarkNotice: those of this user from all
-// devices, and those of others in conversations that are not large. The initial ones are in wire.Conversation.
+// Mark sets how far this user has read a conversation. The client sends the mark at once or with the next connection,
+// and repeats it until the server has it. Handlers.Notice receives read marks as *wire.MarkNotice: those of this user
+// from all devices, and those of others in conversations that are not large. The initial ones are in wire.Conversation.
 func (c *Client) Mark(conv event.Conv, upto event.Cursor) error {
 	return c.mark(wire.Mark{Conv: conv, Upto: upto})
 }
@@ -52,7 +52,8 @@ func (c *Client) markLocked(conv event.Conv) {
 
 // requeueMarksLocked queues all read marks that the server has not confirmed, for a new session.
 func (c *Client) requeueMarksLocked() {
-	for _, conv := range slices.SortedFunc(maps.Keys(c.marked), func(a, b event.Conv) int { return bytes.Compare(a[:], b[:]) }) {
+	byID := func(a, b event.Conv) int { return bytes.Compare(a[:], b[:]) }
+	for _, conv := range slices.SortedFunc(maps.Keys(c.marked), byID) {
 		c.markLocked(conv)
 	}
 }

@@ -40,8 +40,8 @@ func profilesOf(f wire.ServerFrame, err error) ([]wire.Profile, error) {
 	return answer.Users, nil
 }
 
-// Notify changes the user's settings for conversations and notifications, and returns all of them. A zero f changes nothing.
-// Handlers.Notice receives later changes by other clients of the user, as *wire.Notifications.
+// Notify changes the user's settings for conversations and notifications, and returns all of them. A zero f changes
+// nothing. Handlers.Notice receives later changes by other clients of the user, as *wire.Notifications.
 func (c *Client) Notify(ctx context.Context, f wire.Notify) (*wire.Notifications, error) {
 	f.ID = c.newID()
 	return replyAs[*wire.Notifications](c.roundTrip(ctx, &f))
@@ -64,8 +64,8 @@ func (c *Client) Uninvite(ctx context.Context, conv event.Conv, token string) er
 	return err
 }
 
-// Join joins a room by the token of an invitation. If another region has made the invitation, it waits until the user's home
-// region has the room.
+// Join joins a room by the token of an invitation. If another region has made the invitation, it waits until the user's
+// home region has the room.
 func (c *Client) Join(ctx context.Context, invitation string) (*wire.Conversation, error) {
 	return c.join(ctx, &wire.Join{ID: c.newID(), Invitation: invitation})
 }

@@ -65,8 +65,8 @@ func (c *Client) restoreSession() {
 	}
 }
 
-// restoreWatches watches users again, in a request that is not sent before the time after. If the server refuses the request
-// because of some users, restoreWatches repeats it in halves until it has found these users, and removes them.
+// restoreWatches watches users again, in a request that is not sent before the time after. If the server refuses the
+// request because of some users, restoreWatches repeats it in halves until it has found these users, and removes them.
 func (c *Client) restoreWatches(users []string, after time.Time) {
 	f := &wire.Watch{ID: c.newID(), Users: users}
 	r := &request{id: f.ID, msg: wire.AppendClient(nil, f), isThrottled: true, notBefore: after}

@@ -126,8 +126,8 @@ func (q *queue) pause(r *request, refusal *wire.Error) {
 	}
 }
 
-// takeAnswered removes and returns the request that f answers. A message that was refused temporarily stays in the queue
-// to be sent again, and so does any request that was refused by a rate limit.
+// takeAnswered removes and returns the request that f answers. A message that was refused temporarily stays in the
+// queue to be sent again, and so does any request that was refused by a rate limit.
 func (q *queue) takeAnswered(f wire.ServerFrame) *request {
 	i := slices.IndexFunc(q.list, func(r *request) bool { return r.isInFlight && r.id == f.Answers() })
 	if i < 0 {

@@ -24,7 +24,10 @@ func (c *Client) put(r *request) error {
 		return context.Cause(c.ctx)
 	}
 	if r.id != 0 && len(r.msg) > wire.FrameBytes { // the server would close the connection
-		return &wire.Error{Code: wire.CodeTooLarge, Message: fmt.Sprintf("frame of %d bytes: want at most %d", len(r.msg), wire.FrameBytes)}
+		return &wire.Error{
+			Code:    wire.CodeTooLarge,
+			Message: fmt.Sprintf("frame of %d bytes: want at most %d", len(r.msg), wire.FrameBytes),
+		}
 	}
 	waiting := len(c.queue.list)
 	if c.waits.isReporting { // that ping must not take the place of the application's next request
@@ -55,8 +58,8 @@ func (c *Client) wakeWriter() {
 	}
 }
 
-// next returns the next request to send on a connection, or how long to wait for one. After the end of the connection, all
-// wait for the next one.
+// next returns the next request to send on a connection, or how long to wait for one. After the end of the connection,
+// all wait for the next one.
 func (c *Client) next(l *connection) (*request, time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

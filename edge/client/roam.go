@@ -95,7 +95,8 @@ func (l *connection) findNearer(web *http.Client, url string, nodeLocation locat
 	}
 	for _, r := range nodeLocation.Regions {
 		at, err := endpoints([]string{r.URL})
-		if err != nil || r.Name == nodeLocation.Region || r.Unreachable || known[at[0]] || !canBeNearer(r.RTTMS, current) {
+		if err != nil || r.Name == nodeLocation.Region || r.Unreachable || known[at[0]] ||
+			!canBeNearer(r.RTTMS, current) {
 			continue
 		}
 		if d := measure(at[0]); d != unreachable {
@@ -140,9 +141,9 @@ func (l *connection) findHome(web *http.Client, home string, regions []distance,
 	return ""
 }
 
-// canBeNearer reports whether a region may be clearly nearer to the client than the current one, whose distance is current.
-// between is the distance between the two regions in milliseconds, or 0 if unknown. The other region is then hardly
-// nearer to the client than between minus current.
+// canBeNearer reports whether a region may be clearly nearer to the client than the current one, whose distance is
+// current. between is the distance between the two regions in milliseconds, or 0 if unknown. The other region is then
+// hardly nearer to the client than between minus current.
 func canBeNearer(between float64, current time.Duration) bool {
 	least := time.Duration(between*float64(time.Millisecond)) - current
 	return wire.IsClearlyShorter(max(least, 0), current)
@@ -150,8 +151,8 @@ func canBeNearer(between float64, current time.Duration) bool {
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// reportDistances tells the server the distances, in milliseconds by region. It waits for the answer, for reportTimeout at
-// most.
+// reportDistances tells the server the distances, in milliseconds by region. It waits for the answer, for reportTimeout
+// at most.
 func (l *connection) reportDistances(measured map[string]float64) {
 	c := l.c
 	c.mu.Lock()
@@ -159,7 +160,12 @@ func (l *connection) reportDistances(measured map[string]float64) {
 	c.mu.Unlock()
 	answered := make(chan struct{})
 	f := &wire.Ping{ID: c.newID(), RTT: measured, Away: away}
-	c.putUnbounded(&request{id: f.ID, msg: wire.AppendClient(nil, f), isThrottled: true, answer: func(wire.ServerFrame, error) { close(answered) }})
+	c.putUnbounded(&request{
+		id:          f.ID,
+		msg:         wire.AppendClient(nil, f),
+		isThrottled: true,
+		answer:      func(wire.ServerFrame, error) { close(answered) },
+	})
 	select {
 	case <-answered:
 	case <-time.After(reportTimeout):
@@ -172,7 +178,8 @@ const unreachable = time.Hour
 
 // distance returns the round trip to a node.
 func (l *connection) distance(web *http.Client, url string) time.Duration {
-	if l.get(web, url, "/readyz", nil) != nil { // establishes the connection, so that each further request measures one round trip
+	if l.get(web, url, "/readyz", nil) != nil {
+		// Establishes the connection, so that each further request measures one round trip.
 		return unreachable
 	}
 	shortest := unreachable

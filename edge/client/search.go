@@ -6,8 +6,8 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 )
 
-// Search returns messages of the user's conversations that match a query: words, "phrases", and from:, in:, before:, after:,
-// on: and has: with a value. For the next page, set After to that of the answer.
+// Search returns messages of the user's conversations that match a query: words, "phrases", and from:, in:, before:,
+// after:, on: and has: with a value. For the next page, set After to that of the answer.
 func (c *Client) Search(ctx context.Context, f wire.Search) (*wire.Found, error) {
 	f.ID = c.newID()
 	return replyAs[*wire.Found](c.roundTrip(ctx, &f))

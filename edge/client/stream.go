@@ -45,7 +45,12 @@ type eventStream struct {
 
 // newEventStream returns a stream to the node of a WebSocket URL. It is opened by the first frame, a hello.
 func newEventStream(l *connection, url string) *eventStream {
-	s := &eventStream{base: "http" + strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "ws") + "stream", opened: make(chan struct{}), queue: make(chan []byte, 64), pingHandler: func() {}}
+	s := &eventStream{
+		base:        "http" + strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "ws") + "stream",
+		opened:      make(chan struct{}),
+		queue:       make(chan []byte, 64),
+		pingHandler: func() {},
+	}
 	s.ctx, s.cancel = context.WithCancelCause(l.ctx)
 	plain, watched := httpTransport(&l.c.cfg), httpTransport(&l.c.cfg)
 	if plain.DialContext == nil {
@@ -109,10 +114,16 @@ func (s *eventStream) open(hello []byte) error {
 		Code, Detail string
 		RetryMS      int64 `json:"retry_ms"`
 	}
-	if text, err := io.ReadAll(io.LimitReader(r.Body, 1<<20)); err != nil || json.Unmarshal(text, &problem) != nil || problem.Code == "" {
+	text, readErr := io.ReadAll(io.LimitReader(r.Body, 1<<20))
+	if readErr != nil || json.Unmarshal(text, &problem) != nil || problem.Code == "" {
 		return fmt.Errorf("HTTP %s", r.Status)
 	}
-	s.refusal = wire.AppendServer(nil, &wire.Error{Re: h.ID, Code: problem.Code, Message: problem.Detail, RetryMS: problem.RetryMS})
+	s.refusal = wire.AppendServer(nil, &wire.Error{
+		Re:      h.ID,
+		Code:    problem.Code,
+		Message: problem.Detail,
+		RetryMS: problem.RetryMS,
+	})
 	return nil
 }
 

@@ -46,14 +46,16 @@ func (s socket) setReadDeadline(at time.Time) { _ = s.ws.SetReadDeadline(at) }
 func (s socket) onPing(handle func()) {
 	s.ws.SetPingHandler(func(data string) error {
 		handle()
-		_ = s.ws.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(writeTimeout)) // after an error the next read or write fails
+		// After an error the next read or write fails.
+		_ = s.ws.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(writeTimeout))
 		return nil
 	})
 }
 
 // close sends a close frame and closes the socket. It does not matter whether the server receives the frame.
 func (s socket) close() {
-	_ = s.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""), time.Now().Add(time.Second))
+	_ = s.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""),
+		time.Now().Add(time.Second))
 	_ = s.ws.Close()
 }
 

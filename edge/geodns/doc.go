@@ -1,9 +1,11 @@
-// Package geodns writes a zone and settings for PowerDNS, which then resolves one name to the region nearest to each client.
+// Package geodns writes a zone and settings for PowerDNS, which then resolves one name to the region nearest to each
+// client.
 //
 // # Guarantees
 //
-//   - PowerDNS checks each address. Of the regions with a ready address, it selects the one nearest to the client by coordinates, and answers
-//     with the ready addresses there. If none is ready, or none was checked yet, it answers with an address of the nearest region.
+//   - PowerDNS checks each address. Of the regions with a ready address, it selects the one nearest to the client by
+//     coordinates, and answers with the ready addresses there. If none is ready, or none was checked yet, it answers
+//     with an address of the nearest region.
 //   - Each region has its own name below the zone, which resolves to its ready addresses.
 //   - Names and addresses are validated, so that they cannot add other content to the files.
 //

@@ -29,7 +29,8 @@ type Region struct {
 type Zone struct {
 	Name string   // the name for clients, such as chat.example.net
 	NS   []string // its name servers
-	// Check is the URL of the health check, which PowerDNS requests at each address: 200 means ready. "" means https://NAME/readyz.
+	// Check is the URL of the health check, which PowerDNS requests at each address: 200 means ready. "" means
+	// https://NAME/readyz.
 	Check    string
 	Database string // the GeoIP database, in MaxMind's format (mmdb)
 	Regions  []Region
@@ -37,7 +38,8 @@ type Zone struct {
 	File string // the file of the zone, set by Write
 }
 
-// ParseRegion reads a region from its name, its coordinates and addresses, such as "eu-west 53.35,-6.26 203.0.113.7 2001:db8::7".
+// ParseRegion reads a region from its name, its coordinates and addresses, such as "eu-west 53.35,-6.26 203.0.113.7
+// 2001:db8::7".
 func ParseRegion(s string) (Region, error) {
 	const form = `want a name, coordinates and addresses, such as "eu-west 53.35,-6.26 203.0.113.7 2001:db8::7"`
 	words := strings.Fields(s)
@@ -66,8 +68,8 @@ func ParseRegion(s string) (Region, error) {
 	return r, nil
 }
 
-// Write validates a zone and writes two files to a folder, which it creates if necessary: the zone, and the settings for the include-dir of
-// PowerDNS. It returns the names of the files.
+// Write validates a zone and writes two files to a folder, which it creates if necessary: the zone, and the settings
+// for the include-dir of PowerDNS. It returns the names of the files.
 func (z Zone) Write(dir string) (files []string, err error) {
 	if z.Check == "" {
 		z.Check = "https://" + z.Name + "/readyz"
@@ -82,7 +84,11 @@ func (z Zone) Write(dir string) (files []string, err error) {
 		return nil, err
 	}
 	z.File = filepath.Join(dir, z.Name+".yaml")
-	for _, f := range []struct{ name, template string }{{z.File, "zone.tmpl"}, {filepath.Join(dir, z.Name+".conf"), "settings.tmpl"}} {
+	outputs := []struct{ name, template string }{
+		{z.File, "zone.tmpl"},
+		{filepath.Join(dir, z.Name+".conf"), "settings.tmpl"},
+	}
+	for _, f := range outputs {
 		var text bytes.Buffer
 		if err := templates.ExecuteTemplate(&text, f.template, z); err != nil {
 			return nil, err
@@ -114,7 +120,8 @@ func (z *Zone) check() error {
 		return errors.New("no name servers: want the servers that the zone is delegated to, such as ns1.example.net")
 	}
 	u, err := url.Parse(z.Check)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || strings.ContainsAny(z.Check, "'\"\\% ") {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" ||
+		strings.ContainsAny(z.Check, "'\"\\% ") {
 		return fmt.Errorf("%q: want a URL such as https://chat.example.net/readyz", z.Check)
 	}
 	if len(z.Regions) == 0 {

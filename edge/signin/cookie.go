@@ -18,12 +18,21 @@ const (
 // follows.
 const TokenPrefix = "cookie:"
 
-// session is the content of the session cookie: a token, and the host of the page that may use it besides the cookie's own.
+// session is the content of the session cookie: a token, and the host of the page that may use it besides the cookie's
+// own.
 type session struct{ Token, Page string }
 
 // setCookie sets a cookie that scripts cannot read. An empty value removes it.
 func setCookie(w http.ResponseWriter, r *http.Request, name, value string, life time.Duration, site http.SameSite) {
-	c := &http.Cookie{Name: name, Value: value, Path: "/", MaxAge: int(life.Seconds()), HttpOnly: true, Secure: true, SameSite: site}
+	c := &http.Cookie{
+		Name:     name,
+		Value:    value,
+		Path:     "/",
+		MaxAge:   int(life.Seconds()),
+		HttpOnly: true,
+		Secure:   true,
+		SameSite: site,
+	}
 	if value == "" {
 		c.MaxAge = -1
 	}
@@ -57,8 +66,8 @@ func sessionOf(r *http.Request) (s session, ok bool) {
 	return s, s.mayUse(r)
 }
 
-// SessionToken returns the token in the session cookie of a request, or "" if there is none, or if the request comes from
-// a page that must not use it.
+// SessionToken returns the token in the session cookie of a request, or "" if there is none, or if the request comes
+// from a page that must not use it.
 func SessionToken(r *http.Request) string {
 	if s, ok := sessionOf(r); ok {
 		return s.Token
@@ -66,8 +75,8 @@ func SessionToken(r *http.Request) string {
 	return ""
 }
 
-// mayUse reports whether a request comes from a page that may use the session. Browsers send the origin with all requests
-// to other origins whose answer the page can read, and with those that change something.
+// mayUse reports whether a request comes from a page that may use the session. Browsers send the origin with all
+// requests to other origins whose answer the page can read, and with those that change something.
 func (s session) mayUse(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
@@ -85,8 +94,8 @@ func hostOf(origin string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ":80")
 }
 
-// Authorize puts the token of the browser's session into the Authorization header of a request that presents the session
-// cookie: as "cookie:USER" in that header, or without one if the request only reads.
+// Authorize puts the token of the browser's session into the Authorization header of a request that presents the
+// session cookie: as "cookie:USER" in that header, or without one if the request only reads.
 func Authorize(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Cookie") == "" {
 		return
@@ -106,8 +115,8 @@ func Authorize(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Resolve returns sessionToken if the client presents "cookie:USER" with the user of that token. Otherwise it returns the
-// presented token.
+// Resolve returns sessionToken if the client presents "cookie:USER" with the user of that token. Otherwise it returns
+// the presented token.
 func Resolve(presented, sessionToken string) string {
 	user, ok := strings.CutPrefix(presented, TokenPrefix)
 	if ok && sessionToken != "" && userOf(sessionToken) == user {
@@ -116,7 +125,8 @@ func Resolve(presented, sessionToken string) string {
 	return presented
 }
 
-// userOf returns the user in a token that is signed with one of auth.keys. It does not check whether the token is valid.
+// userOf returns the user in a token that is signed with one of auth.keys. It does not check whether the token is
+// valid.
 func userOf(token string) string {
 	claims := jwt.MapClaims{}
 	_, _, _ = jwt.NewParser().ParseUnverified(token, claims) // leaves no user if it fails

@@ -2,9 +2,9 @@
 //
 // # Sign-in
 //
-// GET /v1/signin sends the browser to the issuer (authorization code flow with PKCE, state and nonce). The issuer sends it
-// back to /v1/signin/callback, which sets the session cookie. The cookie has a token of Parley's own, signed with the first
-// of auth.keys, so every node of every region accepts it, and it can be revoked.
+// GET /v1/signin sends the browser to the issuer (authorization code flow with PKCE, state and nonce). The issuer sends
+// it back to /v1/signin/callback, which sets the session cookie. The cookie has a token of Parley's own, signed with
+// the first of auth.keys, so every node of every region accepts it, and it can be revoked.
 //
 // # People and accounts
 //
@@ -16,16 +16,16 @@
 //
 // # Sessions
 //
-//   - Scripts cannot read the cookie. They present the token "cookie:USER" instead. Authorize replaces it with the token in the
-//     cookie, and for a WebSocket package edge does.
+//   - Scripts cannot read the cookie. They present the token "cookie:USER" instead. Authorize replaces it with the
+//     token in the cookie, and for a WebSocket package edge does.
 //   - The cookie belongs to the host of the page. It has SameSite=Strict, and requests of other origins cannot use it.
 //   - For a client that moves to another region, the page's host gives the session to the other region's host:
 //     /v1/session/copy redirects there with a sealed ticket, which is valid for half a minute.
 //
 // # Issuer
 //
-// An Issuer also verifies the issuer's own tokens. It reads the issuer's configuration and keys in the background. While the
-// issuer is away, nodes serve everybody who is signed in, and the last known keys remain valid.
+// An Issuer also verifies the issuer's own tokens. It reads the issuer's configuration and keys in the background.
+// While the issuer is away, nodes serve everybody who is signed in, and the last known keys remain valid.
 //
 // # Ownership
 //

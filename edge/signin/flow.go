@@ -42,10 +42,12 @@ func (h *Handler) begin(w http.ResponseWriter, r *http.Request) {
 		h.fail(w, internalFailure(err))
 		return
 	}
-	http.Redirect(w, r, issuer.oauth(m, h.callbackURL(r)).AuthCodeURL(f.State, oidc.Nonce(f.Nonce), oauth2.S256ChallengeOption(f.Verifier)), http.StatusFound)
+	http.Redirect(w, r, issuer.oauth(m, h.callbackURL(r)).AuthCodeURL(f.State, oidc.Nonce(f.Nonce),
+		oauth2.S256ChallengeOption(f.Verifier)), http.StatusFound)
 }
 
-// callbackURL returns the address to which the issuer sends the browser back. Its host is that of the browser's request.
+// callbackURL returns the address to which the issuer sends the browser back. Its host is that of the browser's
+// request.
 func (h *Handler) callbackURL(r *http.Request) string {
 	scheme := "http"
 	if r.TLS != nil || h.node.IsPublicTLS() {

@@ -40,7 +40,8 @@ func (i *Issuer) saveFlow(w http.ResponseWriter, r *http.Request, f flow) error 
 		setFlowCookie(w, r, c.Name, "")
 	}
 	setFlowCookie(w, r, flowCookie+"-"+f.State, sealed)
-	setFlowCookie(w, r, flowCookie, sealed) // during an upgrade, the callback may reach a node that reads only this name
+	// During an upgrade, the callback may reach a node that reads only this name.
+	setFlowCookie(w, r, flowCookie, sealed)
 	return nil
 }
 

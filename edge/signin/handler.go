@@ -38,14 +38,14 @@ type Node interface {
 	// Account returns the user that a person signs in as, and binds the account at their first sign-in. token describes
 	// the token that they are about to get. The error wraps auth.ErrInvalid if they are refused.
 	Account(ctx context.Context, p accounts.Person, token auth.Identity) (user string, err error)
-	// Authenticate returns the identity of a person's token. The error wraps auth.ErrInvalid or auth.ErrExpired if the token is
-	// not valid.
+	// Authenticate returns the identity of a person's token. The error wraps auth.ErrInvalid or auth.ErrExpired if the
+	// token is not valid.
 	Authenticate(ctx context.Context, token string) (auth.Identity, error)
 	// RevokeToken refuses the token of an identity from now on, in all regions, and ends its sessions. Like
 	// RevokeUser, it may return accounts.ErrPending.
 	RevokeToken(ctx context.Context, identity auth.Identity) error
-	// RevokeUser refuses all tokens that were issued to a user until now, in all regions, and ends their sessions. It returns
-	// once new tokens are valid.
+	// RevokeUser refuses all tokens that were issued to a user until now, in all regions, and ends their sessions. It
+	// returns once new tokens are valid.
 	RevokeUser(ctx context.Context, user string) error
 }
 

@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	// refreshInterval is how often the issuer's keys are read again, so that withdrawn ones become invalid and an issuer
-	// that is away is reported.
+	// refreshInterval is how often the issuer's keys are read again, so that withdrawn ones become invalid and an
+	// issuer that is away is reported.
 	refreshInterval = time.Minute
 	// firstRetry and longestRetry bound the time between attempts while the issuer is away. It can be 30 % longer.
 	firstRetry, longestRetry = 500 * time.Millisecond, 20 * time.Second
@@ -48,7 +48,8 @@ type Config struct {
 	Keys         []auth.Key    // the first signs sessions
 	Logger       *slog.Logger
 
-	SubjectClaim         string   // the claim with the person's permanent ID; "" for the one that the issuer is known to use
+	// The claim with the person's permanent ID; "" for the one that the issuer is known to use.
+	SubjectClaim         string
 	RequireVerifiedEmail bool     // refuse people of whose address the issuer does not say that it is verified
 	Domains              []string // the organizations that may sign in; none for all
 	Groups               []string // the groups that may sign in; none for all
@@ -80,8 +81,8 @@ type metadata struct {
 	isPairwise bool
 }
 
-// transport sends the requests to the issuer. The issuer's metadata and redirects may name addresses without TLS. With onlyTLS,
-// transport refuses these, because an attacker there could replace the issuer's keys.
+// transport sends the requests to the issuer. The issuer's metadata and redirects may name addresses without TLS. With
+// onlyTLS, transport refuses these, because an attacker there could replace the issuer's keys.
 type transport struct {
 	http.RoundTripper
 
@@ -98,7 +99,14 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // New returns an issuer. It sends no requests before Start.
 func New(cfg Config) (*Issuer, error) {
-	i := &Issuer{cfg: cfg, http: &http.Client{Timeout: requestTimeout, Transport: &transport{http.DefaultTransport, !strings.HasPrefix(cfg.Issuer, "http:")}}, updateLimit: rate.NewLimiter(1, 5)}
+	i := &Issuer{
+		cfg: cfg,
+		http: &http.Client{
+			Timeout:   requestTimeout,
+			Transport: &transport{http.DefaultTransport, !strings.HasPrefix(cfg.Issuer, "http:")},
+		},
+		updateLimit: rate.NewLimiter(1, 5),
+	}
 	i.unverifiedWarning.Interval = 24 * time.Hour
 	var err error
 	i.sealer, err = NewSealer(cfg.Keys)
@@ -112,15 +120,18 @@ func (i *Issuer) URL() string { return i.cfg.Issuer }
 func (i *Issuer) HasSameConfig(other *Issuer) bool {
 	a, b := i.cfg, other.cfg
 	sameKey := func(a, b auth.Key) bool { return a.ID == b.ID && slices.Equal(a.Secret, b.Secret) }
-	return a.Issuer == b.Issuer && a.ClientID == b.ClientID && a.ClientSecret == b.ClientSecret && slices.Equal(a.Scopes, b.Scopes) &&
-		a.UserClaim == b.UserClaim && slices.Equal(a.Audiences, b.Audiences) && a.SessionLife == b.SessionLife && a.Leeway == b.Leeway &&
+	return a.Issuer == b.Issuer && a.ClientID == b.ClientID && a.ClientSecret == b.ClientSecret &&
+		slices.Equal(a.Scopes, b.Scopes) &&
+		a.UserClaim == b.UserClaim && slices.Equal(a.Audiences, b.Audiences) && a.SessionLife == b.SessionLife &&
+		a.Leeway == b.Leeway &&
 		a.SubjectClaim == b.SubjectClaim && a.RequireVerifiedEmail == b.RequireVerifiedEmail &&
 		slices.Equal(a.Domains, b.Domains) && slices.Equal(a.Groups, b.Groups) && a.GroupsClaim == b.GroupsClaim &&
 		slices.EqualFunc(a.Keys, b.Keys, sameKey)
 }
 
-// UseMetadataOf copies the metadata that former has read from the same issuer. So after a change of the configuration, the
-// issuer's tokens stay valid even while the issuer does not answer. It has no effect after Start, or if the URLs differ.
+// UseMetadataOf copies the metadata that former has read from the same issuer. So after a change of the configuration,
+// the issuer's tokens stay valid even while the issuer does not answer. It has no effect after Start, or if the URLs
+// differ.
 func (i *Issuer) UseMetadataOf(former *Issuer) {
 	if i.cfg.Issuer == former.cfg.Issuer && i.cancel == nil {
 		i.lastMetadata.Store(former.lastMetadata.Load())
@@ -231,7 +242,10 @@ func (i *Issuer) oauth(m *metadata, redirect string) *oauth2.Config {
 		scopes = append(scopes, "profile") // without it, Entra ID leaves oid out of the ID token
 	}
 	return &oauth2.Config{
-		ClientID: i.cfg.ClientID, ClientSecret: i.cfg.ClientSecret, Endpoint: m.provider.Endpoint(), RedirectURL: redirect,
-		Scopes: scopes,
+		ClientID:     i.cfg.ClientID,
+		ClientSecret: i.cfg.ClientSecret,
+		Endpoint:     m.provider.Endpoint(),
+		RedirectURL:  redirect,
+		Scopes:       scopes,
 	}
 }

@@ -53,8 +53,8 @@ func (i *Issuer) readKeys(ctx context.Context, url string) ([]jose.JSONWebKey, e
 // errSignature means that no key of the issuer has signed a token.
 var errSignature = fmt.Errorf("%w: not signed by the OpenID provider", auth.ErrInvalid)
 
-// payload returns the content of a token that the issuer has signed. If no known key has signed it, the issuer may have a
-// new one: its keys are read again.
+// payload returns the content of a token that the issuer has signed. If no known key has signed it, the issuer may have
+// a new one: its keys are read again.
 func (i *Issuer) payload(ctx context.Context, token string) ([]byte, error) {
 	signed, err := jose.ParseSignedCompact(token, algorithms)
 	if err != nil {
@@ -100,7 +100,8 @@ func (m *metadata) verify(signed *jose.JSONWebSignature) ([]byte, error) {
 	return nil, errUnknownKey
 }
 
-// signatures verifies the signature of one token for the OpenID library. The library does not wrap the error, so err keeps it.
+// signatures verifies the signature of one token for the OpenID library. The library does not wrap the error, so err
+// keeps it.
 type signatures struct {
 	issuer *Issuer
 	err    error

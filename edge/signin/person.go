@@ -48,7 +48,8 @@ func (c claimSet) emailVerified() (isVerified, isKnown bool) {
 	return isVerified, isVerified
 }
 
-// refusal is the error for a person whom the issuer has authenticated, but who cannot sign in. It wraps auth.ErrInvalid.
+// refusal is the error for a person whom the issuer has authenticated, but who cannot sign in. It wraps
+// auth.ErrInvalid.
 type refusal struct {
 	problem, remedy string // for the person
 	detail          string // for operators and developers

@@ -15,8 +15,8 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 )
 
-// Sealer encrypts small values that a browser keeps or carries for the nodes. Its keys derive from those that sign tokens,
-// so that each node of each region can read them. The first key encrypts.
+// Sealer encrypts small values that a browser keeps or carries for the nodes. Its keys derive from those that sign
+// tokens, so that each node of each region can read them. The first key encrypts.
 type Sealer []cipher.AEAD
 
 // NewSealer returns the Sealer for auth.keys.

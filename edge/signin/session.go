@@ -56,8 +56,8 @@ func (h *Handler) whoami(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer) // the client may have disconnected
 }
 
-// copy gives the session to the host of another region, by redirecting the request there. Scripts of the page cannot see
-// the address.
+// copy gives the session to the host of another region, by redirecting the request there. Scripts of the page cannot
+// see the address.
 func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 	region := r.URL.Query().Get("region")
 	to := h.node.RegionURL(region)
@@ -79,7 +79,8 @@ func (h *Handler) copy(w http.ResponseWriter, r *http.Request) {
 		refuse(w, codeOf(err), err.Error())
 		return
 	}
-	sealed, err := sealer.Seal(ticketPurpose(region), ticket{session{s.Token, hostOf("//" + r.Host)}, identity.Expires}, ticketLife)
+	sealed, err := sealer.Seal(ticketPurpose(region), ticket{session{s.Token, hostOf("//" + r.Host)}, identity.Expires},
+		ticketLife)
 	if err != nil {
 		refuse(w, wire.CodeInternal, err.Error())
 		return
@@ -99,13 +100,15 @@ func (h *Handler) accept(w http.ResponseWriter, r *http.Request) {
 		refuse(w, wire.CodeBadRequest, "ticket: "+err.Error())
 		return
 	}
-	if hostOf(r.Header.Get("Origin")) != t.Page { // otherwise a link with an attacker's ticket would sign the user in as the attacker
+	if hostOf(r.Header.Get("Origin")) != t.Page {
+		// Otherwise a link with an attacker's ticket would sign the user in as the attacker.
 		refuse(w, wire.CodeForbidden, "Origin: want the origin of the page that started the session")
 		return
 	}
 	allowPage(w, r, t.Page)
 	t.set(w, r, time.Until(t.Expires))
-	http.Redirect(w, r, sessionPath, http.StatusSeeOther) // this address has no ticket, and its answer shows whether the browser has stored the cookie
+	// This address has no ticket, and its answer shows whether the browser has stored the cookie.
+	http.Redirect(w, r, sessionPath, http.StatusSeeOther)
 }
 
 // allowPage lets the page of a session read the answer from another host.

@@ -70,7 +70,8 @@ type overloadAsError struct{ http.RoundTripper }
 // RoundTrip implements http.RoundTripper.
 func (t overloadAsError) RoundTrip(r *http.Request) (*http.Response, error) {
 	answer, err := t.RoundTripper.RoundTrip(r)
-	if err == nil && (answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode >= http.StatusInternalServerError) {
+	if err == nil &&
+		(answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode >= http.StatusInternalServerError) {
 		return nil, errors.Join(errors.New(answer.Status), answer.Body.Close())
 	}
 	return answer, err

@@ -17,7 +17,8 @@ import (
 // maxToken is the maximum size of a token, in bytes.
 const maxToken = 16 << 10
 
-// IsIssuerToken reports whether a token appears to be signed by an issuer, and not with one of auth.keys. It checks no signature.
+// IsIssuerToken reports whether a token appears to be signed by an issuer, and not with one of auth.keys. It checks no
+// signature.
 func IsIssuerToken(token string) bool {
 	parsed, _, err := jwt.NewParser().ParseUnverified(token, jwt.MapClaims{})
 	return err == nil && parsed.Method.Alg() != jwt.SigningMethodHS256.Alg()
@@ -53,7 +54,8 @@ func (i *Issuer) Verify(
 	return identity, person, i.admitWithUserInfo(claims, info, infoErr)
 }
 
-// bearerClaims returns the claims of a token that the issuer has signed for this service. It does not check their times.
+// bearerClaims returns the claims of a token that the issuer has signed for this service. It does not check their
+// times.
 func (i *Issuer) bearerClaims(ctx context.Context, token string) (claimSet, error) {
 	if len(token) > maxToken {
 		return nil, fmt.Errorf("%w: %d bytes long, want at most %d", auth.ErrInvalid, len(token), maxToken)
@@ -66,7 +68,8 @@ func (i *Issuer) bearerClaims(ctx context.Context, token string) (claimSet, erro
 		return audience == i.cfg.ClientID || slices.Contains(i.cfg.Audiences, audience)
 	}
 	if !slices.ContainsFunc(parsed.Audience, isForUs) {
-		return nil, fmt.Errorf("%w: aud: %q, want %q or one of auth.oidc.audiences", auth.ErrInvalid, parsed.Audience, i.cfg.ClientID)
+		return nil, fmt.Errorf("%w: aud: %q, want %q or one of auth.oidc.audiences",
+			auth.ErrInvalid, parsed.Audience, i.cfg.ClientID)
 	}
 	return claims, nil
 }

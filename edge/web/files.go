@@ -14,8 +14,8 @@ import (
 	"sync"
 )
 
-// Placeholders in the page: the directory of this version's files, and the links that make browsers fetch all modules in
-// parallel.
+// Placeholders in the page: the directory of this version's files, and the links that make browsers fetch all modules
+// in parallel.
 const (
 	versionMark = "/s/-/"
 	modulesMark = "<!-- modules -->"
@@ -118,15 +118,15 @@ func (f *file) signIn(url string, hasAccounts bool) (*file, error) {
 	return newFile("index.html", []byte(page), f.cache)
 }
 
-// The folders of the files. Their paths are the same in a URL, below the version, as in the repository, below edge: modules
-// import each other by relative paths, in browsers and in Node.js.
+// The folders of the files. Their paths are the same in a URL, below the version, as in the repository, below edge:
+// modules import each other by relative paths, in browsers and in Node.js.
 const (
 	pageFolder   = "web/static/"
 	clientFolder = "client/js/"
 )
 
-// load returns all files of the page and of the JavaScript client by their URL path. The paths contain one hash of all files, so
-// that versions are never mixed.
+// load returns all files of the page and of the JavaScript client by their URL path. The paths contain one hash of all
+// files, so that versions are never mixed.
 func load(static, client fs.FS) (map[string]*file, error) {
 	contents := make(map[string][]byte)
 	all := sha256.New()
@@ -169,7 +169,8 @@ func load(static, client fs.FS) (map[string]*file, error) {
 		}
 	}
 	slices.Sort(modules)
-	page := strings.NewReplacer(versionMark, version, modulesMark, strings.Join(modules, "\n  ")).Replace(string(contents[pageFolder+"index.html"]))
+	page := strings.NewReplacer(versionMark, version, modulesMark,
+		strings.Join(modules, "\n  ")).Replace(string(contents[pageFolder+"index.html"]))
 	files["/"], err = newFile("index.html", []byte(page), cacheNever)
 	return files, err
 }

@@ -29,8 +29,8 @@ var embedded = sync.OnceValues(func() (map[string]*file, error) {
 	return load(page, js.Files)
 })
 
-// Config has the values for the page. Its functions are called for each request, concurrently. A nil function counts as one
-// that returns nothing.
+// Config has the values for the page. Its functions are called for each request, concurrently. A nil function counts as
+// one that returns nothing.
 type Config struct {
 	// Regions returns the base URLs (https://host[:port]) of other regions that the page may connect to, as in
 	// /v1/locate.
@@ -159,11 +159,13 @@ func policy(regions []string, files string) string {
 		connect = append(connect, strings.Replace(u.Scheme, "http", "ws", 1)+"://"+u.Host, u.Scheme+"://"+u.Host)
 		media = append(media, u.Scheme+"://"+u.Host)
 	}
-	if u, err := url.Parse(files); err == nil && hostPattern.MatchString(u.Host) && (u.Scheme == "http" || u.Scheme == "https") {
+	u, err := url.Parse(files)
+	if err == nil && hostPattern.MatchString(u.Host) && (u.Scheme == "http" || u.Scheme == "https") {
 		media = append(media, u.Scheme+"://"+u.Host)
 		connect = append(connect, u.Scheme+"://"+u.Host) // the page fetches encrypted files itself
 	}
-	return "default-src 'none'; script-src 'self'; worker-src 'self'; manifest-src 'self'; style-src 'self'; img-src " + strings.Join(media, " ") + "; media-src " + strings.Join(media, " ") + "; connect-src " +
+	return "default-src 'none'; script-src 'self'; worker-src 'self'; manifest-src 'self'; style-src 'self'; img-src " +
+		strings.Join(media, " ") + "; media-src " + strings.Join(media, " ") + "; connect-src " +
 		strings.Join(connect, " ") + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
 		"require-trusted-types-for 'script'; trusted-types worker highlighter"
 }

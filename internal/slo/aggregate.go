@@ -6,14 +6,15 @@ import (
 	"github.com/DataDog/sketches-go/ddsketch"
 )
 
-// The kinds of measurements. Commit, Link, Write and HandOver are the consecutive parts of a Delivery. Send, Connect and
-// Resume happen in a single region, so From and To are equal.
+// The kinds of measurements. Commit, Link, Write and HandOver are the consecutive parts of a Delivery. Send, Connect
+// and Resume happen in a single region, so From and To are equal.
 const (
-	Delivery = "delivery" // from the acceptance of an event in one region until the last session in the other region has received it
-	Commit   = "commit"   // until a majority of the voters has written it to disk
-	Link     = "link"     // until the other region has read it
-	Write    = "write"    // until a majority there has written it to disk
-	HandOver = "hand"     // until it is written to the last client connection
+	// From the acceptance of an event in one region until the last session in the other region has received it.
+	Delivery = "delivery"
+	Commit   = "commit" // until a majority of the voters has written it to disk
+	Link     = "link"   // until the other region has read it
+	Write    = "write"  // until a majority there has written it to disk
+	HandOver = "hand"   // until it is written to the last client connection
 
 	Send    = "send"    // from the receipt of a client's message until its confirmation
 	Connect = "connect" // from the client's hello to the welcome, without cursors

@@ -117,6 +117,7 @@ func sorted(aggregates map[aggregateKey][]*Aggregate) []Aggregate {
 // Sort sorts aggregates by minute, kind and regions.
 func Sort(aggregates []Aggregate) {
 	slices.SortFunc(aggregates, func(a, b Aggregate) int {
-		return cmp.Or(a.Minute.Compare(b.Minute), strings.Compare(a.What, b.What), strings.Compare(a.From, b.From), strings.Compare(a.To, b.To))
+		return cmp.Or(a.Minute.Compare(b.Minute), strings.Compare(a.What, b.What), strings.Compare(a.From, b.From),
+			strings.Compare(a.To, b.To))
 	})
 }

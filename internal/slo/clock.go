@@ -40,7 +40,11 @@ func (c *Clock) Compare(node string, sentAt, receivedAt, answeredAt, returnedAt 
 	if c.node != node {
 		c.node, c.latest, c.next = node, [comparisons]comparison{}, 0
 	}
-	latest := comparison{at: returnedAt, offset: (receivedAt.Sub(sentAt) + answeredAt.Sub(returnedAt)) / 2, uncertainty: trip / 2}
+	latest := comparison{
+		at:          returnedAt,
+		offset:      (receivedAt.Sub(sentAt) + answeredAt.Sub(returnedAt)) / 2,
+		uncertainty: trip / 2,
+	}
 	for i := range c.latest {
 		if c.latest[i].contradicts(latest) {
 			c.latest[i] = comparison{}
@@ -52,7 +56,9 @@ func (c *Clock) Compare(node string, sentAt, receivedAt, answeredAt, returnedAt 
 
 // contradicts reports whether no offset is possible for both comparisons, even with the maximum drift.
 func (c comparison) contradicts(later comparison) bool {
-	return !c.at.IsZero() && (c.offset-later.offset).Abs() > c.uncertaintyAt(later.at)+later.uncertainty+time.Microsecond // answers contain whole microseconds
+	// Answers contain whole microseconds.
+	return !c.at.IsZero() &&
+		(c.offset-later.offset).Abs() > c.uncertaintyAt(later.at)+later.uncertainty+time.Microsecond
 }
 
 // uncertaintyAt returns the maximum error of the comparison at a later time.

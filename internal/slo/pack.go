@@ -18,7 +18,13 @@ func Pack(aggregates []Aggregate) []*logpb.Minute {
 		if len(minutes) == 0 || minutes[len(minutes)-1].GetMinute() != at {
 			minutes = append(minutes, &logpb.Minute{Minute: at})
 		}
-		x := &logpb.Aggregate{What: c.What, From: c.From, To: c.To, Bad: c.Bad, Skew: uint64(max(0, c.Skew.Microseconds()))}
+		x := &logpb.Aggregate{
+			What: c.What,
+			From: c.From,
+			To:   c.To,
+			Bad:  c.Bad,
+			Skew: uint64(max(0, c.Skew.Microseconds())),
+		}
 		x.Bursts = packBursts(c.Bursts)
 		c.Times.Encode(&x.Times, true)
 		m := minutes[len(minutes)-1]

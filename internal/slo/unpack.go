@@ -12,7 +12,12 @@ func Unpack(m *logpb.Minute) ([]Aggregate, error) {
 	aggregates := make([]Aggregate, len(m.GetCells()))
 	for i, x := range m.GetCells() {
 		aggregates[i] = Aggregate{
-			Minute: time.Unix(m.GetMinute()*60, 0).UTC(), What: x.GetWhat(), From: x.GetFrom(), To: x.GetTo(), Times: newSketch(), Bad: x.GetBad(),
+			Minute: time.Unix(m.GetMinute()*60, 0).UTC(),
+			What:   x.GetWhat(),
+			From:   x.GetFrom(),
+			To:     x.GetTo(),
+			Times:  newSketch(),
+			Bad:    x.GetBad(),
 			Skew:   time.Duration(x.GetSkew()) * time.Microsecond,
 			Bursts: unpackBursts(x.GetBursts()),
 		}

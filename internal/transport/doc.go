@@ -14,7 +14,8 @@
 //
 //   - Dial returns after DialTimeout at the latest. Small writes are sent at once.
 //   - The loss of a peer is detected within a minute, even on an idle connection.
-//   - With TLS, both sides have a certificate of a trusted authority. Other connections never reach the protocols above.
+//   - With TLS, both sides have a certificate of a trusted authority. Other connections never reach the protocols
+//     above.
 //   - An authority named "Parley nodes of REGION" vouches only for nodes of that region: see authority.go.
 //   - A certificate names a node, its region and its role, independent of the address. IdentityOf returns these, and
 //     Expect accepts only the expected node. Certificates without a region are accepted unless RequireRegion is set.

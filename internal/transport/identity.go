@@ -44,7 +44,8 @@ func NodeURI(region, node, role string) *url.URL {
 type Identity struct {
 	Region string   // "" if the certificate names no region
 	Nodes  []string // several if nodes share the certificate
-	Role   string   // RoleVoter, RoleEdge or a role of a later version; "" if the certificate names none and is valid for all
+	// RoleVoter, RoleEdge or a role of a later version; "" if the certificate names none and is valid for all.
+	Role string
 
 	issuerRegion string // of the authority, if that is bound to a region and the certificate names none
 }

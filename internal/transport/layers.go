@@ -32,5 +32,7 @@ func Through(network Network, tunnel DialFunc) Network {
 	if !ok {
 		return tunnel
 	}
-	return DialFunc(func(ctx context.Context, addr string) (net.Conn, error) { return secured.dialOver(ctx, tunnel, addr) })
+	return DialFunc(func(ctx context.Context, addr string) (net.Conn, error) {
+		return secured.dialOver(ctx, tunnel, addr)
+	})
 }

@@ -12,8 +12,8 @@ const (
 	maxRefusals = 100
 )
 
-// Refusals limits the log lines about refused connections and requests, which other nodes may repeat many times a second. The
-// zero value is ready for use.
+// Refusals limits the log lines about refused connections and requests, which other nodes may repeat many times a
+// second. The zero value is ready for use.
 type Refusals struct {
 	mu     sync.Mutex
 	since  time.Time       // start of the present interval

@@ -56,8 +56,8 @@ func TLS(base Network, cfg TLSConfig) (*TLSNetwork, error) {
 func (n *TLSNetwork) UseCertificates(other *TLSNetwork) { n.current.Store(other.current.Load()) }
 
 // Validity returns how long other nodes accept this one: own is the validity of the first certificate to expire, the
-// node's or that of an authority. authority is that of the first authority to expire, which a short-lived certificate of
-// the node would hide. It is zero if it is unknown.
+// node's or that of an authority. authority is that of the first authority to expire, which a short-lived certificate
+// of the node would hide. It is zero if it is unknown.
 func (n *TLSNetwork) Validity() (own, authority Validity) {
 	current := n.current.Load()
 	node := current.Certificates[0]
@@ -69,7 +69,11 @@ func (n *TLSNetwork) Validity() (own, authority Validity) {
 	}
 	// The chains are built for the time when the certificate was issued, so that an expired certificate has a result
 	// too.
-	chains, err := node.Leaf.Verify(x509.VerifyOptions{Roots: current.RootCAs, Intermediates: intermediates, CurrentTime: node.Leaf.NotBefore})
+	chains, err := node.Leaf.Verify(x509.VerifyOptions{
+		Roots:         current.RootCAs,
+		Intermediates: intermediates,
+		CurrentTime:   node.Leaf.NotBefore,
+	})
 	own = ValidityOf(node.Leaf)
 	if err != nil {
 		return own, Validity{} // the authority's certificate is newer
@@ -159,13 +163,15 @@ func (d *dialledConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// The log messages about refused certificates: refusedPeer if this node has refused, refusedByPeer if the other node has.
+// The log messages about refused certificates: refusedPeer if this node has refused, refusedByPeer if the other node
+// has.
 const (
 	refusedPeer   = "rejected a node: invalid certificate"
 	refusedByPeer = "another node rejected this node's certificate"
 )
 
-// logRefusal logs a refused connection, at most once a minute for the same reason and machine. where is the key of its address.
+// logRefusal logs a refused connection, at most once a minute for the same reason and machine. where is the key of its
+// address.
 func (n *TLSNetwork) logRefusal(message, where string, addr net.Addr, err error) {
 	host, _, _ := net.SplitHostPort(addr.String()) // the port often differs
 	if n.refused.IsNew(message + host + err.Error()) {
@@ -235,7 +241,9 @@ func (c TLSConfig) read() (*tls.Config, error) {
 		// address, so both sides check the certificate in VerifyConnection.
 		InsecureSkipVerify: true, //nolint:gosec // see above
 		ClientAuth:         tls.RequireAnyClientCert,
-		VerifyConnection:   func(s tls.ConnectionState) error { return verifyChain(roots, s.PeerCertificates, c.RequireRegion) },
+		VerifyConnection: func(s tls.ConnectionState) error {
+			return verifyChain(roots, s.PeerCertificates, c.RequireRegion)
+		},
 		// A resumed session would continue to be accepted after a change of the authorities.
 		SessionTicketsDisabled: true,
 	}, nil

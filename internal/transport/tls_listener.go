@@ -30,7 +30,12 @@ type acceptResult struct {
 }
 
 func listenTLS(base net.Listener, n *TLSNetwork) *tlsListener {
-	l := &tlsListener{Listener: base, network: n, slots: make(chan struct{}, maxHandshakes), done: make(chan acceptResult)}
+	l := &tlsListener{
+		Listener: base,
+		network:  n,
+		slots:    make(chan struct{}, maxHandshakes),
+		done:     make(chan acceptResult),
+	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.running.Go(l.run)
 	return l
@@ -91,7 +96,8 @@ func (l *tlsListener) admit(conn net.Conn) {
 	switch {
 	case isAlert(err):
 		l.network.logRefusal(refusedByPeer, "from", from, explainRefusal(err, l.network.current.Load()))
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, context.DeadlineExceeded), errors.As(err, &network):
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, context.DeadlineExceeded),
+		errors.As(err, &network):
 		// Load balancers check whether the port is open, and links fail.
 		l.network.cfg.Logger.Debug("connection closed during the TLS handshake", "from", from, "err", err)
 	case errors.As(err, new(*CertificateError)):

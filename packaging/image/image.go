@@ -26,8 +26,8 @@ type release struct {
 	created  time.Time
 }
 
-// write writes an image layout to dir, and replaces its previous content. The layout has an index with one image for each
-// architecture. write returns the digest of the index.
+// write writes an image layout to dir, and replaces its previous content. The layout has an index with one image for
+// each architecture. write returns the digest of the index.
 func (r release) write(dir string) (v1.Hash, error) {
 	base, err := r.baseLayer()
 	if err != nil {
@@ -62,7 +62,8 @@ func (r release) image(arch string, base v1.Layer) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	image, err := mutate.AppendLayers(mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON), base, program)
+	image, err := mutate.AppendLayers(mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1),
+		types.OCIConfigJSON), base, program)
 	if err != nil {
 		return nil, err
 	}

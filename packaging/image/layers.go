@@ -22,7 +22,8 @@ const (
 	dataDir = "/data"
 )
 
-// baseLayer has everything but the program. It is the same for all architectures, and for all releases with the same certificates.
+// baseLayer has everything but the program. It is the same for all architectures, and for all releases with the same
+// certificates.
 func (r release) baseLayer() (v1.Layer, error) {
 	license, err := os.ReadFile(r.license)
 	if err != nil {
@@ -33,7 +34,12 @@ func (r release) baseLayer() (v1.Layer, error) {
 		{name: "etc/", mode: 0o755},
 		{name: "etc/group", mode: 0o644, content: fmt.Appendf(nil, "root:x:0:\nparley:x:%d:\n", userID)},
 		{name: "etc/parley/", mode: 0o755},
-		{name: "etc/passwd", mode: 0o644, content: fmt.Appendf(nil, "root:x:0:0:root:/:/sbin/nologin\nparley:x:%d:%d:Parley:%s:/sbin/nologin\n", userID, userID, dataDir)},
+		{
+			name: "etc/passwd",
+			mode: 0o644,
+			content: fmt.Appendf(nil, "root:x:0:0:root:/:/sbin/nologin\nparley:x:%d:%d:Parley:%s:/sbin/nologin\n",
+				userID, userID, dataDir),
+		},
 		{name: "etc/ssl/", mode: 0o755},
 		{name: "etc/ssl/certs/", mode: 0o755},
 		{name: "etc/ssl/certs/ca-certificates.crt", mode: 0o644, content: rootCertificates()},
@@ -72,7 +78,15 @@ func (r release) layer(entries []entry) (v1.Layer, error) {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
 	for _, e := range entries {
-		h := &tar.Header{Typeflag: tar.TypeReg, Name: e.name, Mode: e.mode, Uid: e.owner, Gid: e.owner, Size: int64(len(e.content)), ModTime: r.created}
+		h := &tar.Header{
+			Typeflag: tar.TypeReg,
+			Name:     e.name,
+			Mode:     e.mode,
+			Uid:      e.owner,
+			Gid:      e.owner,
+			Size:     int64(len(e.content)),
+			ModTime:  r.created,
+		}
 		if strings.HasSuffix(e.name, "/") {
 			h.Typeflag = tar.TypeDir
 		}
@@ -90,8 +104,8 @@ func (r release) layer(entries []entry) (v1.Layer, error) {
 	return tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer), tarball.WithCompressedCaching)
 }
 
-// rootCertificates returns Mozilla's root certificates as PEM. It leaves out those that are trusted for older certificates alone: a file
-// cannot say so.
+// rootCertificates returns Mozilla's root certificates as PEM. It leaves out those that are trusted for older
+// certificates alone: a file cannot say so.
 func rootCertificates() []byte {
 	var text bytes.Buffer
 	for root := range bundle.Roots() {

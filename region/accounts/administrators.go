@@ -20,7 +20,8 @@ func (ls *Logins) IsAdministrator(ctx context.Context, user string) (bool, error
 }
 
 // SetAdministrator grants or ends the role of a user in all regions, however the user signs in. A demotion wins over
-// a promotion that didn't know of it. A deactivation or an erasure ends the role too. From then on, nobody can register the user's name.
+// a promotion that didn't know of it. A deactivation or an erasure ends the role too. From then on, nobody can register
+// the user's name.
 //
 // Granting the role ends the user's ResetByAdministrator link, whose holder would otherwise get the role.
 func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministrator bool) error {

@@ -93,7 +93,9 @@ func (d *Directory) FindProfiles(ctx context.Context, text string, limit int) ([
 			cmp.Compare(a.GetUser(), b.GetUser()),
 		)
 	})
-	return slices.CompactFunc(all, func(a, b *logpb.Profile) bool { return a.GetUser() == b.GetUser() }), found.More, err
+	return slices.CompactFunc(all, func(a, b *logpb.Profile) bool {
+		return a.GetUser() == b.GetUser()
+	}), found.More, err
 }
 
 func (d *Directory) findWords(ctx context.Context, words []string, limit int) (shard.FoundProfiles, error) {

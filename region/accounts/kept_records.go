@@ -53,7 +53,8 @@ func (k KeyRecords) exceedLimit() bool {
 	return size > state.MaxKeptBytes
 }
 
-// Kept returns the records that outlast the user's erasure. It fails with ErrKeysRemain if a room would lose its creator.
+// Kept returns the records that outlast the user's erasure. It fails with ErrKeysRemain if a room would lose its
+// creator.
 func (k KeyRecords) Kept(signers RoomSigners) (records []*logpb.SignedRecord, err error) {
 	graph := newKeyGraph(k.all)
 	chosen := selection{has: make(map[*keyRecord]bool), space: maxRootBytes}

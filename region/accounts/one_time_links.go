@@ -165,9 +165,9 @@ func (ls *Logins) CheckLink(ctx context.Context, secret string) (Link, error) {
 	}, nil
 }
 
-// ResetPassword spends a reset or claim link. It replaces the user's password with a hash, which may be "", and adds a passkey,
-// which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes the
-// former passkeys and the e-mail address too, since they may be lost, or an intruder's. It may return the account
+// ResetPassword spends a reset or claim link. It replaces the user's password with a hash, which may be "", and adds a
+// passkey, which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes
+// the former passkeys and the e-mail address too, since they may be lost, or an intruder's. It may return the account
 // with ErrPending.
 func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Passkey) (*Login, error) {
 	fields, err := credentialFields(hash, p)

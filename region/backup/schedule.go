@@ -153,7 +153,8 @@ func (s *Schedule) backUpIfDue(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	s.set(func() { s.last = stored })
-	s.cfg.Logger.Info("backup complete", "to", s.cfg.Target.String(), "name", stored.Name, "bytes", stored.Bytes, "took", time.Since(began))
+	s.cfg.Logger.Info("backup complete",
+		"to", s.cfg.Target.String(), "name", stored.Name, "bytes", stored.Bytes, "took", time.Since(began))
 	s.removeOld(ctx, s.survey(ctx, log, all), start)
 	err = s.backUpFiles(ctx, stored.Name) // after the log, so that it has no message whose file is missing
 	return max(0, s.cfg.Every-time.Since(began)), err

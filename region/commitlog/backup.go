@@ -32,7 +32,8 @@ func (l *Leader) Copy() (*Copy, error) {
 	if err := l.CheckRollback(); err != nil { // such backups would displace those that a recovery needs
 		return nil, err
 	}
-	dir := filepath.Join(l.shard.dir, "snapshots", workPrefix+"copy-"+strconv.FormatInt(l.shard.copyCount.Add(1), 10)) // a start removes what a crash leaves
+	// A start removes what a crash leaves.
+	dir := filepath.Join(l.shard.dir, "snapshots", workPrefix+"copy-"+strconv.FormatInt(l.shard.copyCount.Add(1), 10))
 	// The term is read first, so that the copy has an entry of it.
 	term := l.shard.appliedTerm()
 	a, err := l.shard.state.Archive(dir)
@@ -96,7 +97,9 @@ func (e brokenCopyError) Unwrap() error { return e.error }
 // comes last, after put has stored all other files. put must return an error unless it has stored the whole file.
 //
 // If a copy breaks off, as when its shard moves to another voter, PutBackup gets a new one and calls put again.
-func PutBackup(region string, shards int, copyOf CopyOf, put func(name string, content io.Reader, size int64) error) (Backup, error) {
+func PutBackup(
+	region string, shards int, copyOf CopyOf, put func(name string, content io.Reader, size int64) error,
+) (Backup, error) {
 	b := Backup{Region: region, Taken: time.Now().UTC()}
 	for i := range shards {
 		size, err := putShard(i, copyOf, put)
@@ -116,7 +119,9 @@ func PutBackup(region string, shards int, copyOf CopyOf, put func(name string, c
 	return b, put(BackupFile, bytes.NewReader(description), int64(len(description)))
 }
 
-func putShard(shard int, copyOf CopyOf, put func(name string, content io.Reader, size int64) error) (size int64, err error) {
+func putShard(
+	shard int, copyOf CopyOf, put func(name string, content io.Reader, size int64) error,
+) (size int64, err error) {
 	content, want, err := copyOf(shard)
 	if err != nil {
 		return 0, err

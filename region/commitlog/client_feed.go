@@ -23,7 +23,10 @@ func (l *Leader) ClientFeed(after uint64, s Subscription) (*Feed, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.clients = &clientFilter{users: make(map[string]uint64, len(s.Users)), conversations: make(map[event.Conv]uint64, len(s.Conversations))}
+	f.clients = &clientFilter{
+		users:         make(map[string]uint64, len(s.Users)),
+		conversations: make(map[event.Conv]uint64, len(s.Conversations)),
+	}
 	for _, user := range s.Users {
 		f.clients.users[user] = 0
 	}

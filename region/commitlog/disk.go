@@ -12,7 +12,13 @@ import (
 
 // openState opens the state of the shard in dir.
 func (cfg Config) openState(dir string) (*state.State, error) {
-	c := state.Config{Dir: filepath.Join(dir, "state"), Region: cfg.Region, FS: cfg.FS, MaxOpenFiles: cfg.MaxOpenFiles, Logger: cfg.Logger}
+	c := state.Config{
+		Dir:          filepath.Join(dir, "state"),
+		Region:       cfg.Region,
+		FS:           cfg.FS,
+		MaxOpenFiles: cfg.MaxOpenFiles,
+		Logger:       cfg.Logger,
+	}
 	if cfg.disk != nil {
 		c.FS = cfg.disk.Files()
 		c.ObserveFlush = func(err error) { cfg.disk.ReportResult(dir+" state", err) }
@@ -21,7 +27,12 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 }
 
 func (cfg Config) openRaft(dir string) (*raftlog.ReopeningLog, error) {
-	c := raftlog.Config{SegmentBytes: cfg.SegmentBytes, Logger: hclogger{log: cfg.Logger}, VFS: cfg.RaftFS, ObserveWrite: cfg.ObserveWrite}
+	c := raftlog.Config{
+		SegmentBytes: cfg.SegmentBytes,
+		Logger:       hclogger{log: cfg.Logger},
+		VFS:          cfg.RaftFS,
+		ObserveWrite: cfg.ObserveWrite,
+	}
 	if cfg.disk != nil {
 		c.ReportReopen = func(err error) { cfg.disk.ReportResult(dir+" raft", err) }
 		c.Retry = cfg.disk.Retry

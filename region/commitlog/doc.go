@@ -26,8 +26,8 @@
 //
 //   - write_behind.go explains how a commit gets by with one sync. Only a leader with other voters writes in the
 //     background. Followers, a single voter and changes of the voters write synchronously.
-//   - tick.go explains batching. The wait begins when half of the node's processors are busy, and grows further while 85%
-//     are.
+//   - tick.go explains batching. The wait begins when half of the node's processors are busy, and grows further while
+//     85% are.
 //   - tail.go caches the latest 4,096 rows of a shard, up to 8 MiB. Feeds that are further behind read from disk.
 //     A follower keeps 256, and those that its search index has yet to read.
 //   - votes.go has the rules that elections need beyond those of the Raft library.

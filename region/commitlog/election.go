@@ -11,9 +11,9 @@ const DefaultElectionTimeout = 600 * time.Millisecond
 // Lease returns how long a leader and the other voters may hear nothing from each other.
 func (cfg *Config) Lease() time.Duration { return cmp.Or(cfg.ElectionTimeout, DefaultElectionTimeout) }
 
-// ElectionTime returns how long a change of leaders may take. A follower notices a lost leader after one to three election
-// timeouts, and a candidate that was refused tries again after one or two more. Whatever waits for a leader derives its
-// limit from this.
+// ElectionTime returns how long a change of leaders may take. A follower notices a lost leader after one to three
+// election timeouts, and a candidate that was refused tries again after one or two more. Whatever waits for a leader
+// derives its limit from this.
 func (cfg *Config) ElectionTime() time.Duration {
 	return 5 * cfg.Lease()
 }

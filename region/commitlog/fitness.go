@@ -93,7 +93,11 @@ func (s *Shard) stepDownWhileUnfit() {
 			if delay {
 				heartbeat, election = unfitTimeoutFactor*heartbeat, unfitTimeoutFactor*election
 			}
-			if err := s.changeRaftConfig(func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = heartbeat, election }); err != nil {
+			err := s.changeRaftConfig(func(c *raft.ReloadableConfig) {
+				c.HeartbeatTimeout = heartbeat
+				c.ElectionTimeout = election
+			})
+			if err != nil {
 				s.log.Error("cannot change the election timeout", "err", err)
 			}
 			isDelayed = delay

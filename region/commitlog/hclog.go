@@ -23,23 +23,25 @@ var _ hclog.Logger = hclogger{}
 // operator must know.
 var routineMessages = map[string]bool{
 	// An election.
-	"heartbeat timeout reached, starting election":                                                                   true,
-	"Election timeout reached, restarting election":                                                                  true,
-	"duplicate requestVote from":                                                                                     true,
-	"new leader elected, stepping down":                                                                              true,
-	"peer has newer term, stopping replication":                                                                      true,
-	"rejecting vote request since we have a leader":                                                                  true,
-	"rejecting vote request since our last term is greater":                                                          true,
-	"rejecting vote request since our last index is greater":                                                         true,
-	"rejecting pre-vote request since we have a leader":                                                              true,
-	"rejecting pre-vote request since our last term is greater":                                                      true,
-	"rejecting pre-vote request since our last index is greater":                                                     true,
-	"failed to contact quorum of nodes, stepping down":                                                               true,
-	"rejecting vote request since node is not in configuration":                                                      true,
-	"rejecting pre-vote request since node is not in configuration":                                                  true,
-	"not part of stable configuration, aborting election":                                                            true,
-	"heartbeat timeout reached, not part of a stable configuration or a non-voter, not triggering a leader election": true,
-	"no known peers, aborting election":                                                                              true, // the log is being bootstrapped
+	"heartbeat timeout reached, starting election":                  true,
+	"Election timeout reached, restarting election":                 true,
+	"duplicate requestVote from":                                    true,
+	"new leader elected, stepping down":                             true,
+	"peer has newer term, stopping replication":                     true,
+	"rejecting vote request since we have a leader":                 true,
+	"rejecting vote request since our last term is greater":         true,
+	"rejecting vote request since our last index is greater":        true,
+	"rejecting pre-vote request since we have a leader":             true,
+	"rejecting pre-vote request since our last term is greater":     true,
+	"rejecting pre-vote request since our last index is greater":    true,
+	"failed to contact quorum of nodes, stepping down":              true,
+	"rejecting vote request since node is not in configuration":     true,
+	"rejecting pre-vote request since node is not in configuration": true,
+	"not part of stable configuration, aborting election":           true,
+	"heartbeat timeout reached, not part of a stable configuration or a non-voter, " +
+		"not triggering a leader election": true,
+	// The log is being bootstrapped.
+	"no known peers, aborting election": true,
 	// A voter that catches up.
 	"appendEntries rejected, sending older logs": true,
 	"previous log term mis-match":                true,
@@ -58,7 +60,8 @@ var routineMessages = map[string]bool{
 func (h hclogger) Log(level hclog.Level, msg string, args ...any) {
 	to := slog.LevelDebug
 	switch {
-	case routineMessages[msg], msg == "failed to get log" && slices.Contains(args, any(raft.ErrLogNotFound)): // the other voter gets a snapshot instead
+	case routineMessages[msg], msg == "failed to get log" && slices.Contains(args, any(raft.ErrLogNotFound)):
+		// The other voter gets a snapshot instead.
 	case level == hclog.Error:
 		to = slog.LevelError
 	case level == hclog.Warn:

@@ -166,7 +166,9 @@ func (t *batchingTransport) next(q *raft.AppendEntriesRequest, sent int) (*raft.
 
 // AppendEntries implements raft.Transport. If a later one of several requests fails, AppendEntries succeeds with the
 // entries of the earlier ones: it removes the others from q, and Raft sends those again.
-func (t *batchingTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
+func (t *batchingTransport) AppendEntries(
+	id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse,
+) error {
 	for sent := 0; ; {
 		var answer raft.AppendEntriesResponse
 		part, err := t.next(q, sent)

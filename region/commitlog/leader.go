@@ -172,7 +172,9 @@ func (s *Shard) handOverLeadership() {
 // transferLeadership hands the leadership to the next voter in turn. Raft itself would select the voter with the most
 // entries: two voters that cannot lead would then select each other, and never a third one that can.
 func (s *Shard) transferLeadership() {
-	voters := slices.DeleteFunc(s.raft.GetConfiguration().Configuration().Servers, func(v raft.Server) bool { return v.Suffrage != raft.Voter })
+	voters := slices.DeleteFunc(s.raft.GetConfiguration().Configuration().Servers, func(v raft.Server) bool {
+		return v.Suffrage != raft.Voter
+	})
 	own := slices.IndexFunc(voters, func(v raft.Server) bool { return string(v.ID) == s.name })
 	if len(voters) < 2 || own < 0 {
 		return
@@ -261,9 +263,14 @@ func (s *Shard) becomeLeader() error {
 func (s *Shard) bootstrap(meta *logpb.Meta) error {
 	former := cmp.Or(IDOf(meta.GetBootstrap()), s.formerID)
 	now := s.stamps.Now()
-	bootstrappedAt := time.UnixMilli(max(now.UnixMilli(), former.BootstrappedAt+1)) // a later bootstrap must have a later time
+	// A later bootstrap must have a later time.
+	bootstrappedAt := time.UnixMilli(max(now.UnixMilli(), former.BootstrappedAt+1))
 	e := &logpb.Entry{Version: s.version(), Now: now.UnixMilli(), Bootstrap: &logpb.Bootstrap{
-		Origin: event.NewOrigin(s.region, bootstrappedAt), Shard: uint32(s.number), Shards: uint32(s.shards), FirstOrigin: former.FirstOrigin, Version: state.Version,
+		Origin:      event.NewOrigin(s.region, bootstrappedAt),
+		Shard:       uint32(s.number),
+		Shards:      uint32(s.shards),
+		FirstOrigin: former.FirstOrigin,
+		Version:     state.Version,
 	}}
 	data, err := e.MarshalVT()
 	if err != nil {

@@ -38,8 +38,8 @@ type Config struct {
 	Node string
 	// Peers connects this voter to the others; nil means that it is the only one.
 	Peers Peers
-	// ElectionTimeout is how long a voter with others waits for its leader before it starts an election. The leader's lease
-	// has the same length, and must outlast the pauses of a busy machine. 0 means DefaultElectionTimeout.
+	// ElectionTimeout is how long a voter with others waits for its leader before it starts an election. The leader's
+	// lease has the same length, and must outlast the pauses of a busy machine. 0 means DefaultElectionTimeout.
 	ElectionTimeout time.Duration
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
@@ -58,8 +58,8 @@ type Config struct {
 	Load func() float64
 	// ObserveWrite receives the time that this voter's disk took to write entries. It must not block. It may be nil.
 	ObserveWrite func(time.Duration)
-	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in the
-	// election calls it, if it has missed the leader for LeaderTimeout or more. It must not block. It may be nil.
+	// ObserveLeaderless receives how long a shard had no leader, when it has one again. Each voter that took part in
+	// the election calls it, if it has missed the leader for LeaderTimeout or more. It must not block. It may be nil.
 	ObserveLeaderless func(shard int, lasted time.Duration)
 	// HasRecords reports whether this node has seen to it that a shard has the early records of the database, from
 	// which the log is restored after a recovery. It must not block. Nil means that there is no database.
@@ -183,7 +183,8 @@ func (cfg *Config) setDefaults() {
 	}
 	cfg.Node = cmp.Or(cfg.Node, cfg.Region)
 	cfg.SegmentBytes = cmp.Or(cfg.SegmentBytes, 16<<20)
-	cfg.SnapshotEvery, cfg.TrailingEntries = cmp.Or(cfg.SnapshotEvery, snapshotEvery), cmp.Or(cfg.TrailingEntries, trailingEntries)
+	cfg.SnapshotEvery = cmp.Or(cfg.SnapshotEvery, snapshotEvery)
+	cfg.TrailingEntries = cmp.Or(cfg.TrailingEntries, trailingEntries)
 	cfg.TruncateBytes = cmp.Or(cfg.TruncateBytes, truncateBytes)
 }
 
@@ -209,7 +210,8 @@ func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if cfg.disk, err = disk.Watch(disk.Config{Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: cfg.Logger}); err != nil {
+	cfg.disk, err = disk.Watch(disk.Config{Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: cfg.Logger})
+	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
 	l := &Log{cfg: cfg, lock: lock}

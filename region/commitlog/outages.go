@@ -42,8 +42,8 @@ func (o *outages) heartbeatResumed(voter raft.ServerID, now time.Time) {
 }
 
 // checkLeader records the present leader, or "" for none. isLeading is true if that is this voter: only the leader
-// knows which voters are silent. When a time without a leader that was logged has ended, checkLeader returns its length,
-// and otherwise 0.
+// knows which voters are silent. When a time without a leader that was logged has ended, checkLeader returns its
+// length, and otherwise 0.
 func (o *outages) checkLeader(leader raft.ServerID, isLeading bool, now time.Time) (leaderless time.Duration) {
 	if !isLeading {
 		clear(o.silentVoters)
@@ -80,7 +80,12 @@ func (s *Shard) watchVoters(leaderlessAfter time.Duration) {
 	})
 	s.raft.RegisterObserver(observer)
 	defer s.raft.DeregisterObserver(observer)
-	o := outages{log: s.log, leaderlessAfter: leaderlessAfter, silentVoters: make(map[raft.ServerID]time.Time), lastLeaderAt: time.Now()}
+	o := outages{
+		log:             s.log,
+		leaderlessAfter: leaderlessAfter,
+		silentVoters:    make(map[raft.ServerID]time.Time),
+		lastLeaderAt:    time.Now(),
+	}
 	lastTerm := s.raft.CurrentTerm() // the term of the last leader seen
 	for {
 		select {

@@ -48,8 +48,9 @@ func (s *Shard) meta() (meta *logpb.Meta, err error) {
 	return meta, err
 }
 
-// Purge removes the content that was deleted up to d from this voter's files: Raft's log, the state, and copies of the state
-// for backups and other voters, for which it waits. A voter that lacks entries up to d then needs a copy of the state.
+// Purge removes the content that was deleted up to d from this voter's files: Raft's log, the state, and copies of the
+// state for backups and other voters, for which it waits. A voter that lacks entries up to d then needs a copy of the
+// state.
 func (s *Shard) Purge(ctx context.Context, d Deletion) error {
 	if !s.acquire() {
 		return ErrUnavailable
@@ -125,10 +126,12 @@ func (s *snapshots) waitForCopies(ctx context.Context) error {
 	isEarlierCopy := func(name string) bool {
 		return name != markFile && name != newPrefix+markFile && slices.Contains(earlier, name)
 	}
-	for existing := earlier; err == nil && slices.ContainsFunc(existing, isEarlierCopy); existing, err = s.fs.List(s.dir) {
+	existing := earlier
+	for err == nil && slices.ContainsFunc(existing, isEarlierCopy) {
 		if !retry.Sleep(ctx, copyPollInterval) {
 			return ctx.Err()
 		}
+		existing, err = s.fs.List(s.dir)
 	}
 	return err
 }

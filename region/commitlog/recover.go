@@ -56,7 +56,8 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 		return fmt.Errorf("%s is in use by another process: %w", cfg.Dir, err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
-	if cfg.disk, err = disk.Watch(disk.Config{Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: cfg.Logger}); err != nil {
+	cfg.disk, err = disk.Watch(disk.Config{Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: cfg.Logger})
+	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, cfg.disk.Close()) }()
@@ -245,7 +246,8 @@ func (cfg Config) checkShard(number, shards int) (term uint64, err error) {
 		return 0, err
 	}
 	term, err = log.GetUint64(currentTerm)
-	cfg.Logger.Info("recovering a shard from this voter's data", "shard", number, "last_entry", max(last, meta.GetApplied()), "term", term)
+	cfg.Logger.Info("recovering a shard from this voter's data",
+		"shard", number, "last_entry", max(last, meta.GetApplied()), "term", term)
 	return term + 1, err
 }
 
@@ -344,8 +346,15 @@ func (cfg Config) resetLog(dir string, term uint64) (err error) {
 		return err
 	}
 	s := &snapshots{fs: vfs.Default, dir: filepath.Join(dir, "snapshots"), state: st}
-	configuration := raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(cfg.Node), Address: raft.ServerAddress(cfg.Node)}}}
+	configuration := raft.Configuration{
+		Servers: []raft.Server{{ID: raft.ServerID(cfg.Node), Address: raft.ServerAddress(cfg.Node)}},
+	}
 	return s.writeMarkLocked(&flushMark{Applied: meta.GetApplied(), Meta: raft.SnapshotMeta{
-		Version: raft.SnapshotVersionMax, ID: "recovered", Index: meta.GetApplied(), Term: term, Configuration: configuration, ConfigurationIndex: 1,
+		Version:            raft.SnapshotVersionMax,
+		ID:                 "recovered",
+		Index:              meta.GetApplied(),
+		Term:               term,
+		Configuration:      configuration,
+		ConfigurationIndex: 1,
 	}})
 }

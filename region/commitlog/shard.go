@@ -124,11 +124,29 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 		return nil, errors.Join(err, st.Close())
 	}
 	s := &Shard{
-		region: cfg.Region, number: number, shards: shards, name: cfg.Node, dir: dir, mustRebootstrap: cfg.rebootstrap, sharedVersion: cfg.SharedVersion, state: st, wal: wal,
-		log: cfg.Logger, now: cfg.Now, stamps: cfg.StampClock, checkFitness: cfg.CheckFitness, observeCommit: cfg.ObserveCommit, observeLeaderless: cfg.ObserveLeaderless, isBacklogFull: cfg.IsBacklogFull, disk: cfg.disk, isSolo: cfg.Peers == nil, leadershipChanged: make(chan struct{}),
-		hasRecords:     cfg.HasRecords,
-		observeCommand: cfg.ObserveCommand,
-		recheck:        make(chan struct{}, 1), pendingSpace: semaphore.NewWeighted(maxPendingBytes),
+		region:            cfg.Region,
+		number:            number,
+		shards:            shards,
+		name:              cfg.Node,
+		dir:               dir,
+		mustRebootstrap:   cfg.rebootstrap,
+		sharedVersion:     cfg.SharedVersion,
+		state:             st,
+		wal:               wal,
+		log:               cfg.Logger,
+		now:               cfg.Now,
+		stamps:            cfg.StampClock,
+		checkFitness:      cfg.CheckFitness,
+		observeCommit:     cfg.ObserveCommit,
+		observeLeaderless: cfg.ObserveLeaderless,
+		isBacklogFull:     cfg.IsBacklogFull,
+		disk:              cfg.disk,
+		isSolo:            cfg.Peers == nil,
+		leadershipChanged: make(chan struct{}),
+		hasRecords:        cfg.HasRecords,
+		observeCommand:    cfg.ObserveCommand,
+		recheck:           make(chan struct{}, 1),
+		pendingSpace:      semaphore.NewWeighted(maxPendingBytes),
 	}
 	s.behind = newWriteBehindLog(wal, s.leadsOthers, s.stepDownAfterFailedWrite)
 	s.store = &lazyLog{logStore: s.behind, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)}

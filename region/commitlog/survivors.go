@@ -51,11 +51,14 @@ func bestCandidate(all []*candidate) (*candidate, error) {
 	first := all[0] // a voter's, if there is one
 	for _, c := range all {
 		if c.id.FirstOrigin != first.id.FirstOrigin && !c.isBackup {
-			return nil, fmt.Errorf("%s and %s belong to different commit logs: remove the one that the region did not use",
+			return nil, fmt.Errorf(
+				"%s and %s belong to different commit logs: remove the one that the region did not use",
 				first.dir, c.dir)
 		}
 	}
-	all = slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool { return c.id.FirstOrigin != first.id.FirstOrigin })
+	all = slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool {
+		return c.id.FirstOrigin != first.id.FirstOrigin
+	})
 	// By Raft's rule, the greatest last position has every committed entry that any of the logs has.
 	best := slices.MaxFunc(all, func(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(a.id.BootstrappedAt, b.id.BootstrappedAt), a.last.Compare(b.last))

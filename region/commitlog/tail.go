@@ -14,8 +14,8 @@ import (
 const (
 	tailRows  = 4096
 	tailBytes = 8 << 20
-	// followerRows is how many rows a follower keeps that its Replica has read. Only a leader has feeds, and each cached
-	// row makes every garbage collection take longer. The first feeds after an election start among these.
+	// followerRows is how many rows a follower keeps that its Replica has read. Only a leader has feeds, and each
+	// cached row makes every garbage collection take longer. The first feeds after an election start among these.
 	followerRows = 256
 )
 

@@ -146,7 +146,8 @@ func (f *Feed) nextWithConversations(results []conversationsAtRow) (b Batch, err
 				changedSince[conv] = struct{}{}
 			}
 		}
-		if a.Conversations, err = snap.UpdateConversations(a.User, a.Conversations, changedSince, MaxCompleteViews); err != nil {
+		a.Conversations, err = snap.UpdateConversations(a.User, a.Conversations, changedSince, MaxCompleteViews)
+		if err != nil {
 			return Batch{}, err
 		}
 		b.Conversations = append(b.Conversations, a.UserConversations)

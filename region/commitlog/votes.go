@@ -11,12 +11,12 @@ import (
 // votingTransport lets a candidate get the votes of voters that have not received its promotion yet.
 //
 // Raft requires that servers vote without consulting their configuration (Ongaro's dissertation, section 4.1).
-// hashicorp/raft refuses a candidate whose ID has no vote there. If the leader fails right after a promotion, the promoted
-// voter can have the only complete log and still get no vote, and nobody is elected.
+// hashicorp/raft refuses a candidate whose ID has no vote there. If the leader fails right after a promotion, the
+// promoted voter can have the only complete log and still get no vote, and nobody is elected.
 //
-// The library uses the ID in a request only for that check. It identifies the candidate by its address, and still grants one vote
-// for each term, none while it has a leader, and none to a shorter log. The last rule keeps out a server that has not received
-// its demotion or removal. One that has received it keeps its ID, and is refused.
+// The library uses the ID in a request only for that check. It identifies the candidate by its address, and still
+// grants one vote for each term, none while it has a leader, and none to a shorter log. The last rule keeps out a
+// server that has not received its demotion or removal. One that has received it keeps its ID, and is refused.
 type votingTransport struct {
 	Transport
 	raft *atomic.Pointer[raft.Raft] // nil until it has started
@@ -42,11 +42,14 @@ func (t *votingTransport) otherVoters(own []byte) (others []raft.ServerID) {
 	return others
 }
 
-// RequestVote implements raft.Transport. The library skips the check for a request without an ID, as its earlier versions sent.
+// RequestVote implements raft.Transport. The library skips the check for a request without an ID, as its earlier
+// versions sent.
 //
-// A transfer of the leadership keeps the ID. Voters grant it although they have a leader, and a server that hangs may read the
-// request to take over after its removal. If the transfer fails, an ordinary election follows.
-func (t *votingTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestVoteRequest, r *raft.RequestVoteResponse) error {
+// A transfer of the leadership keeps the ID. Voters grant it although they have a leader, and a server that hangs may
+// read the request to take over after its removal. If the transfer fails, an ordinary election follows.
+func (t *votingTransport) RequestVote(
+	id raft.ServerID, to raft.ServerAddress, q *raft.RequestVoteRequest, r *raft.RequestVoteResponse,
+) error {
 	sent := *q
 	if !q.LeadershipTransfer && len(t.otherVoters(q.ID)) > 0 {
 		sent.ID = nil
@@ -54,9 +57,11 @@ func (t *votingTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, q
 	return t.Transport.RequestVote(id, to, &sent, r)
 }
 
-// RequestPreVote implements raft.WithPreVote. A pre-vote needs an ID, so a refused request is repeated with those of the other
-// voters. Pre-votes change no state.
-func (t *votingTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, r *raft.RequestPreVoteResponse) error {
+// RequestPreVote implements raft.WithPreVote. A pre-vote needs an ID, so a refused request is repeated with those of
+// the other voters. Pre-votes change no state.
+func (t *votingTransport) RequestPreVote(
+	id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, r *raft.RequestPreVoteResponse,
+) error {
 	err := t.Transport.RequestPreVote(id, to, q, r)
 	for _, other := range t.otherVoters(q.ID) {
 		if err != nil || r.Granted || r.Term > q.Term {

@@ -141,7 +141,8 @@ func (e *Event) Check() error {
 		return invalid("timestamp %d: want 0 to %d milliseconds", e.Stamp.TS, int64(MaxTS))
 	case e.Ref.Seq > MaxSeq || (e.Ref.Origin == "") != (e.Ref.Seq == 0):
 		return invalid("ref %q/%d: want both an origin and a seq, or neither", clip(e.Ref.Origin), e.Ref.Seq)
-	case e.Thread.Seq > MaxSeq || (e.Thread.Origin == "") != (e.Thread.Seq == 0) || (e.Thread.Seq > 0 && e.Ref.Seq == 0):
+	case e.Thread.Seq > MaxSeq || (e.Thread.Origin == "") != (e.Thread.Seq == 0) ||
+		(e.Thread.Seq > 0 && e.Ref.Seq == 0):
 		return invalid("thread %q/%d: want an origin, a seq and a ref, or no thread",
 			clip(e.Thread.Origin), e.Thread.Seq)
 	case e.InThread && (e.Kind != KindMessage || e.Ref.Seq == 0):

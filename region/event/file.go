@@ -44,10 +44,12 @@ func (f *File) Check() error {
 		return err
 	}
 	switch {
-	case f.Name == "" || len(f.Name) > MaxFileName || !utf8.ValidString(f.Name) || strings.ContainsFunc(f.Name, unicode.IsControl):
+	case f.Name == "" || len(f.Name) > MaxFileName || !utf8.ValidString(f.Name) ||
+		strings.ContainsFunc(f.Name, unicode.IsControl):
 		return invalid("name of %d bytes: want 1 to %d bytes of UTF-8 without control characters",
 			len(f.Name), MaxFileName)
-	case f.Type == "" || len(f.Type) > MaxFileType || strings.ContainsFunc(f.Type, func(c rune) bool { return c < ' ' || c > '~' }):
+	case f.Type == "" || len(f.Type) > MaxFileType ||
+		strings.ContainsFunc(f.Type, func(c rune) bool { return c < ' ' || c > '~' }):
 		return invalid("type of %d bytes: want a media type of at most %d bytes", len(f.Type), MaxFileType)
 	case f.Size <= 0 || f.Size > MaxSeq:
 		return invalid("size %d: want at least 1 byte", f.Size)

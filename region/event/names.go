@@ -29,7 +29,8 @@ type Conv [16]byte
 func ParseConv(s string) (Conv, error) {
 	var c Conv
 	if len(s) != 36 || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' || strings.ToLower(s) != s {
-		return c, invalid("conversation %q: want a lowercase UUID such as 7c9f3a52-6d0e-5b41-9f6a-2f5c1f0b8e34", clip(s))
+		return c, invalid("conversation %q: want a lowercase UUID such as 7c9f3a52-6d0e-5b41-9f6a-2f5c1f0b8e34",
+			clip(s))
 	}
 	var packed [32]byte
 	n := copy(packed[:], s[:8])
@@ -145,7 +146,8 @@ func CheckOrigin(s string) error {
 		return invalid("origin %q: %v", clip(s), err)
 	}
 	if !dotted || suffix == "" || len(suffix) > maxOriginSuffix {
-		return invalid("origin %q: want a region, a dot and 1 to %d lowercase letters or digits, such as us-east.k3f9ab",
+		return invalid(
+			"origin %q: want a region, a dot and 1 to %d lowercase letters or digits, such as us-east.k3f9ab",
 			clip(s), maxOriginSuffix)
 	}
 	for i := 0; i < len(suffix); i++ {

@@ -86,8 +86,8 @@ func (s *amqpSender) contentType() string {
 	return contentType
 }
 
-// batches combines the messages of each conversation, in their order. The server accepts all of a batch or nothing, so that
-// the conversation does not wait for a confirmation after each event.
+// batches combines the messages of each conversation, in their order. The server accepts all of a batch or nothing, so
+// that the conversation does not wait for a confirmation after each event.
 func batches(messages []*message) []*message {
 	type batch struct {
 		*message
@@ -113,7 +113,8 @@ func batches(messages []*message) []*message {
 func (s *amqpSender) sendWave(ctx context.Context, messages []*message) error {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = s.socket.Close() })() // a publish can wait for a server that reads nothing
+	// A publish can wait for a server that reads nothing.
+	defer context.AfterFunc(ctx, func() { _ = s.socket.Close() })()
 	confirmations := make([]*amqp.DeferredConfirmation, len(messages))
 	for i, m := range messages {
 		key := s.target.Queue
@@ -121,9 +122,15 @@ func (s *amqpSender) sendWave(ctx context.Context, messages []*message) error {
 			key = m.kind
 		}
 		var err error
-		confirmations[i], err = s.channel.PublishWithDeferredConfirmWithContext(ctx, s.target.Exchange, key, s.target.Queue != "", false, amqp.Publishing{
-			ContentType: s.contentType(), DeliveryMode: amqp.Persistent, MessageId: m.id, Type: typePrefix + m.kind, AppId: "parley", Body: m.body,
-		})
+		confirmations[i], err = s.channel.PublishWithDeferredConfirmWithContext(ctx, s.target.Exchange, key,
+			s.target.Queue != "", false, amqp.Publishing{
+				ContentType:  s.contentType(),
+				DeliveryMode: amqp.Persistent,
+				MessageId:    m.id,
+				Type:         typePrefix + m.kind,
+				AppId:        "parley",
+				Body:         m.body,
+			})
 		if err != nil {
 			return s.reason(ctx, err)
 		}

@@ -20,8 +20,8 @@ type Backlog struct {
 	isUnknown bool // the position cannot be read because of Err, so Rows and Age are not known
 }
 
-// Backlogs returns the backlogs of a shard that this node leads, by target. It returns none for other shards, and leaves
-// out those that are not known before ctx ends.
+// Backlogs returns the backlogs of a shard that this node leads, by target. It returns none for other shards, and
+// leaves out those that are not known before ctx ends.
 func (x *Exporter) Backlogs(ctx context.Context, shard int) []Backlog {
 	x.mu.Lock()
 	targets := x.targets
@@ -89,8 +89,10 @@ func (x *Exporter) Collect(to chan<- prometheus.Metric) {
 			if b.isUnknown {
 				continue
 			}
-			to <- prometheus.MustNewConstMetric(lagRows, prometheus.GaugeValue, float64(b.Rows), b.Target, strconv.Itoa(i))
-			to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), b.Target, strconv.Itoa(i))
+			to <- prometheus.MustNewConstMetric(lagRows, prometheus.GaugeValue, float64(b.Rows), b.Target,
+				strconv.Itoa(i))
+			to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), b.Target,
+				strconv.Itoa(i))
 		}
 	}
 	x.sent.Collect(to)

@@ -49,8 +49,8 @@ func New(cfg Config, r *region.Region, leadership shard.LeadershipFunc) *Exporte
 	}
 }
 
-// SetTargets replaces the targets. Those that have not changed are not interrupted. A target that is new to the log gets
-// the events from now on; others continue at their position. Calls must not overlap.
+// SetTargets replaces the targets. Those that have not changed are not interrupted. A target that is new to the log
+// gets the events from now on; others continue at their position. Calls must not overlap.
 func (x *Exporter) SetTargets(targets []Target) {
 	next := make(map[string]*followedTarget, len(targets))
 	var names []string

@@ -27,7 +27,8 @@ func connectKafka(ctx context.Context, t Target, name string) (sender, error) {
 	at := strings.LastIndex(address, "@") // the user may be an email address
 	brokers := address[at+1:]
 	opts := []kgo.Opt{
-		kgo.SeedBrokers(strings.Split(strings.TrimSuffix(brokers, "/"), ",")...), kgo.DefaultProduceTopic(t.Topic), kgo.ClientID(name),
+		kgo.SeedBrokers(strings.Split(strings.TrimSuffix(brokers, "/"), ",")...), kgo.DefaultProduceTopic(t.Topic),
+		kgo.ClientID(name),
 		kgo.ProducerLinger(0), kgo.RecordDeliveryTimeout(confirmTimeout), kgo.DialTimeout(dialTimeout),
 	}
 	if t.scheme() == "kafkas" {

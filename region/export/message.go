@@ -46,8 +46,14 @@ func newMessage(e *event.Event, data []byte) (*message, error) {
 	}
 	var err error
 	m.body, err = json.Marshal(&cloudEvent{
-		SpecVersion: "1.0", ID: m.id, Source: "/regions/" + event.RegionOf(e.Origin), Type: typePrefix + m.kind, Subject: e.Conv.String(),
-		Time: time.UnixMilli(e.Stamp.TS).UTC(), DataContentType: "application/json", Data: data,
+		SpecVersion:     "1.0",
+		ID:              m.id,
+		Source:          "/regions/" + event.RegionOf(e.Origin),
+		Type:            typePrefix + m.kind,
+		Subject:         e.Conv.String(),
+		Time:            time.UnixMilli(e.Stamp.TS).UTC(),
+		DataContentType: "application/json",
+		Data:            data,
 	})
 	return m, err
 }

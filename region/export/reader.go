@@ -142,8 +142,8 @@ func (r *reader) follow(ctx context.Context) (err error) {
 // positionInterval is how often the position is written to the log while it changes.
 const positionInterval = time.Second
 
-// readPosition reads the position from the log. A target that the log does not know starts at its end, and keeps that position
-// until the log has stored it.
+// readPosition reads the position from the log. A target that the log does not know starts at its end, and keeps that
+// position until the log has stored it.
 func (r *reader) readPosition(ctx context.Context) error {
 	if r.isPositionKnown.Load() {
 		return r.storePosition(ctx)
@@ -170,8 +170,8 @@ func (r *reader) readPosition(ctx context.Context) error {
 	return r.storePosition(ctx)
 }
 
-// incompleteSince returns when the first row after a position was written. The position does not change in a shard without
-// events, so that time can be long after the position was stored.
+// incompleteSince returns when the first row after a position was written. The position does not change in a shard
+// without events, so that time can be long after the position was stored.
 func (r *reader) incompleteSince(ctx context.Context, stored *logpb.ExportPosition) time.Time {
 	since := time.UnixMilli(stored.GetCompleteAt())
 	feed, err := r.shard.Feed(ctx, stored.GetRow(), "")
@@ -200,7 +200,11 @@ func (r *reader) storePosition(ctx context.Context) error {
 	if r.stored != nil && r.stored.GetRow() == row {
 		return nil
 	}
-	next := &logpb.ExportPosition{Target: r.target.Name, Row: row, CompleteAt: time.Now().Add(-time.Since(r.caughtUpAt.Load())).UnixMilli()}
+	next := &logpb.ExportPosition{
+		Target:     r.target.Name,
+		Row:        row,
+		CompleteAt: time.Now().Add(-time.Since(r.caughtUpAt.Load())).UnixMilli(),
+	}
 	result, err := r.shard.AppendSync(ctx, &logpb.Command{ExportPosition: next})
 	if err == nil && result.Refusal != nil {
 		err = fmt.Errorf("save the position: %w", result.Refusal)
@@ -237,7 +241,9 @@ func (r *reader) sendRows(ctx context.Context, rows []*state.Row) error {
 
 // sendEvents sends those of events that this region has accepted, and that the target may hold.
 func (r *reader) sendEvents(ctx context.Context, events []*event.Event) error {
-	events = slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool { return event.RegionOf(e.Origin) != r.region.Name() })
+	events = slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool {
+		return event.RegionOf(e.Origin) != r.region.Name()
+	})
 	events, err := r.withoutPinned(ctx, events)
 	if err != nil {
 		return err
@@ -264,8 +270,8 @@ func (r *reader) sendEvents(ctx context.Context, events []*event.Event) error {
 	return nil
 }
 
-// droppedEvent returns the event that a snapshot replaces in a row, because the region has dropped the replica since. It
-// returns nil for other snapshots.
+// droppedEvent returns the event that a snapshot replaces in a row, because the region has dropped the replica since.
+// It returns nil for other snapshots.
 func (r *reader) droppedEvent(ctx context.Context, snapshot *logpb.ConversationSnapshot) (*event.Event, error) {
 	heads := logpb.ToCursor(snapshot.GetHeads())
 	if !snapshot.GetBrief() || len(heads) != 1 || event.RegionOf(heads[0].Origin) != r.region.Name() {

@@ -69,8 +69,8 @@ const (
 
 // sender is a connection to a target. One goroutine uses it.
 type sender interface {
-	// send returns nil once the target has confirmed all messages. Those of a conversation are sent in their order, each
-	// after the confirmation of the one before. After any error but a statusError, the sender must be closed.
+	// send returns nil once the target has confirmed all messages. Those of a conversation are sent in their order,
+	// each after the confirmation of the one before. After any error but a statusError, the sender must be closed.
 	send(ctx context.Context, messages []*message) error
 	close()
 }

@@ -44,8 +44,13 @@ func newWebhook(t Target) (sender, error) {
 		return nil, err
 	}
 	return &webhook{url: t.URL, key: key, maxBytes: maxRequestBytes, client: &http.Client{
-		Timeout:       confirmTimeout,
-		Transport:     &http.Transport{TLSClientConfig: cfg, Proxy: http.ProxyFromEnvironment, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true},
+		Timeout: confirmTimeout,
+		Transport: &http.Transport{
+			TLSClientConfig:   cfg,
+			Proxy:             http.ProxyFromEnvironment,
+			IdleConnTimeout:   time.Minute,
+			ForceAttemptHTTP2: true,
+		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}, nil
 }
@@ -100,7 +105,10 @@ func (w *webhook) sendFirst(ctx context.Context, messages []*message) (int, erro
 // nextBody returns an array of the first n messages that fit in a request.
 func (w *webhook) nextBody(messages []*message) (body []byte, n int) {
 	body = append([]byte{'['}, messages[0].body...)
-	for n = 1; n < min(len(messages), maxRequestEvents) && len(body)+len(messages[n].body)+len(",]") <= w.maxBytes; n++ {
+	for n = 1; n < min(len(messages), maxRequestEvents); n++ {
+		if len(body)+len(messages[n].body)+len(",]") > w.maxBytes {
+			break
+		}
 		body = append(append(body, ','), messages[n].body...)
 	}
 	return append(body, ']'), n

@@ -51,9 +51,9 @@ func (f *Files) IsInFolder() bool {
 	return f != nil && f.isInFolder
 }
 
-// BackUp copies the kept files that a sink lacks, and returns all kept files that it has then. It leaves out unsent files,
-// and those that only pinned rooms have whose zones mayHold rejects. A damaged file keeps its earlier copy, or is
-// logged and left out. If a file's key is missing, BackUp copies the others and then fails.
+// BackUp copies the kept files that a sink lacks, and returns all kept files that it has then. It leaves out unsent
+// files, and those that only pinned rooms have whose zones mayHold rejects. A damaged file keeps its earlier copy, or
+// is logged and left out. If a file's key is missing, BackUp copies the others and then fails.
 // It also fails while a rotation removes one of the files from the sink: see rotate.go.
 func (f *Files) BackUp(ctx context.Context, to Sink, mayHold func(*logpb.Zone) bool) ([]string, error) {
 	ids, err := f.copyMissing(ctx, to, mayHold)
@@ -201,8 +201,8 @@ func InBackup(ctx context.Context, backup Bucket) ([]string, error) {
 	return wholeFiles(objects), err
 }
 
-// Restore copies some files from a backup to a bucket, unless that has them, and returns the number of copies. No node may
-// use the bucket meanwhile. Files that were deleted after the backup go with the first sweep.
+// Restore copies some files from a backup to a bucket, unless that has them, and returns the number of copies. No node
+// may use the bucket meanwhile. Files that were deleted after the backup go with the first sweep.
 // Each object keeps its key.
 func Restore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids []string) (restored int, err error) {
 	return eachMissing(ctx, to, ids, func(ctx context.Context, id string) error {
@@ -342,5 +342,6 @@ func copyObject(ctx context.Context, from Bucket, to Sink, name string) error {
 	return errors.Join(to.Put(ctx, name, inOrder(content), content.Size()), content.Close())
 }
 
-// inOrder hides ReadAt from the client of an object store, which would call it concurrently. An Object is not safe for that.
+// inOrder hides ReadAt from the client of an object store, which would call it concurrently. An Object is not safe for
+// that.
 func inOrder(content Object) io.Reader { return struct{ io.Reader }{content} }

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// Bucket stores objects by name. A name has letters, digits, dots, hyphens and slashes. All errors except fs.ErrNotExist
-// mean that the bucket is away. Methods return when their context ends. A change may then still take effect.
-// A bucket calls progress.Report while it reads or writes content.
+// Bucket stores objects by name. A name has letters, digits, dots, hyphens and slashes. All errors except
+// fs.ErrNotExist mean that the bucket is away. Methods return when their context ends. A change may then still take
+// effect. A bucket calls progress.Report while it reads or writes content.
 type Bucket interface {
 	// Put writes an object, whole or not at all. It replaces an earlier one.
 	Put(ctx context.Context, name string, content io.Reader, size int64) error
@@ -40,10 +40,12 @@ type Stored struct {
 
 // The names of objects.
 const (
-	markerName  = "parley-files.json"
-	fileDir     = "files/"   // those that this region keeps: the content, and its description with the suffix infoSuffix
-	copyDir     = "copies/"  // likewise, cached copies of other files
-	unsentDir   = "unsent/"  // an empty object for each file that is not sent yet, or that the sweeper should settle soon
+	markerName = "parley-files.json"
+	// Those that this region keeps: the content, and its description with the suffix infoSuffix.
+	fileDir = "files/"
+	copyDir = "copies/" // likewise, cached copies of other files
+	// An empty object for each file that is not sent yet, or that the sweeper should settle soon.
+	unsentDir   = "unsent/"
 	leavingDir  = "leaving/" // an empty object for each attempt to give a file up: see give_up.go
 	forwardDir  = "forward/" // an empty object for each recent forward of a file: see hold.go
 	uploadDir   = "uploads/" // a folder for each upload, with its description and its pieces

@@ -8,20 +8,21 @@ import (
 // maxCalls is how many calls of a folder's file system may run or hang at a time. Each takes a thread.
 const maxCalls = 128
 
-// calls runs calls of a file system, which cannot be interrupted and never return while a network mount hangs. It has at most
-// maxCalls goroutines for them, and one for cleanups. Each ends when the file system answers.
+// calls runs calls of a file system, which cannot be interrupted and never return while a network mount hangs. It has
+// at most maxCalls goroutines for them, and one for cleanups. Each ends when the file system answers.
 type calls struct {
 	running chan struct{} // has an element for each call
 
 	mu sync.Mutex
-	// cleanups has the running cleanup first. Each belongs to a file that was opened, so the list stops growing while calls hang.
+	// cleanups has the running cleanup first. Each belongs to a file that was opened, so the list stops growing while
+	// calls hang.
 	cleanups []func()
 }
 
 func newCalls() *calls { return &calls{running: make(chan struct{}, maxCalls)} }
 
-// run waits for its turn, and then for call, until ctx ends. call may then continue, so the caller must not use what call changes.
-// If such a call succeeds, undo is called unless it is nil.
+// run waits for its turn, and then for call, until ctx ends. call may then continue, so the caller must not use what
+// call changes. If such a call succeeds, undo is called unless it is nil.
 func (c *calls) run(ctx context.Context, call func() error, undo func()) error {
 	if err := ctx.Err(); err != nil {
 		return err

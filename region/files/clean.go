@@ -70,12 +70,13 @@ func (f *Files) Run(ctx context.Context, r *region.Region, jobs *job.Runner) {
 		}
 		shard := r.Shards()[number]
 		running.Go(func() { f.follow(ctx, shard, &running) })
-		jobs.Run(ctx, deleteJob, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) }, "shard", number)
+		jobs.Run(ctx, deleteJob, func(ctx context.Context) error { return f.removeDeleted(ctx, shard) }, "shard",
+			number)
 	})
 }
 
-// removeDeleted removes the files of deleted messages of a shard, in all regions. A file stays if another message has it.
-// The log also lists the files of dropped replicas, whose cached copies go.
+// removeDeleted removes the files of deleted messages of a shard, in all regions. A file stays if another message has
+// it. The log also lists the files of dropped replicas, whose cached copies go.
 func (f *Files) removeDeleted(ctx context.Context, shard shard.Shard) error {
 	for {
 		ids, err := shard.DeletedFiles(ctx, 100)
@@ -144,8 +145,8 @@ func (f *Files) removeFrom(ctx context.Context, dir, id string) error {
 	return nil
 }
 
-// follow reads the rows of a shard from now on. It requests the files of messages, and tells the sweeper of moves. If it
-// misses a file, the region fetches that when a user opens it or a holder sweeps.
+// follow reads the rows of a shard from now on. It requests the files of messages, and tells the sweeper of moves. If
+// it misses a file, the region fetches that when a user opens it or a holder sweeps.
 func (f *Files) follow(ctx context.Context, shard shard.Shard, prefetches *sync.WaitGroup) {
 	for delays := retry.New(deleteInterval, time.Minute); ctx.Err() == nil; delays.Wait(ctx) {
 		end, err := shard.LastRow(ctx)
@@ -183,7 +184,8 @@ func (f *Files) requestFiles(ctx context.Context, e *event.Event, prefetches *sy
 		}
 		prefetches.Go(func() { // ends with ctx
 			defer f.prefetchQueue.Release(e.From)
-			// Its keepers must record the conversation, or they remove the file with the original while this region is away.
+			// Its keepers must record the conversation, or they remove the file with the original while this region is
+			// away.
 			if e.Forwarded != "" && event.RegionOf(e.Origin) == f.cfg.Region {
 				_ = f.settleSoon(ctx, file.ID) // otherwise they find out within settledTime
 			}
@@ -252,8 +254,8 @@ func (f *Files) cleanUploads(ctx context.Context) error {
 	return nil
 }
 
-// cleanUnsent removes files for which no region has a message. A log that is younger than a file may have lost the message,
-// or not have recovered it yet, and keeps the file.
+// cleanUnsent removes files for which no region has a message. A log that is younger than a file may have lost the
+// message, or not have recovered it yet, and keeps the file.
 func (f *Files) cleanUnsent(ctx context.Context) error {
 	r, err := f.startedRegion()
 	if err != nil {
@@ -292,8 +294,8 @@ func (f *Files) cleanUnsent(ctx context.Context) error {
 	})
 }
 
-// cleanCopies removes the oldest cached copies above the limit. A copy that may be the last one stays, and does not count.
-// No more of those arrive while their keepers are away.
+// cleanCopies removes the oldest cached copies above the limit. A copy that may be the last one stays, and does not
+// count. No more of those arrive while their keepers are away.
 func (f *Files) cleanCopies(ctx context.Context) error {
 	var all []Stored
 	bytes, limit := int64(0), f.cfg.CopyBytes
@@ -313,7 +315,9 @@ func (f *Files) cleanCopies(ctx context.Context) error {
 		}
 		all, bytes = append(all, o), bytes+o.Bytes
 	}
-	slices.SortFunc(all, func(a, b Stored) int { return cmp.Or(a.Written.Compare(b.Written), strings.Compare(a.Name, b.Name)) })
+	slices.SortFunc(all, func(a, b Stored) int {
+		return cmp.Or(a.Written.Compare(b.Written), strings.Compare(a.Name, b.Name))
+	})
 	f.copied.Store(0)
 	var oldest []string
 	for _, o := range all {

@@ -39,9 +39,9 @@ type LostFile struct {
 	Owner   string `json:"owner,omitempty"`
 }
 
-// Depending hands over files that only the region leaving keeps, and counts the rest. Any node of any region may call it,
-// after the users of that region have another home, and calls it again until none remain. All regions must answer, except
-// the leaving one if isGone is true. Then no file remains: each is in another region, or lost.
+// Depending hands over files that only the region leaving keeps, and counts the rest. Any node of any region may call
+// it, after the users of that region have another home, and calls it again until none remain. All regions must answer,
+// except the leaving one if isGone is true. Then no file remains: each is in another region, or lost.
 func (f *Files) Depending(ctx context.Context, leaving string, isGone bool) (Dependence, error) {
 	q := &filespb.DependingRequest{LeavingRegion: leaving, IsGone: isGone}
 	names := slices.DeleteFunc(f.regions(), func(name string) bool { return name == leaving && isGone })
@@ -70,7 +70,9 @@ func (f *Files) Depending(ctx context.Context, leaving string, isGone bool) (Dep
 	return d, nil
 }
 
-func (f *Files) askDepending(ctx context.Context, name string, q *filespb.DependingRequest) (*filespb.DependingReply, error) {
+func (f *Files) askDepending(
+	ctx context.Context, name string, q *filespb.DependingRequest,
+) (*filespb.DependingReply, error) {
 	if name == f.cfg.Region {
 		return f.answerDepending(ctx, q)
 	}

@@ -35,8 +35,8 @@ func (f *Files) eraseUnfinished(ctx context.Context, user string) error {
 	return nil
 }
 
-// eraseKept removes the files of a user that this region keeps. It does not wait for the deletions of their messages, which
-// may be lost or in a region that is down. Files from before quotas have no charge, and go with their messages.
+// eraseKept removes the files of a user that this region keeps. It does not wait for the deletions of their messages,
+// which may be lost or in a region that is down. Files from before quotas have no charge, and go with their messages.
 func (f *Files) eraseKept(ctx context.Context, user string) error {
 	ids, err := listIDs(ctx, f.cfg.Bucket, unsentDir)
 	if err != nil {
@@ -66,8 +66,8 @@ func (f *Files) eraseKept(ctx context.Context, user string) error {
 	return unreadable
 }
 
-// eraseCached removes the cached copies of a user's files whose messages this region lacks. These messages may be lost, and
-// then no deletion follows. The other copies go with their messages.
+// eraseCached removes the cached copies of a user's files whose messages this region lacks. These messages may be lost,
+// and then no deletion follows. The other copies go with their messages.
 func (f *Files) eraseCached(ctx context.Context, user string) error {
 	ids, err := listIDs(ctx, f.cfg.Bucket, copyDir)
 	if err != nil {

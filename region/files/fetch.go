@@ -36,7 +36,11 @@ func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error)
 		return event.File{}, nil, ErrNotFound
 	}
 	if !x.allows(f.cfg.Region) || f.isOutside(ctx) {
-		file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: id, MaxBytes: 1, IsUsed: x.isUsed()})
+		file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{
+			Id:       id,
+			MaxBytes: 1,
+			IsUsed:   x.isUsed(),
+		})
 		if err != nil {
 			return event.File{}, nil, err
 		}
@@ -124,7 +128,11 @@ func (f *Files) share(ctx context.Context, name string, fetch func() (event.File
 }
 
 func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
-	file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: x.id, MaxBytes: f.cfg.CopyBytes, IsUsed: true})
+	file, content, err := f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{
+		Id:       x.id,
+		MaxBytes: f.cfg.CopyBytes,
+		IsUsed:   true,
+	})
 	if err != nil {
 		return event.File{}, err
 	}
@@ -135,8 +143,14 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 	if err := f.putContent(ctx, copyDir+x.id, content, file.Size); err != nil {
 		return event.File{}, err
 	}
-	// The leader may have handled a deletion before the copy was there. It removes the copy for each deletion after this check.
-	d := description{File: file, User: x.owner(), Uploaded: f.cfg.Now().UnixMilli(), Convs: sorted(x.convsFor(f.cfg.Region))}
+	// The leader may have handled a deletion before the copy was there. It removes the copy for each deletion after
+	// this check.
+	d := description{
+		File:     file,
+		User:     x.owner(),
+		Uploaded: f.cfg.Now().UnixMilli(),
+		Convs:    sorted(x.convsFor(f.cfg.Region)),
+	}
 	if err = f.write(ctx, copyDir+x.id+infoSuffix, d); err == nil {
 		if now := f.locateUses(ctx, x.id); now.isDeleted() {
 			err = ErrNotFound
@@ -144,14 +158,17 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 			err = now.failure("")
 		}
 	}
-	if err != nil { // also if no log answers: the copy may be that of a deleted file, and a later request fetches it again
-		return event.File{}, errors.Join(err, f.removeFrom(context.WithoutCancel(ctx), copyDir, x.id)) // a sweep finds what remains
+	if err != nil {
+		// Also if no log answers: the copy may be that of a deleted file, and a later request fetches it again.
+		// A sweep finds what remains.
+		return event.File{}, errors.Join(err, f.removeFrom(context.WithoutCancel(ctx), copyDir, x.id))
 	}
 	f.countCopy(ctx, file.Size)
 	return file, nil
 }
 
-// putContent writes the content of a file. If it comes from another region, that region's failure is not one of the bucket.
+// putContent writes the content of a file. If it comes from another region, that region's failure is not one of the
+// bucket.
 func (f *Files) putContent(ctx context.Context, name string, content io.Reader, size int64) error {
 	err := f.vault().put(ctx, name, content, size)
 	if remote, ok := content.(*parts); ok && err != nil && remote.err != nil && !errors.Is(remote.err, io.EOF) {

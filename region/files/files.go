@@ -41,7 +41,8 @@ type Config struct {
 	UserBytes int64
 	// Types are the permitted media types, such as image/png or image/*; none permits all.
 	Types []string
-	// CopyBytes is the approximate size of the cached copies of files that other regions keep. A larger file gets no copy.
+	// CopyBytes is the approximate size of the cached copies of files that other regions keep. A larger file gets no
+	// copy.
 	CopyBytes int64
 	// PurgeWithin is how long a deleted file may stay in the bucket (see hold.go); 0 means a day.
 	PurgeWithin time.Duration
@@ -110,7 +111,11 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 	}
 	_, isInFolder := cfg.Bucket.(*Folder)
 	f := &Files{
-		cfg: cfg, metrics: newMetrics(), logger: cfg.Logger, recent: make(map[string]description), pastUsages: make(map[string]pastUsage),
+		cfg:             cfg,
+		metrics:         newMetrics(),
+		logger:          cfg.Logger,
+		recent:          make(map[string]description),
+		pastUsages:      make(map[string]pastUsage),
 		isInFolder:      isInFolder,
 		uploads:         share.NewPool(maxUploads, maxUserUploads),
 		assembling:      share.NewPool(maxUploads, maxUserUploads),
@@ -144,8 +149,8 @@ type description struct {
 
 	User     string // who uploaded it
 	Uploaded int64  // when it came to this region, in Unix milliseconds
-	// Convs are the conversations in which this region last saw a message with it, sorted. They protect the file while no
-	// reachable log has these messages.
+	// Convs are the conversations in which this region last saw a message with it, sorted. They protect the file while
+	// no reachable log has these messages.
 	Convs convList `json:",omitempty"`
 	// Deleted is when the region began to hold the file, in Unix milliseconds, or 0: see hold.go.
 	Deleted int64 `json:",omitempty"`
@@ -222,7 +227,8 @@ func (f *Files) uploadedElsewhere(ctx context.Context, id, user string) (event.F
 	if !h.GetIsKept() || h.GetOwner() != user {
 		return event.File{}, ErrNotFound
 	}
-	file, content, err := f.readRemote(ctx, []string{first}, &filespb.ReadRequest{Id: id, MaxBytes: 1}) // with its preview
+	// With its preview.
+	file, content, err := f.readRemote(ctx, []string{first}, &filespb.ReadRequest{Id: id, MaxBytes: 1})
 	if err != nil {
 		return event.File{}, err
 	}

@@ -18,8 +18,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 )
 
-// Folder is a bucket in a folder. The folder has to exist, so that nothing is written below the mount point while the disk
-// is not mounted. Its methods return when their context ends, also while the file system hangs.
+// Folder is a bucket in a folder. The folder has to exist, so that nothing is written below the mount point while the
+// disk is not mounted. Its methods return when their context ends, also while the file system hangs.
 type Folder struct {
 	dir     string
 	reserve uint64
@@ -60,18 +60,26 @@ func (f *Folder) Put(ctx context.Context, name string, content io.Reader, size i
 
 // Create implements Bucket.
 func (f *Folder) Create(ctx context.Context, name string, content []byte) error {
-	err := f.write(ctx, name, bytes.NewReader(content), int64(len(content)), func(from, to string) error { return errors.Join(os.Link(from, to), os.Remove(from)) })
+	err := f.write(ctx, name, bytes.NewReader(content), int64(len(content)), func(from, to string) error {
+		return errors.Join(os.Link(from, to), os.Remove(from))
+	})
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}
 	return err
 }
 
-func (f *Folder) write(ctx context.Context, name string, content io.Reader, size int64, publish func(from, to string) error) (err error) {
+func (f *Folder) write(
+	ctx context.Context, name string, content io.Reader, size int64, publish func(from, to string) error,
+) (err error) {
 	var file *os.File
 	to := f.path(name)
 	discard := func() { _, _ = file.Close(), os.Remove(file.Name()) } // else it is removed as an old upload
-	if err := f.calls.run(ctx, func() (err error) { file, err = f.createTemp(to, size); return err }, discard); err != nil {
+	create := func() (err error) {
+		file, err = f.createTemp(to, size)
+		return err
+	}
+	if err := f.calls.run(ctx, create, discard); err != nil {
 		return err
 	}
 	defer func() {
@@ -91,7 +99,8 @@ func (f *Folder) write(ctx context.Context, name string, content io.Reader, size
 	}
 	return f.calls.run(ctx, func() error {
 		err := publish(file.Name(), to)
-		if errors.Is(err, fs.ErrNotExist) && f.check() == nil { // Remove has removed the folder with its last object meanwhile
+		if errors.Is(err, fs.ErrNotExist) && f.check() == nil {
+			// Remove has removed the folder with its last object meanwhile.
 			if err = os.MkdirAll(filepath.Dir(to), 0o750); err == nil {
 				err = publish(file.Name(), to)
 			}
@@ -128,7 +137,8 @@ func syncDir(name string) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// explain returns the error of a call, unless the reason is that the folder is away. Its objects then only seem to be missing.
+// explain returns the error of a call, unless the reason is that the folder is away. Its objects then only seem to be
+// missing.
 func (f *Folder) explain(err error) error {
 	if err == nil {
 		return nil
@@ -163,7 +173,8 @@ type localObject struct {
 	io.Closer
 }
 
-// localFile is an open file whose reads and writes return when a context ends. It is not for concurrent reads or writes.
+// localFile is an open file whose reads and writes return when a context ends. It is not for concurrent reads or
+// writes.
 type localFile struct {
 	ctx    context.Context // of the request that uses it
 	calls  *calls
@@ -232,7 +243,8 @@ func (f *Folder) list(ctx context.Context, prefix string, yield func(Stored, err
 		return false
 	}
 	for _, o := range entries {
-		if isDir := strings.HasSuffix(o.Name, "/"); (isDir && !f.list(ctx, o.Name, yield)) || (!isDir && !yield(o, nil)) {
+		isDir := strings.HasSuffix(o.Name, "/")
+		if (isDir && !f.list(ctx, o.Name, yield)) || (!isDir && !yield(o, nil)) {
 			return false
 		}
 	}
@@ -242,7 +254,8 @@ func (f *Folder) list(ctx context.Context, prefix string, yield func(Stored, err
 // readDir returns the entries right below a prefix. The names of folders end with a slash.
 func (f *Folder) readDir(prefix string) (all []Stored, err error) {
 	entries, err := os.ReadDir(f.path(prefix))
-	if err = f.explain(err); err != nil && !errors.Is(err, fs.ErrNotExist) { // removed meanwhile, or nothing was written yet
+	if err = f.explain(err); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		// Removed meanwhile, or nothing was written yet.
 		return nil, err
 	}
 	for _, entry := range entries {

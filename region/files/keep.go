@@ -17,9 +17,9 @@ import (
 )
 
 // One rule, keepers, says which regions keep a file. Moves, standbys, recoveries and removed regions only change its
-// result. A region applies the rule to its own bucket, by its own findings, and asks the others to do the same. It gives
-// a file up only after each keeper has confirmed that it has the file and counts itself as a keeper (see give_up.go).
-// So regions that disagree keep a file too often rather than lose it.
+// result. A region applies the rule to its own bucket, by its own findings, and asks the others to do the same. It
+// gives a file up only after each keeper has confirmed that it has the file and counts itself as a keeper (see
+// give_up.go). So regions that disagree keep a file too often rather than lose it.
 
 const (
 	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
@@ -233,7 +233,12 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 	}
 	defer content.Close()
 	// Today's date, because nodes remember the charges of past days.
-	d = description{File: d.File, User: x.owner(), Uploaded: f.cfg.Now().UnixMilli(), Convs: sorted(x.convsFor(f.cfg.Region))}
+	d = description{
+		File:     d.File,
+		User:     x.owner(),
+		Uploaded: f.cfg.Now().UnixMilli(),
+		Convs:    sorted(x.convsFor(f.cfg.Region)),
+	}
 	if err := f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {
 		return err
 	}

@@ -18,8 +18,8 @@ import (
 // Each upload has a charge from its creation until its content is removed: an empty object usage/OWNER/DAY/SIZE-ID. The
 // charges are in the bucket with the files, so that all nodes count the same ones, whatever happens to the log.
 //
-// A node writes a charge first, and then adds up the owner's charges. Of two nodes that do so at the same time, at least
-// one sees both charges, so they never exceed the quota together.
+// A node writes a charge first, and then adds up the owner's charges. Of two nodes that do so at the same time, at
+// least one sees both charges, so they never exceed the quota together.
 
 const (
 	// minCharge is the least that a file counts, which bounds the number of a user's files.
@@ -33,9 +33,11 @@ const (
 )
 
 // errOverQuota is shown to users as it is.
-var errOverQuota = refusalf("You don't have enough storage left for this file. Delete messages with files to free up space.")
+var errOverQuota = refusalf(
+	"You don't have enough storage left for this file. Delete messages with files to free up space.")
 
-// usageFolder returns the folder with the charges of a user and their bots. Its name has no user name, which may be "..".
+// usageFolder returns the folder with the charges of a user and their bots. Its name has no user name, which may be
+// "..".
 func usageFolder(user string) string {
 	hash := sha256.Sum256([]byte(share.Owner(user)))
 	return fmt.Sprintf("%s%x/", usageDir, hash[:16])
@@ -57,12 +59,13 @@ func parseCharge(name string) (day, bytes int64, id string) {
 	return day, max(bytes, minCharge), id
 }
 
-// charge counts a new upload toward its user's quota, or returns errOverQuota. It also counts while there is no quota, so
-// that an operator can set one later.
+// charge counts a new upload toward its user's quota, or returns errOverQuota. It also counts while there is no quota,
+// so that an operator can set one later.
 func (f *Files) charge(ctx context.Context, d description) error {
 	ctx, cancel := progress.WithTimeout(ctx, chargeTimeout)
 	defer cancel()
-	// One at a time for each user, so that parallel uploads on this node don't refuse each other while one of them fits.
+	// One at a time for each user, so that parallel uploads on this node don't refuse each other while one of them
+	// fits.
 	if err := f.charging.Acquire(ctx, d.User); err != nil {
 		return fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 	}
@@ -100,8 +103,8 @@ func (f *Files) refundFile(ctx context.Context, id string) {
 	}
 }
 
-// abandon removes an upload with its charge, and the content that an interrupted Finish has stored. If the upload has become
-// a file, that stays, and so does the charge.
+// abandon removes an upload with its charge, and the content that an interrupted Finish has stored. If the upload has
+// become a file, that stays, and so does the charge.
 func (f *Files) abandon(ctx context.Context, d description) error {
 	if err := f.removeUpload(ctx, d.ID); err != nil {
 		return err
@@ -125,11 +128,12 @@ func (f *Files) expire(ctx context.Context, name string) error {
 	return f.cfg.Bucket.Remove(ctx, name)
 }
 
-// pastUsage is the sum of an owner's charges before a day. No uploads begin on those days any more, so it is an upper bound.
+// pastUsage is the sum of an owner's charges before a day. No uploads begin on those days any more, so it is an upper
+// bound.
 type pastUsage struct{ before, bytes int64 }
 
-// checkQuota returns errOverQuota if the charges in a folder exceed the quota. It lists all of them once a day and before
-// it refuses, and otherwise only those since yesterday: a user can have 100,000 files.
+// checkQuota returns errOverQuota if the charges in a folder exceed the quota. It lists all of them once a day and
+// before it refuses, and otherwise only those since yesterday: a user can have 100,000 files.
 func (f *Files) checkQuota(ctx context.Context, folder string) error {
 	today := dayOf(f.cfg.Now())
 	f.mu.Lock()
@@ -137,7 +141,8 @@ func (f *Files) checkQuota(ctx context.Context, folder string) error {
 	f.mu.Unlock()
 	if past.before == today-1 {
 		day := func(n int64) string { return fmt.Sprintf("%s%d/", folder, n) }
-		_, recent, err := f.sumCharges(ctx, 0, day(today-1), day(today), day(today+1)) // another node's clock may be ahead
+		// Another node's clock may be ahead.
+		_, recent, err := f.sumCharges(ctx, 0, day(today-1), day(today), day(today+1))
 		if err != nil || past.bytes+recent <= f.cfg.UserBytes {
 			return err
 		}
@@ -181,9 +186,9 @@ func (f *Files) sumCharges(ctx context.Context, since int64, prefixes ...string)
 	return earlier, recent, nil
 }
 
-// auditCharges removes charges whose upload and file are gone: a node has crashed between two writes, or a version without
-// quotas or an operator has removed the file. That takes a request for each charge, so it checks only the owners whose
-// next upload could be refused.
+// auditCharges removes charges whose upload and file are gone: a node has crashed between two writes, or a version
+// without quotas or an operator has removed the file. That takes a request for each charge, so it checks only the
+// owners whose next upload could be refused.
 func (f *Files) auditCharges(ctx context.Context) error {
 	if f.cfg.UserBytes == 0 {
 		return nil
@@ -212,8 +217,8 @@ func (f *Files) auditCharges(ctx context.Context) error {
 	return nil
 }
 
-// removeIfLeftOver removes a charge that has neither an upload nor a file. It looks for the file again after the upload,
-// which may have been finished in between.
+// removeIfLeftOver removes a charge that has neither an upload nor a file. It looks for the file again after the
+// upload, which may have been finished in between.
 func (f *Files) removeIfLeftOver(ctx context.Context, charge string) error {
 	_, _, id := parseCharge(charge)
 	for _, name := range []string{fileDir + id + infoSuffix, uploadDir + id + uploadInfo, fileDir + id + infoSuffix} {

@@ -56,7 +56,9 @@ func (f *Files) readRemote(ctx context.Context, sources []string, q *filespb.Rea
 }
 
 // readFrom is readRemote for the region home.
-func (f *Files) readFrom(ctx context.Context, home string, q *filespb.ReadRequest) (file event.File, content *parts, err error) {
+func (f *Files) readFrom(
+	ctx context.Context, home string, q *filespb.ReadRequest,
+) (file event.File, content *parts, err error) {
 	client, err := f.client(home)
 	if err != nil {
 		return file, nil, err

@@ -35,7 +35,8 @@ func (s s3Bucket) explain(err error) error {
 
 // Put implements Bucket.
 func (s s3Bucket) Put(ctx context.Context, name string, content io.Reader, size int64) error {
-	_, err := s.PutObject(ctx, s.Name, s.Prefix+name, content, size, minio.PutObjectOptions{ContentType: "application/octet-stream"})
+	_, err := s.PutObject(ctx, s.Name, s.Prefix+
+		name, content, size, minio.PutObjectOptions{ContentType: "application/octet-stream"})
 	return s.explain(err)
 }
 
@@ -73,7 +74,8 @@ func (s s3Bucket) Remove(ctx context.Context, name string) error {
 // List implements Bucket.
 func (s s3Bucket) List(ctx context.Context, prefix string) iter.Seq2[Stored, error] {
 	return func(yield func(Stored, error) bool) {
-		for o := range s.ListObjectsIter(ctx, s.Name, minio.ListObjectsOptions{Prefix: s.Prefix + prefix, Recursive: true}) {
+		options := minio.ListObjectsOptions{Prefix: s.Prefix + prefix, Recursive: true}
+		for o := range s.ListObjectsIter(ctx, s.Name, options) {
 			if o.Err != nil {
 				yield(Stored{}, s.explain(o.Err))
 				return

@@ -86,7 +86,8 @@ func (s *service) Find(ctx context.Context, q *filespb.Upload) (*filespb.Upload,
 
 // Append implements the gRPC service.
 func (s *service) Append(ctx context.Context, q *filespb.Upload) (*filespb.Upload, error) {
-	return fromUpload(Upload{}, localUploads{s.files}.Append(ctx, q.GetUser(), q.GetFile().GetId(), q.GetOffset(), q.GetData()))
+	return fromUpload(Upload{},
+		localUploads{s.files}.Append(ctx, q.GetUser(), q.GetFile().GetId(), q.GetOffset(), q.GetData()))
 }
 
 // Finish implements the gRPC service.
@@ -231,7 +232,11 @@ type remoteUploads struct {
 	home string
 }
 
-func (r remoteUploads) call(ctx context.Context, method func(filespb.FilesClient, context.Context, *filespb.Upload, ...grpc.CallOption) (*filespb.Upload, error), q *filespb.Upload) (Upload, error) {
+func (r remoteUploads) call(
+	ctx context.Context,
+	method func(filespb.FilesClient, context.Context, *filespb.Upload, ...grpc.CallOption) (*filespb.Upload, error),
+	q *filespb.Upload,
+) (Upload, error) {
 	conn, err := r.cfg.Conn(r.home)
 	if err != nil {
 		return Upload{}, errors.Join(shard.ErrUnavailable, err)
@@ -255,7 +260,12 @@ func (r remoteUploads) Find(ctx context.Context, user, id string) (Upload, error
 
 // Append implements Uploads.
 func (r remoteUploads) Append(ctx context.Context, user, id string, offset int64, data []byte) error {
-	_, err := r.call(ctx, filespb.FilesClient.Append, &filespb.Upload{User: user, File: &logpb.File{Id: id}, Offset: offset, Data: data})
+	_, err := r.call(ctx, filespb.FilesClient.Append, &filespb.Upload{
+		User:   user,
+		File:   &logpb.File{Id: id},
+		Offset: offset,
+		Data:   data,
+	})
 	return err
 }
 

@@ -12,12 +12,13 @@ const (
 	maxUploads = 64
 	// maxUserUploads is how many of them one user can have: the files of one message.
 	maxUserUploads = event.MaxFiles
-	// maxPrefetches is how many files wait to be fetched with their message, and maxUserPrefetches how many of one sender.
-	// Further ones are fetched when a user opens them.
+	// maxPrefetches is how many files wait to be fetched with their message, and maxUserPrefetches how many of one
+	// sender. Further ones are fetched when a user opens them.
 	maxPrefetches, maxUserPrefetches = 256, 32
 	// maxPrefetching is how many of them are fetched at a time, each of another sender.
 	maxPrefetching = 4
-	// maxDetachedFetches is how many fetches may outlive their request, and with it the limits of the client that sent it.
+	// maxDetachedFetches is how many fetches may outlive their request, and with it the limits of the client that sent
+	// it.
 	maxDetachedFetches = 16
 	// maxKeeps is how many small files, and how many large ones, a node fetches at a time to keep them.
 	maxKeeps = 8
@@ -33,8 +34,8 @@ var (
 	errNodeUploads = errors.New("The server is busy with other uploads. This one will start shortly.")
 )
 
-// BeginUpload admits a request of a user that writes content. end must be called after it. An error means that the client
-// should try again later.
+// BeginUpload admits a request of a user that writes content. end must be called after it. An error means that the
+// client should try again later.
 func (f *Files) BeginUpload(user string) (end func(), err error) {
 	switch err := f.uploads.TryAcquire(user); {
 	case errors.Is(err, share.ErrShareUsed):

@@ -59,8 +59,8 @@ func refine(detected, stated string) string {
 	return detected
 }
 
-// mayBe reports whether content may have the stated type, although it was detected as another one. That needs content without a
-// signature, and a type that has none either: a kind of text, or a type that the detector does not know.
+// mayBe reports whether content may have the stated type, although it was detected as another one. That needs content
+// without a signature, and a type that has none either: a kind of text, or a type that the detector does not know.
 func mayBe(stated, detected string) bool {
 	known := mimetype.Lookup(stated)
 	switch detected {
@@ -113,7 +113,8 @@ func Headers(file event.File) (contentType, disposition string) {
 	return t, contentDisposition(how, file.Name)
 }
 
-// contentDisposition returns a Content-Disposition with a name in the forms of RFC 6266: ASCII for old programs, and UTF-8.
+// contentDisposition returns a Content-Disposition with a name in the forms of RFC 6266: ASCII for old programs, and
+// UTF-8.
 func contentDisposition(disposition, name string) string {
 	plain := strings.Map(func(c rune) rune {
 		if c < ' ' || c > '~' || c == '"' || c == '\\' || c == '%' {

@@ -19,8 +19,8 @@ import (
 const (
 	// PieceBytes is the maximum size of a piece of an upload.
 	PieceBytes = 2 << 20
-	// An upload can have freePieces, and one more for each minPieceBytes. Each piece is an object that the quota doesn't
-	// count, and that each later request lists.
+	// An upload can have freePieces, and one more for each minPieceBytes. Each piece is an object that the quota
+	// doesn't count, and that each later request lists.
 	freePieces, minPieceBytes = 1000, 16 << 10
 	// maxRecent is how many finished uploads a node remembers.
 	maxRecent = 1000
@@ -106,8 +106,8 @@ func (l localUploads) Create(ctx context.Context, user string, file event.File) 
 	return Upload{File: file}, nil
 }
 
-// checkVersions refuses an upload while messages with files are refused. The conversation is not known yet, so the shard of the
-// user stands for all: their versions change together.
+// checkVersions refuses an upload while messages with files are refused. The conversation is not known yet, so the
+// shard of the user stands for all: their versions change together.
 func (l localUploads) checkVersions(ctx context.Context, user string) error {
 	r := l.region.Load()
 	if r == nil {

@@ -68,7 +68,10 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 	}
 	uses = slices.DeleteFunc(uses, (*logpb.FileUse).GetDeleted)
 	if len(uses) == 0 && !zone.Allows(HomeOf(id)) {
-		return &state.Refusal{Code: state.Forbidden, Message: "This file was uploaded outside this room's zone. Upload it again."}
+		return &state.Refusal{
+			Code:    state.Forbidden,
+			Message: "This file was uploaded outside this room's zone. Upload it again.",
+		}
 	}
 	covers := func(u *logpb.FileUse) bool {
 		isOutside := func(name string) bool { return !slices.Contains(u.GetAllowedRegions(), name) }
@@ -81,8 +84,8 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 	return nil
 }
 
-// checkUnpinned returns ErrNotFound for a kept file that only pinned rooms have. A region that does not know their messages
-// cannot respect their zones, and an earlier version would cache the file.
+// checkUnpinned returns ErrNotFound for a kept file that only pinned rooms have. A region that does not know their
+// messages cannot respect their zones, and an earlier version would cache the file.
 func (f *Files) checkUnpinned(ctx context.Context, d description) error {
 	isOpen := func(conv event.Conv) bool { return !conv.IsPinned() }
 	if slices.ContainsFunc(d.Convs, isOpen) {
@@ -99,8 +102,8 @@ func (f *Files) checkUnpinned(ctx context.Context, d description) error {
 	return err
 }
 
-// CheckUse returns ErrNotFound unless a message of the conversation has the file. If this region has no such message, the
-// message may be from before this region had a replica. CheckUse then asks the other regions, first those that
+// CheckUse returns ErrNotFound unless a message of the conversation has the file. If this region has no such message,
+// the message may be from before this region had a replica. CheckUse then asks the other regions, first those that
 // should know: the one in the file's ID, and the history region of the conversation.
 func (f *Files) CheckUse(ctx context.Context, conv event.Conv, id string) error {
 	return f.checkUse(ctx, conv, id, nil)

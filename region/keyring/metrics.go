@@ -34,9 +34,11 @@ func (k *Keyring) Collect(to chan<- prometheus.Metric) {
 			remaining, isCounted = remaining+p.Counts.Remaining(p.Primary), isCounted || p.Counts != nil
 		}
 		if isCounted {
-			to <- prometheus.MustNewConstMetric(remainingObjects, prometheus.GaugeValue, float64(remaining), store.Store)
+			to <- prometheus.MustNewConstMetric(remainingObjects, prometheus.GaugeValue, float64(remaining),
+				store.Store)
 		}
 	}
-	to <- prometheus.MustNewConstMetric(failuresTotal, prometheus.CounterValue, float64(k.missing.Load()), "missing_key")
+	to <- prometheus.MustNewConstMetric(failuresTotal, prometheus.CounterValue, float64(k.missing.Load()),
+		"missing_key")
 	to <- prometheus.MustNewConstMetric(failuresTotal, prometheus.CounterValue, float64(k.corrupt.Load()), "corrupt")
 }

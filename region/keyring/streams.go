@@ -14,8 +14,8 @@ const (
 	stanzaType = "parley"
 	// streamStart begins a stream, and the key's ID follows.
 	streamStart = "age-encryption.org/v1\n-> " + stanzaType + " "
-	// HeaderSize is how many bytes precede a stream's content: the start, the ID, the encrypted file key in two lines of
-	// base64, the MAC and the nonce.
+	// HeaderSize is how many bytes precede a stream's content: the start, the ID, the encrypted file key in two lines
+	// of base64, the MAC and the nonce.
 	HeaderSize = 32 + 9 + 84 + 48 + 16
 
 	chunkSize, tagSize = 64 << 10, 16 // of age

@@ -16,7 +16,8 @@ import (
 // node then asks for the other region's positions in the background, and the status uses the latest response.
 
 const (
-	// congestionMemory is how long a link counts as congested after its connection last said so. Lost packets cause gaps.
+	// congestionMemory is how long a link counts as congested after its connection last said so. Lost packets cause
+	// gaps.
 	congestionMemory = 2 * time.Second
 	// lagInterval is the pause between two requests for the positions.
 	lagInterval = 2 * time.Second

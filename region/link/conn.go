@@ -32,7 +32,9 @@ func (r checkedConn) Invoke(ctx context.Context, method string, args, reply any,
 }
 
 // NewStream implements grpc.ClientConnInterface. The stream ends with ctx at the latest.
-func (r checkedConn) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, opts ...grpc.CallOption) (grpc.ClientStream, error) {
+func (r checkedConn) NewStream(
+	ctx context.Context, desc *grpc.StreamDesc, method string, opts ...grpc.CallOption,
+) (grpc.ClientStream, error) {
 	ctx, cancel, err := r.p.whileReachable(ctx)
 	if err != nil {
 		return nil, err

@@ -59,7 +59,8 @@ func (l *Links) mayDetourVia(region string) bool {
 func (l *Links) mayTunnel(from, to string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.region != nil && l.detours.permit(l.region.Name()) && from != to && l.peers[from] != nil && l.peers[to] != nil
+	return l.region != nil && l.detours.permit(l.region.Name()) && from != to && l.peers[from] != nil &&
+		l.peers[to] != nil
 }
 
 // detour is the offer of a third region to carry traffic.
@@ -76,7 +77,8 @@ func (l *Links) detoursTo(region string) []detour {
 		if name == region || !health.works() || !l.mayDetourVia(name) {
 			continue
 		}
-		if i := slices.IndexFunc(health.offers, func(o *linkpb.TunnelOffer) bool { return o.GetRegion() == region }); i >= 0 {
+		i := slices.IndexFunc(health.offers, func(o *linkpb.TunnelOffer) bool { return o.GetRegion() == region })
+		if i >= 0 {
 			secondLeg := min(max(health.offers[i].GetRoundTripMicros(), 0), probeTimeout.Microseconds())
 			all = append(all, detour{p.conn, health.roundTrip + time.Duration(secondLeg)*time.Microsecond})
 		}
@@ -96,7 +98,8 @@ func (d detour) newPath(to string, nodes int, pace *pace) (*path, error) {
 	}
 	network := transport.Through(links.cfg.Network, func(ctx context.Context, label string) (net.Conn, error) {
 		skip := uint32(slices.Index(labels, label))
-		return dialTunnel(ctx, d.via.direct.conn, &linkpb.TunnelRequest{Region: links.probeSender(), To: to, Skip: skip}, label)
+		return dialTunnel(ctx, d.via.direct.conn,
+			&linkpb.TunnelRequest{Region: links.probeSender(), To: to, Skip: skip}, label)
 	})
 	return newPath(network, to, d.via.to, labels, pace)
 }

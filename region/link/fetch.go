@@ -22,8 +22,8 @@ const (
 type missing struct {
 	conv        event.Conv
 	after, upto event.Cursor
-	// isReconciling means that this region also asks the other regions, by their own links. So it is no error if the history
-	// region cannot be reached now.
+	// isReconciling means that this region also asks the other regions, by their own links. So it is no error if the
+	// history region cannot be reached now.
 	isReconciling bool
 	// isKnownLost means that an earlier search has recorded the events as lost.
 	isKnownLost bool
@@ -59,8 +59,11 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 			if m.isKnownLost || q.After.Covers(upto) {
 				return
 			}
-			r.log.Warn("events lost: no reachable region has them", "conversation", m.conv, "have", q.After, "want", upto)
-			items = append(items, &logpb.ReplicationItem{Lost: &logpb.LostEvents{Conv: m.conv[:], Heads: logpb.FromCursor(upto)}})
+			r.log.Warn("events lost: no reachable region has them",
+				"conversation", m.conv, "have", q.After, "want", upto)
+			items = append(items, &logpb.ReplicationItem{
+				Lost: &logpb.LostEvents{Conv: m.conv[:], Heads: logpb.FromCursor(upto)},
+			})
 		}
 		for _, e := range page.Events {
 			addLost(event.Cursor{}.With(e.Origin, e.Seq-1))

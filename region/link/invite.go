@@ -15,7 +15,9 @@ import (
 )
 
 // Invite implements invitations.Remote.
-func (l *Links) Invite(ctx context.Context, name string, x *logpb.InvitationChange, conv event.Conv) ([]*logpb.Invitation, error) {
+func (l *Links) Invite(
+	ctx context.Context, name string, x *logpb.InvitationChange, conv event.Conv,
+) ([]*logpb.Invitation, error) {
 	p, err := l.peer(name)
 	if err != nil {
 		return nil, err

@@ -221,8 +221,8 @@ func (l *Links) Close() error {
 	return closeAll(removed)
 }
 
-// WaitConnected waits until this node reads a shard of the logs of all other regions. A node reads a shard only while it leads
-// the same shard of this region.
+// WaitConnected waits until this node reads a shard of the logs of all other regions. A node reads a shard only while
+// it leads the same shard of this region.
 func (l *Links) WaitConnected(ctx context.Context, shard int) error {
 	for name, p := range l.allPeers() {
 		if err := p.waitUntil(ctx, func() bool { return p.reading[shard] }); err != nil {
@@ -384,7 +384,9 @@ func (l *Links) Info(name string) peers.Info {
 }
 
 // MoveProgress implements homes.Remote.
-func (l *Links) MoveProgress(ctx context.Context, name string, user *logpb.UserHome, convs []event.Conv) (homes.MoveProgress, error) {
+func (l *Links) MoveProgress(
+	ctx context.Context, name string, user *logpb.UserHome, convs []event.Conv,
+) (homes.MoveProgress, error) {
 	p, err := l.peer(name)
 	if err != nil {
 		return homes.MoveProgress{}, err
@@ -402,7 +404,11 @@ func (l *Links) MoveProgress(ctx context.Context, name string, user *logpb.UserH
 	if err != nil {
 		return homes.MoveProgress{}, p.fromStatus(err)
 	}
-	a := homes.MoveProgress{HomeApplied: reply.GetHomeApplied(), Backfilling: int(reply.GetBackfilling()), Complete: make(map[event.Conv]event.Cursor)}
+	a := homes.MoveProgress{
+		HomeApplied: reply.GetHomeApplied(),
+		Backfilling: int(reply.GetBackfilling()),
+		Complete:    make(map[event.Conv]event.Cursor),
+	}
 	for _, w := range reply.GetComplete() {
 		conv, err := event.ConvFromBytes(w.GetConv())
 		if err != nil {
@@ -443,10 +449,22 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 		q.Bytes = min(cmp.Or(q.Bytes, maxForwardedBytes), maxForwardedBytes)
 	}
 	request := &linkpb.PageRequest{
-		Conv: conv[:], Forward: q.Forward, After: logpb.FromCursor(q.After), Upto: logpb.FromCursor(q.Upto), Bounded: q.Upto != nil,
-		BeforeTs: q.BeforeAt.Stamp.Packed(), BeforeN: uint32(q.BeforeAt.Stamp.N), BeforeOrigin: q.BeforeAt.Origin,
-		Limit: uint32(q.Limit), Bytes: uint32(q.Bytes), AskedRegions: q.AskedRegions, LocalOnly: q.LocalOnly,
-		ThreadOrigin: q.Thread.Origin, ThreadSeq: q.Thread.Seq, CountReplies: q.CountReplies, Messages: logpb.FromIDs(q.Messages),
+		Conv:         conv[:],
+		Forward:      q.Forward,
+		After:        logpb.FromCursor(q.After),
+		Upto:         logpb.FromCursor(q.Upto),
+		Bounded:      q.Upto != nil,
+		BeforeTs:     q.BeforeAt.Stamp.Packed(),
+		BeforeN:      uint32(q.BeforeAt.Stamp.N),
+		BeforeOrigin: q.BeforeAt.Origin,
+		Limit:        uint32(q.Limit),
+		Bytes:        uint32(q.Bytes),
+		AskedRegions: q.AskedRegions,
+		LocalOnly:    q.LocalOnly,
+		ThreadOrigin: q.Thread.Origin,
+		ThreadSeq:    q.Thread.Seq,
+		CountReplies: q.CountReplies,
+		Messages:     logpb.FromIDs(q.Messages),
 	}
 	request.Region, request.Zones = p.ownRegion()
 	if !q.Before.IsZero() {
@@ -461,9 +479,12 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 			shard.ErrUnavailable, p.name)
 	}
 	page := history.Page{
-		More:     reply.GetMore(),
-		Thread:   event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
-		BeforeAt: event.Place{Stamp: logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()), Origin: reply.GetBeforeOrigin()},
+		More:   reply.GetMore(),
+		Thread: event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
+		BeforeAt: event.Place{
+			Stamp:  logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()),
+			Origin: reply.GetBeforeOrigin(),
+		},
 	}
 	for _, x := range reply.GetEvents() {
 		e, err := x.Event()

@@ -18,8 +18,8 @@ import (
 )
 
 // Each region sends only its own events. When one is lost, the others have read its log up to different rows. So the
-// leader of each shard asks them for their positions, and reconciles with those that have read further. Their links keep
-// their positions and read on meanwhile, so that the users of a standby do not wait for that.
+// leader of each shard asks them for their positions, and reconciles with those that have read further. Their links
+// keep their positions and read on meanwhile, so that the users of a standby do not wait for that.
 
 const (
 	// lostInterval is how often a node looks for regions that are lost or removed.
@@ -140,7 +140,8 @@ func (w *lostWatcher) finishRemoval(ctx context.Context, x *logpb.RemovedRegion)
 	default:
 		return
 	}
-	_, _ = w.links.region.Shards()[w.shard].Execute(ctx, &logpb.Command{RemoveRegion: record}) // an error is tried again
+	// An error is tried again.
+	_, _ = w.links.region.Shards()[w.shard].Execute(ctx, &logpb.Command{RemoveRegion: record})
 }
 
 // reconcileWithAll reconciles with the regions that have read more of a lost region's log, or with all if it is
@@ -176,7 +177,9 @@ func (w *lostWatcher) reconcileWithAll(ctx context.Context, lost string, isRemov
 
 // furtherPosition returns the position of another region in a lost region's log, if that is beyond both this region's
 // position and covered. It returns nil if that region does not answer, or still reads the log.
-func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string, covered *logpb.LinkPosition) *logpb.LinkPosition {
+func (w *lostWatcher) furtherPosition(
+	ctx context.Context, p *peer, lost string, covered *logpb.LinkPosition,
+) *logpb.LinkPosition {
 	r := w.links.region
 	ctx, cancel, err := p.whileReachable(ctx)
 	if err != nil {
@@ -201,7 +204,13 @@ func (w *lostWatcher) furtherPosition(ctx context.Context, p *peer, lost string,
 
 // reconcile fetches what another region has of a lost one. It reports whether that is complete.
 func (w *lostWatcher) reconcile(ctx context.Context, p *peer, lost string, a *lostAttempt) bool {
-	r := &reader{peer: p, region: w.links.region, shard: w.shard, lost: lost, log: p.log.With("shard", w.shard, "lost", lost)}
+	r := &reader{
+		peer:   p,
+		region: w.links.region,
+		shard:  w.shard,
+		lost:   lost,
+		log:    p.log.With("shard", w.shard, "lost", lost),
+	}
 	readCtx, silenceTimer := progress.WithTimer(ctx, maxSilence)
 	defer silenceTimer.Cancel()
 	start := time.Now()

@@ -48,7 +48,9 @@ func newAttention() *attention {
 func (a *attention) admit(p *pace) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	maps.DeleteFunc(a.suspects, func(other *pace, at time.Time) bool { return other == p || time.Since(at) >= quietAfter })
+	maps.DeleteFunc(a.suspects, func(other *pace, at time.Time) bool {
+		return other == p || time.Since(at) >= quietAfter
+	})
 	if len(a.suspects) >= maxAlertLinks {
 		return false
 	}

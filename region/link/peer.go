@@ -69,9 +69,19 @@ func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 		return nil, fmt.Errorf("link to %s: %w", name, err)
 	}
 	p := &peer{
-		name: name, log: cfg.Logger.With("link", name), ctx: ctx, cancel: cancel,
-		now: cfg.Now, steady: cfg.Steady, onIncident: cfg.OnIncident, conn: conn, client: linkpb.NewRegionClient(conn),
-		greetedAt: time.Now(), reading: make(map[int]bool), alarms: make(map[string]time.Time), changed: make(chan struct{}),
+		name:       name,
+		log:        cfg.Logger.With("link", name),
+		ctx:        ctx,
+		cancel:     cancel,
+		now:        cfg.Now,
+		steady:     cfg.Steady,
+		onIncident: cfg.OnIncident,
+		conn:       conn,
+		client:     linkpb.NewRegionClient(conn),
+		greetedAt:  time.Now(),
+		reading:    make(map[int]bool),
+		alarms:     make(map[string]time.Time),
+		changed:    make(chan struct{}),
 	}
 	p.running.Go(p.watchURL)
 	p.running.Go(p.watchVersion)
@@ -148,9 +158,10 @@ func (p *peer) watchURL() {
 // or serves the users of another.
 func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
 	own, _ := p.ownRegion()
-	return (own != "" && reply.GetStandby() == own) || slices.ContainsFunc(reply.GetFailovers(), func(f *logpb.Failover) bool {
-		return f.GetActive() || f.GetRegion() == own
-	})
+	return (own != "" && reply.GetStandby() == own) ||
+		slices.ContainsFunc(reply.GetFailovers(), func(f *logpb.Failover) bool {
+			return f.GetActive() || f.GetRegion() == own
+		})
 }
 
 // suspectWithStandby is called after a failure. It includes the link to the region's standby, which may take over.
@@ -176,8 +187,8 @@ func (p *peer) watchVersion() {
 	}
 }
 
-// smoothRoundTrip returns the shortest of the latest round trips. A longer route is accepted step by step, so that a single
-// slow answer has little effect.
+// smoothRoundTrip returns the shortest of the latest round trips. A longer route is accepted step by step, so that a
+// single slow answer has little effect.
 func smoothRoundTrip(known, measured time.Duration) time.Duration {
 	if known == 0 {
 		return measured
@@ -190,8 +201,8 @@ func newDelays() *retry.Delays { return retry.New(50*time.Millisecond, 2*time.Se
 
 var errWrongRegion = errors.New("address belongs to a different region")
 
-// greet asks the region for its name and URL. It sends the request even while the region counts as unreachable: an answer ends
-// that state.
+// greet asks the region for its name and URL. It sends the request even while the region counts as unreachable: an
+// answer ends that state.
 func (p *peer) greet(ctx context.Context) (*linkpb.GreetReply, error) {
 	return p.sendGreeting(ctx, &linkpb.GreetRequest{})
 }
@@ -227,7 +238,14 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 		reachable[x.GetRegion()] = x.GetServes()
 	}
 	p.mu.Lock()
-	p.info, p.greetedAt = peers.Info{IsKnown: true, Standby: reply.GetStandby(), Failovers: reply.GetFailovers(), Reachable: reachable, Version: p.info.Version}, time.Now()
+	p.info = peers.Info{
+		IsKnown:   true,
+		Standby:   reply.GetStandby(),
+		Failovers: reply.GetFailovers(),
+		Reachable: reachable,
+		Version:   p.info.Version,
+	}
+	p.greetedAt = time.Now()
 	p.info.Zones, p.node, p.rollback = reply.GetZones(), reply.GetNode(), nil
 	p.mu.Unlock()
 	return reply, nil

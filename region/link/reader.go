@@ -206,7 +206,8 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 	source := rows.GetClock().GetNode()
 	r.log.Info("link established", "origin", rows.GetOrigin(), "position", rows.GetAfter())
 	onConnected()
-	isSameLog := rows.GetOrigin() == position.GetOrigin() // otherwise another log, or the rows after the position were removed
+	// Otherwise another log, or the rows after the position were removed.
+	isSameLog := rows.GetOrigin() == position.GetOrigin()
 	if !isSameLog || !slices.Equal(position.GetZones(), r.zones) {
 		cancel()
 		r.log.Info("reconciling with another region: no usable position in its commit log")
@@ -233,8 +234,11 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 		}
 		r.peer.addLinkTimes(rows.GetItems())
 		addLinkNodes(rows.GetItems(), source, via)
-		if err := r.replicate(ctx, rows); err != nil || slices.ContainsFunc(rows.GetItems(), (*logpb.ReplicationItem).GetReconcile) {
+		if err := r.replicate(ctx, rows); err != nil {
 			return err
+		}
+		if slices.ContainsFunc(rows.GetItems(), (*logpb.ReplicationItem).GetReconcile) {
+			return nil
 		}
 	}
 }
@@ -263,19 +267,28 @@ func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
 	}
 }
 
-// maxMembersAtOnce bounds how many members the items of one log entry name, unless a single item names more. The shard writes
-// members one by one, and its other commands wait meanwhile.
+// maxMembersAtOnce bounds how many members the items of one log entry name, unless a single item names more. The shard
+// writes members one by one, and its other commands wait meanwhile.
 const maxMembersAtOnce = 1000
 
-// writeItems writes items to the log. If they name many members, it divides them into several entries. Only the last entry moves
-// the position. So after an interruption all items arrive again, and the log ignores those that it has.
-func (r *reader) writeItems(ctx context.Context, rows *linkpb.Rows, upto uint64, items []*logpb.ReplicationItem) (*state.Refusal, error) {
+// writeItems writes items to the log. If they name many members, it divides them into several entries. Only the last
+// entry moves the position. So after an interruption all items arrive again, and the log ignores those that it has.
+func (r *reader) writeItems(
+	ctx context.Context, rows *linkpb.Rows, upto uint64, items []*logpb.ReplicationItem,
+) (*state.Refusal, error) {
 	for {
 		n := len(items)
-		if !slices.ContainsFunc(items, (*logpb.ReplicationItem).GetReconcile) { // a batch with Reconcile must not be divided
+		if !slices.ContainsFunc(items, (*logpb.ReplicationItem).GetReconcile) {
+			// A batch with Reconcile must not be divided.
 			n = countForEntry(items)
 		}
-		batch := &logpb.ReplicationBatch{Origin: rows.GetOrigin(), Shard: uint32(r.shard), After: rows.GetAfter(), Upto: rows.GetAfter(), Items: items[:n]}
+		batch := &logpb.ReplicationBatch{
+			Origin: rows.GetOrigin(),
+			Shard:  uint32(r.shard),
+			After:  rows.GetAfter(),
+			Upto:   rows.GetAfter(),
+			Items:  items[:n],
+		}
 		batch.Tenure = rows.GetTenure()
 		items = items[n:]
 		if len(items) == 0 {
@@ -318,10 +331,15 @@ func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *s
 		return r.writeFetched(ctx, rows, []*logpb.ReplicationItem{{Snapshot: snapshot}})
 	}
 	r.log.Info("fetching missing events", "conversation", refusal.Conv, "have", refusal.Have, "want", refusal.Want)
-	return r.fetch(ctx, missing{conv: refusal.Conv, after: refusal.Have, upto: refusal.Want, write: func(items []*logpb.ReplicationItem) error {
-		r.peer.traceFetched(items, r.region.Name())
-		return r.writeFetched(ctx, rows, items)
-	}})
+	return r.fetch(ctx, missing{
+		conv:  refusal.Conv,
+		after: refusal.Have,
+		upto:  refusal.Want,
+		write: func(items []*logpb.ReplicationItem) error {
+			r.peer.traceFetched(items, r.region.Name())
+			return r.writeFetched(ctx, rows, items)
+		},
+	})
 }
 
 func (r *reader) writeFetched(ctx context.Context, rows *linkpb.Rows, items []*logpb.ReplicationItem) error {

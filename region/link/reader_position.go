@@ -13,14 +13,14 @@ import (
 )
 
 // A log keeps its rows until the other regions have replicated them. A region reports its position with each Read,
-// and at intervals while it reads. Regions of earlier versions report it only with Read. The log keeps rows for them up to its
-// limits of age and size.
+// and at intervals while it reads. Regions of earlier versions report it only with Read. The log keeps rows for them up
+// to its limits of age and size.
 
 // positionInterval is how often a region reports its position.
 const positionInterval = time.Minute
 
-// sendPositions reports this region's position to the other one until ctx ends. It calls stopReading if the position was
-// removed or has another origin. An idle link would not notice that otherwise.
+// sendPositions reports this region's position to the other one until ctx ends. It calls stopReading if the position
+// was removed or has another origin. An idle link would not notice that otherwise.
 func (r *reader) sendPositions(ctx context.Context, stopReading func(), sent *logpb.LinkPosition) {
 	tick := time.NewTicker(positionInterval)
 	defer tick.Stop()

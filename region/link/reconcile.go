@@ -43,12 +43,14 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 		return toStatus(err)
 	}
 	if q.GetLost() == "" {
-		if err := recordPosition(ctx, shard, &logpb.ReaderPosition{Region: q.GetRegion(), Row: row, Reconciles: true}); err != nil {
+		err := recordPosition(ctx, shard, &logpb.ReaderPosition{Region: q.GetRegion(), Row: row, Reconciles: true})
+		if err != nil {
 			return toStatus(err)
 		}
 	}
-	// If the other region has a position in this log, rows after that position were removed. Its new position then gets an alias
-	// of this log's origin, so that it differs from the old one. A region that sends no origin may have such a position too.
+	// If the other region has a position in this log, rows after that position were removed. Its new position then gets
+	// an alias of this log's origin, so that it differs from the old one. A region that sends no origin may have such a
+	// position too.
 	origin := bootstrap.GetOrigin()
 	if q.Origin == nil || state.SameLog(q.GetOrigin(), origin) {
 		origin = unusedAlias(q.GetOrigin(), origin)
@@ -62,7 +64,9 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 			return toStatus(err)
 		}
 		if q.GetLost() != "" {
-			items = slices.DeleteFunc(items, func(item *logpb.ReplicationItem) bool { return isUntouchedBy(item, q.GetLost()) })
+			items = slices.DeleteFunc(items, func(item *logpb.ReplicationItem) bool {
+				return isUntouchedBy(item, q.GetLost())
+			})
 		}
 		batch := &linkpb.ReconcileBatch{
 			Origin:    origin,
@@ -78,9 +82,9 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	return nil
 }
 
-// reconcile fetches what this region lacks from the other one. Then it sets the position from which the reader continues.
-// formerOrigin is the origin of the unusable position, or "". After an interruption, events that were fetched are not fetched
-// again.
+// reconcile fetches what this region lacks from the other one. Then it sets the position from which the reader
+// continues. formerOrigin is the origin of the unusable position, or "". After an interruption, events that were
+// fetched are not fetched again.
 func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, formerOrigin string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -129,14 +133,21 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 }
 
 // writeReconciled writes the results of a reconciliation.
-func (r *reader) writeReconciled(ctx context.Context, source *linkpb.ReconcileBatch, isLast bool, items []*logpb.ReplicationItem) error {
+func (r *reader) writeReconciled(
+	ctx context.Context, source *linkpb.ReconcileBatch, isLast bool, items []*logpb.ReplicationItem,
+) error {
 	if len(items) == 0 && !isLast {
 		return nil
 	}
 	if err := r.check(items); err != nil {
 		return err
 	}
-	batch := &logpb.ReplicationBatch{Origin: source.GetOrigin(), Shard: uint32(r.shard), Items: items, Reconciliation: &logpb.Reconciliation{Done: isLast}}
+	batch := &logpb.ReplicationBatch{
+		Origin:         source.GetOrigin(),
+		Shard:          uint32(r.shard),
+		Items:          items,
+		Reconciliation: &logpb.Reconciliation{Done: isLast},
+	}
 	batch.Reconciliation.Zones = r.zones
 	batch.Reconciliation.Positions = source.GetPositions()
 	batch.Reconciliation.KeepsPosition = r.lost != ""
@@ -183,7 +194,8 @@ func (r *reader) fetchDifferences(
 	}
 	m.isKnownLost = true
 	for _, g := range own.GetGaps() {
-		m.after, m.upto = event.Cursor{}.With(g.GetOrigin(), g.GetAfter()), event.Cursor{{Origin: g.GetOrigin(), Seq: g.GetUpto()}}
+		m.after = event.Cursor{}.With(g.GetOrigin(), g.GetAfter())
+		m.upto = event.Cursor{{Origin: g.GetOrigin(), Seq: g.GetUpto()}}
 		if heads.Get(g.GetOrigin()) <= g.GetAfter() {
 			continue
 		}
@@ -194,8 +206,8 @@ func (r *reader) fetchDifferences(
 	return nil
 }
 
-// restoreHomes registers the users whose home is this region, if this region has lost their registration with its log. Other
-// regions may not have it either.
+// restoreHomes registers the users whose home is this region, if this region has lost their registration with its log.
+// Other regions may not have it either.
 func (r *reader) restoreHomes(ctx context.Context, snapshot *logpb.ConversationSnapshot) error {
 	for _, membership := range snapshot.GetMemberships() {
 		user := membership.GetMember().GetUser()

@@ -65,7 +65,8 @@ const closeTrailer = "parley-close"
 // finish ends the stream. Only calls in progress may still use the client.
 func (rc *RoamingClient) finish() {
 	if c := rc.closed.Load(); c != nil {
-		rc.stream.SetTrailer(metadata.Pairs(closeTrailer, strconv.Itoa(c.Code), closeTrailer, c.Reason, closeTrailer, strconv.FormatBool(c.Draining)))
+		rc.stream.SetTrailer(metadata.Pairs(closeTrailer, strconv.Itoa(c.Code), closeTrailer, c.Reason, closeTrailer,
+			strconv.FormatBool(c.Draining)))
 	}
 }
 
@@ -102,8 +103,8 @@ type EntryPoint struct {
 }
 
 // Relay connects a client to its home region, and returns when that has answered the client's hello. The relay ends
-// with ctx, with Close, or when the region cannot be reached any more. Nodes that drain or do not answer are skipped. If
-// all nodes drain, the error is a *CloseError.
+// with ctx, with Close, or when the region cannot be reached any more. Nodes that drain or do not answer are skipped.
+// If all nodes drain, the error is a *CloseError.
 func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, hello []byte) (*Relay, error) {
 	p, err := l.peer(home)
 	if err != nil {

@@ -69,5 +69,6 @@ func (p *peer) rollbackError(ctx context.Context) error {
 	if err != nil || reply.GetRollback() == nil {
 		return nil
 	}
-	return fmt.Errorf("%s. Replication waits until that region is recovered", state.DescribeRollback(reply.GetRollback()))
+	return fmt.Errorf("%s. Replication waits until that region is recovered",
+		state.DescribeRollback(reply.GetRollback()))
 }

@@ -20,7 +20,8 @@ const (
 	relaySpread = 3 * time.Second
 )
 
-// ErrRerouted ends a call or a relay because traffic to its region takes another path now. A new attempt uses that path.
+// ErrRerouted ends a call or a relay because traffic to its region takes another path now. A new attempt uses that
+// path.
 var ErrRerouted = status.Error(codes.Unavailable, "the path to the region has changed")
 
 // route is a path for as long as a router uses it.

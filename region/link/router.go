@@ -24,8 +24,8 @@ const (
 	maxSearches = 4
 	// maxRacingDetours is how many detours one search tries.
 	maxRacingDetours = 3
-	// minSearchTime is the time for a search, to which searchRoundTrips of its longest detour are added: for the tunnel,
-	// TLS, HTTP/2 and the probe, and one to spare.
+	// minSearchTime is the time for a search, to which searchRoundTrips of its longest detour are added: for the
+	// tunnel, TLS, HTTP/2 and the probe, and one to spare.
 	minSearchTime, searchRoundTrips = 2 * time.Second, 5
 )
 
@@ -108,7 +108,8 @@ func (r *router) setAddresses(addresses []string) {
 	r.direct.relayAddresses.setAddresses(addresses)
 }
 
-// reroutedAt returns when the present route began, or the present time while it is silent and a detour remains to be tried.
+// reroutedAt returns when the present route began, or the present time while it is silent and a detour remains to be
+// tried.
 func (r *router) reroutedAt() time.Time {
 	route := r.route()
 	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience && !r.pace.IsQuiet()

@@ -45,7 +45,11 @@ func (s *Service) Search(ctx context.Context, x *querypb.SearchQuery) (*querypb.
 		return nil, toStatus(err)
 	}
 	found := commitlog.Found{
-		More: result.More, Failure: result.Failure, Refusal: result.Refusal, IsIncomplete: result.IsIncomplete, HasConversation: result.HasConversation,
+		More:            result.More,
+		Failure:         result.Failure,
+		Refusal:         result.Refusal,
+		IsIncomplete:    result.IsIncomplete,
+		HasConversation: result.HasConversation,
 	}
 	for _, m := range result.Messages {
 		found.Messages = append(found.Messages, commitlog.FoundMessage{Message: m.Event, SortKey: m.SortKey})

@@ -118,11 +118,13 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 		return toStatus(err)
 	}
 	defer feed.Close()
-	if err := recordPosition(stream.Context(), sh, &logpb.ReaderPosition{Region: q.GetRegion(), Row: after}); err != nil {
+	start := &logpb.ReaderPosition{Region: q.GetRegion(), Row: after}
+	if err := recordPosition(stream.Context(), sh, start); err != nil {
 		return toStatus(err)
 	}
 	// The first message confirms at once that the link works.
-	if err := stream.Send(&linkpb.Rows{Origin: origin, After: after, Upto: after, Clock: s.clockAtReply(clock)}); err != nil {
+	greeting := &linkpb.Rows{Origin: origin, After: after, Upto: after, Clock: s.clockAtReply(clock)}
+	if err := stream.Send(greeting); err != nil {
 		return err
 	}
 	for heartbeatDue := time.Now(); ; {
@@ -183,7 +185,13 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 		return nil, err
 	}
 	clock := s.clockAtRequest()
-	reply := &linkpb.GreetReply{Region: s.region.Name(), Node: s.Node, Url: s.URL, Standby: s.region.Standby.Name(), Failovers: s.region.Failovers.Decisions()}
+	reply := &linkpb.GreetReply{
+		Region:    s.region.Name(),
+		Node:      s.Node,
+		Url:       s.URL,
+		Standby:   s.region.Standby.Name(),
+		Failovers: s.region.Failovers.Decisions(),
+	}
 	reply.Zones, reply.CutOff = s.region.Zones.Holdings(), s.IsCutOff != nil && s.IsCutOff()
 	for name, serves := range s.region.Failovers.ReachableRegions() {
 		reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
@@ -255,7 +263,10 @@ func (s *Service) Arrived(ctx context.Context, q *linkpb.ArrivedRequest) (*linkp
 	}
 	reply := &linkpb.ArrivedReply{HomeApplied: a.HomeApplied, Backfilling: uint32(a.Backfilling)}
 	for conv, heads := range a.Complete {
-		reply.Complete = append(reply.Complete, &linkpb.CompleteConversation{Conv: conv[:], Heads: logpb.FromCursor(heads)})
+		reply.Complete = append(reply.Complete, &linkpb.CompleteConversation{
+			Conv:  conv[:],
+			Heads: logpb.FromCursor(heads),
+		})
 	}
 	return reply, nil
 }
@@ -292,11 +303,17 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	query := history.Query{
-		Forward: q.GetForward(), After: logpb.ToCursor(q.GetAfter()),
-		Before:   event.ID{Origin: q.GetBefore().GetOrigin(), Seq: q.GetBefore().GetSeq()},
-		BeforeAt: event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
-		Limit:    int(q.GetLimit()), Bytes: int(q.GetBytes()), AskedRegions: q.GetAskedRegions(), LocalOnly: q.GetLocalOnly(),
-		Thread: event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()}, CountReplies: q.GetCountReplies(), Messages: logpb.ToIDs(q.GetMessages()),
+		Forward:      q.GetForward(),
+		After:        logpb.ToCursor(q.GetAfter()),
+		Before:       event.ID{Origin: q.GetBefore().GetOrigin(), Seq: q.GetBefore().GetSeq()},
+		BeforeAt:     event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
+		Limit:        int(q.GetLimit()),
+		Bytes:        int(q.GetBytes()),
+		AskedRegions: q.GetAskedRegions(),
+		LocalOnly:    q.GetLocalOnly(),
+		Thread:       event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()},
+		CountReplies: q.GetCountReplies(),
+		Messages:     logpb.ToIDs(q.GetMessages()),
 	}
 	if q.GetBounded() {
 		query.Upto = append(event.Cursor{}, logpb.ToCursor(q.GetUpto())...)
@@ -312,10 +329,15 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		}
 	}
 	reply := &linkpb.PageReply{
-		More: page.More, BeforeTs: page.BeforeAt.Stamp.Packed(), BeforeN: uint32(page.BeforeAt.Stamp.N), BeforeOrigin: page.BeforeAt.Origin,
+		More:         page.More,
+		BeforeTs:     page.BeforeAt.Stamp.Packed(),
+		BeforeN:      uint32(page.BeforeAt.Stamp.N),
+		BeforeOrigin: page.BeforeAt.Origin,
 		Events:       make([]*logpb.Event, len(page.Events)),
-		ThreadOrigin: page.Thread.Origin, ThreadSeq: page.Thread.Seq, Replies: page.ReplyCounts(),
-		Threads: page.Threads,
+		ThreadOrigin: page.Thread.Origin,
+		ThreadSeq:    page.Thread.Seq,
+		Replies:      page.ReplyCounts(),
+		Threads:      page.Threads,
 	}
 	for i, e := range page.Events {
 		reply.Events[i] = logpb.FromEvent(e)
@@ -335,7 +357,12 @@ func (s *Service) Travel(stream grpc.BidiStreamingServer[linkpb.RelayedFrames, l
 	if first.GetEntryPoint() == nil {
 		return status.Error(codes.InvalidArgument, "entry_point: missing from the first message")
 	}
-	rc := &RoamingClient{stream: stream, Region: first.GetEntryPoint().GetRegion(), Node: first.GetEntryPoint().GetNode(), Nearest: first.GetEntryPoint().GetNearest()}
+	rc := &RoamingClient{
+		stream:  stream,
+		Region:  first.GetEntryPoint().GetRegion(),
+		Node:    first.GetEntryPoint().GetNode(),
+		Nearest: first.GetEntryPoint().GetNearest(),
+	}
 	rc.hasCheckpoints = first.GetEntryPoint().GetReturnsCheckpoints()
 	s.relayHandler.ServeRoaming(rc)
 	rc.finish()

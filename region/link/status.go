@@ -37,7 +37,8 @@ func (l *Links) Statuses(ctx context.Context) []Status {
 	return all
 }
 
-// VersionErrors implements peers.Links. It returns the regions in which entries of a version have no effect yet, with the reasons.
+// VersionErrors implements peers.Links. It returns the regions in which entries of a version have no effect yet, with
+// the reasons.
 func (l *Links) VersionErrors(ctx context.Context, version uint32) map[string]error {
 	check := func(ctx context.Context, p *peer) (struct{}, error) { return struct{}{}, p.checkVersion(ctx, version) }
 	errs := make(map[string]error)

@@ -33,8 +33,8 @@ func (s *Service) now() time.Time {
 	return s.Now()
 }
 
-// traceOf returns the trace of an event, converted from the clock of the shard's leader to that of this node. It returns
-// nil for an event from another region, because that region sends the trace by its own link.
+// traceOf returns the trace of an event, converted from the clock of the shard's leader to that of this node. It
+// returns nil for an event from another region, because that region sends the trace by its own link.
 func (s *Service) traceOf(shard int, r *state.EventAdded) *logpb.DeliveryTrace {
 	if r.Trace == nil || event.RegionOf(r.Event.Origin) != s.region.Name() {
 		return nil

@@ -15,9 +15,11 @@ import (
 // tunnelChunk is the most data in one message of a tunnel.
 const tunnelChunk = 32 << 10
 
-// dialTunnel asks the node at the other end of conn for a tunnel. ctx bounds only the dialing. label is the remote address
-// of the result.
-func dialTunnel(ctx context.Context, conn grpc.ClientConnInterface, q *linkpb.TunnelRequest, label string) (net.Conn, error) {
+// dialTunnel asks the node at the other end of conn for a tunnel. ctx bounds only the dialing. label is the remote
+// address of the result.
+func dialTunnel(
+	ctx context.Context, conn grpc.ClientConnInterface, q *linkpb.TunnelRequest, label string,
+) (net.Conn, error) {
 	arrivals := new(atomic.Uint64)
 	streamCtx, cancel := context.WithCancel(progress.WithObserver(context.Background(), func() { arrivals.Add(1) }))
 	defer context.AfterFunc(ctx, cancel)()

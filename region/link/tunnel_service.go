@@ -63,7 +63,10 @@ func (s *tunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkp
 	}
 	for name, p := range l.allPeers() {
 		if health := p.conn.direct.health(); health.works() && l.mayTunnel(q.GetRegion(), name) {
-			reply.Offers = append(reply.Offers, &linkpb.TunnelOffer{Region: name, RoundTripMicros: health.roundTrip.Microseconds()})
+			reply.Offers = append(reply.Offers, &linkpb.TunnelOffer{
+				Region:          name,
+				RoundTripMicros: health.roundTrip.Microseconds(),
+			})
 		}
 	}
 	return reply, nil

@@ -29,8 +29,8 @@ func (s *Service) maySend(ctx context.Context, to requester, conv event.Conv) (b
 	return err == nil && zones.MayStore(to.GetRegion(), to.GetZones(), zone), err
 }
 
-// checkRequester returns a gRPC status if the data of a conversation may not be sent to a region. The caller may succeed
-// later, when it holds the zone.
+// checkRequester returns a gRPC status if the data of a conversation may not be sent to a region. The caller may
+// succeed later, when it holds the zone.
 func (s *Service) checkRequester(ctx context.Context, to requester, conv event.Conv) error {
 	isAllowed, err := s.maySend(ctx, to, conv)
 	if err == nil && !isAllowed {
@@ -40,7 +40,9 @@ func (s *Service) checkRequester(ctx context.Context, to requester, conv event.C
 }
 
 // itemsFor removes the items of pinned rooms that a region may not store. It changes the slice, but no item.
-func (s *Service) itemsFor(ctx context.Context, to requester, items []*logpb.ReplicationItem) ([]*logpb.ReplicationItem, error) {
+func (s *Service) itemsFor(
+	ctx context.Context, to requester, items []*logpb.ReplicationItem,
+) ([]*logpb.ReplicationItem, error) {
 	allowed := items[:0]
 	for _, item := range items {
 		item, err := s.itemFor(ctx, to, item)
@@ -92,8 +94,8 @@ func (r *reader) haveZonesChanged() bool {
 	return !slices.Equal(r.configuredZones, r.region.Zones.Holdings())
 }
 
-// checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only after
-// Raft has written it to disk.
+// checkZone refuses an item of a pinned room that this region may not store. The log would refuse it too, but only
+// after Raft has written it to disk.
 func (r *reader) checkZone(item *logpb.ReplicationItem) error {
 	isAllowed, _ := r.mayStore(state.ConvOf(item, state.Version), item.GetSnapshot().GetZone())
 	if item.GetUserHome() != nil {

@@ -92,7 +92,8 @@ func (w *worker) decide(ctx context.Context, questions []*question) error {
 	err = w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
 		for _, q := range questions {
 			isUnreachable := func(user string) bool { return !w.isReachable(settings[user]) }
-			q.members, q.notifiedElsewhere = slices.DeleteFunc(q.members, isUnreachable), slices.DeleteFunc(q.notifiedElsewhere, isUnreachable)
+			q.members = slices.DeleteFunc(q.members, isUnreachable)
+			q.notifiedElsewhere = slices.DeleteFunc(q.notifiedElsewhere, isUnreachable)
 			q.askLater = len(q.notifiedElsewhere) > 0
 			var err error
 			if q.found, err = w.findUnread(l, q, q.members, settings); err != nil {
@@ -144,7 +145,9 @@ func (w *worker) removeUnwanted(ctx context.Context, questions []*question) erro
 }
 
 // settingsOf returns the settings of all members in some questions, by user.
-func (w *worker) settingsOf(ctx context.Context, questions []*question) (map[string]*logpb.NotificationSettings, error) {
+func (w *worker) settingsOf(
+	ctx context.Context, questions []*question,
+) (map[string]*logpb.NotificationSettings, error) {
 	asked := make(map[string]struct{})
 	var users []string
 	for _, q := range questions {
@@ -177,7 +180,9 @@ func (w *worker) isReachable(x *logpb.NotificationSettings) bool {
 }
 
 // findUnread returns a notification for each of the members who has unread messages of which they were not notified.
-func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []string, settings map[string]*logpb.NotificationSettings) (found []*notification, err error) {
+func (w *worker) findUnread(
+	l commitlog.LeaderView, q *question, members []string, settings map[string]*logpb.NotificationSettings,
+) (found []*notification, err error) {
 	if len(members) == 0 {
 		return nil, nil
 	}
@@ -228,8 +233,8 @@ func (w *worker) findUnread(l commitlog.LeaderView, q *question, members []strin
 	return found, nil
 }
 
-// isNew reports whether the unread messages need a new notification: the user was not notified of all of them, and no notice
-// plans that for later.
+// isNew reports whether the unread messages need a new notification: the user was not notified of all of them, and no
+// notice plans that for later.
 func (n *notification) isNew() bool {
 	if isDelayed(n.notice) && !n.notice.GetHeld() {
 		return false
@@ -241,8 +246,8 @@ func (n *notification) wasNotifiedOf(e *event.Event) bool {
 	return logpb.ToCursor(n.notice.GetNotified()).Get(e.Origin) >= e.Seq
 }
 
-// isDelayed reports whether a notice plans a notification, such as after quiet hours. All devices then get all messages that
-// are unread at that time.
+// isDelayed reports whether a notice plans a notification, such as after quiet hours. All devices then get all messages
+// that are unread at that time.
 func isDelayed(n *logpb.Notice) bool { return n.GetDue() > 0 && len(n.GetDevices()) == 0 }
 
 // removeActive removes users who have an active client, which shows them the messages.

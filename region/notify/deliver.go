@@ -19,7 +19,8 @@ import (
 const (
 	// webhookDevice stands for the webhook among the devices of a user.
 	webhookDevice = "webhook"
-	// maxAttempts is how often a device is tried, and the delays between are minRetry, doubled each time up to maxRetryAfter.
+	// maxAttempts is how often a device is tried, and the delays between are minRetry, doubled each time up to
+	// maxRetryAfter.
 	maxAttempts = 8
 	minRetry    = 15 * time.Second
 	// stopTime is how long requests may take that are being sent when the leadership or the node ends.
@@ -78,7 +79,12 @@ func (w *worker) notify(ctx context.Context, q *question, o *outcome, names map[
 			}
 		}
 		later := &logpb.Notice{
-			User: user, Conv: q.conv[:], Latest: next.GetLatest(), Notified: n.notice.GetNotified(), Devices: onlyDevices, Attempts: next.GetAttempts(),
+			User:     user,
+			Conv:     q.conv[:],
+			Latest:   next.GetLatest(),
+			Notified: n.notice.GetNotified(),
+			Devices:  onlyDevices,
+			Attempts: next.GetAttempts(),
 		}
 		o.begin()
 		w.startFor(o, later, func() { // ends with its requests, which have a timeout
@@ -92,9 +98,16 @@ func (w *worker) notify(ctx context.Context, q *question, o *outcome, names map[
 }
 
 // sendTo sends a notification to the devices of a user, or only to onlyDevices if there are any. It
-// adds the devices that must be tried again to next. If ctx ends before anything was sent, it returns false, and the next leader
-// sends the notification.
-func (w *worker) sendTo(ctx context.Context, x *logpb.NotificationSettings, next *logpb.Notice, onlyDevices []string, c content, isUrgent bool) bool {
+// adds the devices that must be tried again to next. If ctx ends before anything was sent, it returns false, and the
+// next leader sends the notification.
+func (w *worker) sendTo(
+	ctx context.Context,
+	x *logpb.NotificationSettings,
+	next *logpb.Notice,
+	onlyDevices []string,
+	c content,
+	isUrgent bool,
+) bool {
 	wait, hasSent := w.eachDevice(ctx, x, next, onlyDevices, c, isUrgent)
 	if !hasSent && ctx.Err() != nil {
 		return false
@@ -114,9 +127,16 @@ func (w *worker) sendTo(ctx context.Context, x *logpb.NotificationSettings, next
 	return true
 }
 
-// eachDevice sends to the devices in parallel, and to none any more after ctx has ended. It returns how long to wait before
-// another attempt, if a service has said so, and whether it has sent to any device.
-func (w *worker) eachDevice(ctx context.Context, x *logpb.NotificationSettings, next *logpb.Notice, onlyDevices []string, c content, isUrgent bool) (wait time.Duration, hasSent bool) {
+// eachDevice sends to the devices in parallel, and to none any more after ctx has ended. It returns how long to wait
+// before another attempt, if a service has said so, and whether it has sent to any device.
+func (w *worker) eachDevice(
+	ctx context.Context,
+	x *logpb.NotificationSettings,
+	next *logpb.Notice,
+	onlyDevices []string,
+	c content,
+	isUrgent bool,
+) (wait time.Duration, hasSent bool) {
 	sendCtx, cancel := withStopTime(ctx)
 	defer cancel()
 	var mu sync.Mutex
@@ -197,7 +217,11 @@ func deviceOf(s *logpb.PushSubscription) string {
 // unsubscribe removes a subscription that has ended. If that fails, the next notification does it.
 func (w *worker) unsubscribe(ctx context.Context, user string, s *logpb.PushSubscription) {
 	w.metrics.ended.Inc()
-	if err := w.region.Accounts.ChangeNotifications(ctx, &logpb.NotificationChange{User: user, Unsubscribe: s.GetEndpoint()}); err != nil {
+	err := w.region.Accounts.ChangeNotifications(ctx, &logpb.NotificationChange{
+		User:        user,
+		Unsubscribe: s.GetEndpoint(),
+	})
+	if err != nil {
 		w.log.Info("cannot remove an expired push subscription", "user", user, "err", err)
 	}
 }

@@ -20,13 +20,13 @@ const (
 	maxDigestChats, maxDigestLines = 20, 5
 	// maxDigestLine bounds a message in a digest, in bytes.
 	maxDigestLine = 200
-	// requestInterval is how often a digest is requested for a user, but at least twice within Mail.After. So the notifications
-	// of messages since the last request have ended when the digest is due.
+	// requestInterval is how often a digest is requested for a user, but at least twice within Mail.After. So the
+	// notifications of messages since the last request have ended when the digest is due.
 	requestInterval = time.Minute
 )
 
-// requestDigests records that digests are due later for the users whom the questions have found. The shard of each user stores
-// that.
+// requestDigests records that digests are due later for the users whom the questions have found. The shard of each user
+// stores that.
 func (w *worker) requestDigests(ctx context.Context, questions []*question) error {
 	if w.cfg.Mail == nil {
 		return nil
@@ -67,10 +67,21 @@ func (w *worker) startDigest(ctx context.Context, n *logpb.Notice, key readKey) 
 	o := &outcome{retriedNotices: []readKey{key}}
 	o.begin()
 	if w.duties[n.GetHome()].Responsibility != homes.Responsible {
-		w.end(o, &logpb.Notice{User: n.GetUser(), Due: n.GetDue(), Attempts: n.GetAttempts(), FirstDue: n.GetFirstDue(), Held: true}, nil)
+		w.end(o, &logpb.Notice{
+			User:     n.GetUser(),
+			Due:      n.GetDue(),
+			Attempts: n.GetAttempts(),
+			FirstDue: n.GetFirstDue(),
+			Held:     true,
+		}, nil)
 		return
 	}
-	w.startFor(o, &logpb.Notice{User: n.GetUser(), Attempts: n.GetAttempts(), FirstDue: cmp.Or(n.GetFirstDue(), n.GetDue())}, func() { // ends with its requests, which have a timeout
+	w.startFor(o, &logpb.Notice{
+		User:     n.GetUser(),
+		Attempts: n.GetAttempts(),
+		FirstDue: cmp.Or(n.GetFirstDue(), n.GetDue()),
+	}, func() {
+		// Ends with its requests, which have a timeout.
 		if w.sends.Acquire(ctx, n.GetUser()) != nil {
 			return
 		}
@@ -84,7 +95,11 @@ func (w *worker) startDigest(ctx context.Context, n *logpb.Notice, key readKey) 
 			w.log.Info("the mail server rejected a digest", "user", n.GetUser(), "err", err)
 		} else if err != nil {
 			w.log.Warn("cannot send a digest", "user", n.GetUser(), "attempt", n.GetAttempts()+1, "err", err)
-			next = &logpb.Notice{User: n.GetUser(), Attempts: n.GetAttempts() + 1, FirstDue: cmp.Or(n.GetFirstDue(), n.GetDue())}
+			next = &logpb.Notice{
+				User:     n.GetUser(),
+				Attempts: n.GetAttempts() + 1,
+				FirstDue: cmp.Or(n.GetFirstDue(), n.GetDue()),
+			}
 			next.Due = w.cfg.Now().Add(min(minRetry<<n.GetAttempts(), maxRetryAfter)).UnixMilli()
 			if next.GetAttempts() >= maxAttempts {
 				next = nil
@@ -98,8 +113,8 @@ func (w *worker) startDigest(ctx context.Context, n *logpb.Notice, key readKey) 
 	})
 }
 
-// recordDigest records which messages a digest had, in the shards of their conversations. The mail server has accepted the
-// digest, so a shard without a leader is tried again, and the digest is not.
+// recordDigest records which messages a digest had, in the shards of their conversations. The mail server has accepted
+// the digest, so a shard without a leader is tried again, and the digest is not.
 func (w *worker) recordDigest(ctx context.Context, mailed [][]*logpb.Notice) {
 	record := func(ctx context.Context) (isComplete bool) {
 		isComplete = true
@@ -128,9 +143,11 @@ func (w *worker) recordDigest(ctx context.Context, mailed [][]*logpb.Notice) {
 	})
 }
 
-// sendDigest sends the digest of a user, if there are messages for it. It returns the notice of the next one, or nil, and the
-// notices that record this digest, by shard.
-func (w *worker) sendDigest(ctx context.Context, n *logpb.Notice) (next *logpb.Notice, mailed [][]*logpb.Notice, err error) {
+// sendDigest sends the digest of a user, if there are messages for it. It returns the notice of the next one, or nil,
+// and the notices that record this digest, by shard.
+func (w *worker) sendDigest(
+	ctx context.Context, n *logpb.Notice,
+) (next *logpb.Notice, mailed [][]*logpb.Notice, err error) {
 	user := n.GetUser()
 	all, err := w.region.Accounts.Notifications(ctx, []string{user})
 	x := all[user]
@@ -168,9 +185,11 @@ func (w *worker) sendDigest(ctx context.Context, n *logpb.Notice) (next *logpb.N
 	return next, mailed, nil
 }
 
-// fillDigest adds the unread messages of which the user was notified, and which were in no digest. It returns the notices that
-// record this, by shard.
-func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.NotificationSettings) (mailed [][]*logpb.Notice, err error) {
+// fillDigest adds the unread messages of which the user was notified, and which were in no digest. It returns the
+// notices that record this, by shard.
+func (w *worker) fillDigest(
+	ctx context.Context, d *digest, x *logpb.NotificationSettings,
+) (mailed [][]*logpb.Notice, err error) {
 	mailed = make([][]*logpb.Notice, len(w.region.Shards()))
 	for i, shard := range w.region.Shards() {
 		notices, err := shard.NoticesOf(ctx, d.user)
@@ -221,7 +240,11 @@ func (w *worker) fillDigest(ctx context.Context, d *digest, x *logpb.Notificatio
 			if err := w.addToDigest(ctx, d, chat, unread[max(0, len(unread)-MaxCount):]); err != nil {
 				return nil, err
 			}
-			mailed[i] = append(mailed[i], &logpb.Notice{User: d.user, Conv: conv[:], Mailed: logpb.FromCursor(chat.Head)})
+			mailed[i] = append(mailed[i], &logpb.Notice{
+				User:   d.user,
+				Conv:   conv[:],
+				Mailed: logpb.FromCursor(chat.Head),
+			})
 		}
 	}
 	return mailed, nil

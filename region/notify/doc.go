@@ -3,13 +3,14 @@
 //
 // # Guarantees
 //
-//   - The leader of a conversation's shard sends, so one node does. It reads the log from a stored position on, and stores
-//     each notification as a notice. The next leader continues there.
-//   - A device is notified of a message once. If the leader fails between the notification and its notice, the next leader
-//     repeats the notification with the same topic and content, so that it replaces the first one. That affects up to
-//     a second of notifications.
-//   - This also holds if another region serves the user by then: their standby, or the region to which they move. The log sends
-//     it the notices. While the two cannot reach each other, package region decides which of them is responsible.
+//   - The leader of a conversation's shard sends, so one node does. It reads the log from a stored position on, and
+//     stores each notification as a notice. The next leader continues there.
+//   - A device is notified of a message once. If the leader fails between the notification and its notice, the next
+//     leader repeats the notification with the same topic and content, so that it replaces the first one. That affects
+//     up to a second of notifications.
+//   - This also holds if another region serves the user by then: their standby, or the region to which they move. The
+//     log sends it the notices. While the two cannot reach each other, package region decides which of them is
+//     responsible.
 //   - Every push shows a notification. Only the webhook is told when one was read.
 //   - Notifications of a pinned room have no text, and no names of the room, senders or files.
 //   - Messages of one conversation within Delay make one notification.
@@ -17,24 +18,27 @@
 //     the shard that would store such a block is unavailable, notifications wait: see blocks.go.
 //   - A call rings at once, and a missed call notifies like a message: see ring.go.
 //   - Sending a message never waits for a notification. A room of any size costs one entry of the log at a time.
-//   - A user has only a share of the requests of a shard, so their push services don't hold up other users: see shares.go.
+//   - A user has only a share of the requests of a shard, so their push services don't hold up other users: see
+//     shares.go.
 //
 // # Example
 //
 // Ann writes to bob, who has no active client:
 //
 //  1. The row of the message adds an arrival to what is waiting in the conversation, and plans a check after Delay.
-//  2. The check asks a question: which members have unread messages and no active client? The answer has a notification for
-//     each of them, here for bob.
-//  3. The notification is sent to bob's devices. The outcome of the question counts the notifications that have not ended.
+//  2. The check asks a question: which members have unread messages and no active client? The answer has a notification
+//     for each of them, here for bob.
+//  3. The notification is sent to bob's devices. The outcome of the question counts the notifications that have not
+//     ended.
 //  4. After the last one, the log stores a notice of what bob was notified of. Then the arrival is removed, so that the
 //     position can pass the row.
-//  5. If bob has quiet hours, or a device must be tried again, the notice is due later. It then asks the question again, for
-//     bob alone.
+//  5. If bob has quiet hours, or a device must be tried again, the notice is due later. It then asks the question
+//     again, for bob alone.
 //
 // # Left to others
 //
-// The log stores the settings of users and the notices. Package presence knows who is active. Package edge changes settings.
+// The log stores the settings of users and the notices. Package presence knows who is active. Package edge changes
+// settings.
 //
 // # Edge cases and reasons
 //
@@ -47,6 +51,6 @@
 //
 // # Ownership
 //
-// A worker has one goroutine that reads the log of a shard, one that decides, and up to twice maxSends that send. They end with
-// the leadership. worker.mu guards what they share, and is not held during I/O.
+// A worker has one goroutine that reads the log of a shard, one that decides, and up to twice maxSends that send. They
+// end with the leadership. worker.mu guards what they share, and is not held during I/O.
 package notify

@@ -17,7 +17,8 @@ const activeRetry = time.Minute
 func (w *worker) checkDue(ctx context.Context) error {
 	var due []*logpb.Notice
 	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
-		due, err = w.dueNotices(l, func(home string) homes.Responsibility { return w.duties[home].Responsibility }, w.newDueFilter())
+		due, err = w.dueNotices(l, func(home string) homes.Responsibility { return w.duties[home].Responsibility },
+			w.newDueFilter())
 		return err
 	})
 	if err != nil {
@@ -49,7 +50,9 @@ func (w *worker) checkDue(ctx context.Context) error {
 // dueNotices returns notices that are due and that this region may have to act on. Those that are held wait until it is
 // responsible for their users.
 func (n *Notifier) dueNotices(
-	l commitlog.LeaderView, responsibility func(home string) homes.Responsibility, isWanted func(user string, conv []byte) bool,
+	l commitlog.LeaderView,
+	responsibility func(home string) homes.Responsibility,
+	isWanted func(user string, conv []byte) bool,
 ) (all []*logpb.Notice, err error) {
 	for _, home := range n.homes() {
 		r := responsibility(home)
@@ -95,7 +98,14 @@ func (w *worker) notifyAgain(ctx context.Context, questions []*question) error {
 		case len(q.found) > 0:
 			w.notify(ctx, q, o, names)
 		case q.askLater:
-			next := &logpb.Notice{User: n.GetUser(), Conv: n.GetConv(), Notified: n.GetNotified(), Devices: n.GetDevices(), Latest: n.GetLatest(), Attempts: n.GetAttempts() + 1}
+			next := &logpb.Notice{
+				User:     n.GetUser(),
+				Conv:     n.GetConv(),
+				Notified: n.GetNotified(),
+				Devices:  n.GetDevices(),
+				Latest:   n.GetLatest(),
+				Attempts: n.GetAttempts() + 1,
+			}
 			if next.GetAttempts() < maxAttempts {
 				next.Due = w.cfg.Now().Add(activeRetry).UnixMilli()
 			}

@@ -13,8 +13,8 @@ import (
 type duty struct {
 	homes.Responsibility
 
-	// risesAt is when the region becomes responsible. The notices of the region that was responsible before arrive until then.
-	// Zero while there is no change.
+	// risesAt is when the region becomes responsible. The notices of the region that was responsible before arrive
+	// until then. Zero while there is no change.
 	risesAt time.Time
 }
 
@@ -35,7 +35,8 @@ func (w *worker) updateDuties() {
 		}
 		w.duties[home] = next
 	}
-	maps.DeleteFunc(w.duties, func(home string, _ duty) bool { return !slices.Contains(homeRegions, home) }) // their standby is another region now
+	// Their standby is another region now.
+	maps.DeleteFunc(w.duties, func(home string, _ duty) bool { return !slices.Contains(homeRegions, home) })
 }
 
 // homes returns the home regions whose users this region may have to notify.

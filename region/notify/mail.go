@@ -161,7 +161,8 @@ func (m *Mail) send(ctx context.Context, to, subject, text, occasion string, opt
 	}
 	ctx, cancel := context.WithTimeout(ctx, mailTimeout)
 	defer cancel()
-	if err = client.DialAndSendWithContext(ctx, message); err == nil || message.IsDelivered() { // an error after that is one of the connection's end
+	if err = client.DialAndSendWithContext(ctx, message); err == nil || message.IsDelivered() {
+		// An error after that is one of the connection's end.
 		return nil
 	}
 	err = fmt.Errorf("%s: %w", client.ServerAddr(), err)
@@ -215,7 +216,9 @@ func (d digest) text(link string) string {
 
 // oneLine replaces line breaks and control characters.
 func oneLine(s string) string {
-	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' }), " ")
+	return strings.Join(strings.FieldsFunc(s, func(r rune) bool {
+		return unicode.IsControl(r) || r == '\u2028' || r == '\u2029'
+	}), " ")
 }
 
 // countOf returns a number with a noun, in the plural unless n is 1.

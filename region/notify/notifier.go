@@ -13,8 +13,8 @@ import (
 const (
 	// Delay is how long a message waits for an active client to read it.
 	Delay = 5 * time.Second
-	// activeTime is how long a message waits for a user with an active client. A client that has lost its connection seems
-	// active for less.
+	// activeTime is how long a message waits for a user with an active client. A client that has lost its connection
+	// seems active for less.
 	activeTime = 90 * time.Second
 	// activeInterval is how often such a message is checked.
 	activeInterval = 15 * time.Second

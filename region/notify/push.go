@@ -45,8 +45,8 @@ func NewPushKey() (string, error) {
 	return private, err
 }
 
-// NewPush returns a Push with a private key from NewPushKey. Contact is an e-mail address or an https URL, at which push
-// services reach the operator. Endpoints at allowedHosts are used whatever their address is, also without TLS.
+// NewPush returns a Push with a private key from NewPushKey. Contact is an e-mail address or an https URL, at which
+// push services reach the operator. Endpoints at allowedHosts are used whatever their address is, also without TLS.
 func NewPush(privateKey, contact string, allowedHosts []string) (*Push, error) {
 	secret, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(privateKey, "="))
 	var key *ecdh.PrivateKey
@@ -58,9 +58,11 @@ func NewPush(privateKey, contact string, allowedHosts []string) (*Push, error) {
 	}
 	h := hosts{allowed: allowedHosts}
 	return &Push{
-		privateKey: base64.RawURLEncoding.EncodeToString(secret), publicKey: base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()),
-		contact: strings.TrimPrefix(contact, "mailto:"), hosts: h,
-		client: &vapidClient{client: h.client(), now: time.Now},
+		privateKey: base64.RawURLEncoding.EncodeToString(secret),
+		publicKey:  base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()),
+		contact:    strings.TrimPrefix(contact, "mailto:"),
+		hosts:      h,
+		client:     &vapidClient{client: h.client(), now: time.Now},
 	}, nil
 }
 

@@ -5,9 +5,9 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// Users choose their push services, and one that doesn't answer keeps each request for pushTimeout. So a user has only a share
-// of a worker. Notifications beyond it don't wait in memory, where they would hold up the other members of their
-// conversations. They become notices that are due, and checkDue starts them when the user's share is free.
+// Users choose their push services, and one that doesn't answer keeps each request for pushTimeout. So a user has only
+// a share of a worker. Notifications beyond it don't wait in memory, where they would hold up the other members of
+// their conversations. They become notices that are due, and checkDue starts them when the user's share is free.
 
 const (
 	// maxUserTasks is how many notifications of one user a shard is sending, or has queued.
@@ -16,8 +16,8 @@ const (
 	maxUserSends = maxSends / 4
 )
 
-// startFor runs task, which sends something to a user. If the user's share is taken, it ends that part of the outcome with the
-// notice later instead, which is due at once.
+// startFor runs task, which sends something to a user. If the user's share is taken, it ends that part of the outcome
+// with the notice later instead, which is due at once.
 func (w *worker) startFor(o *outcome, later *logpb.Notice, task func()) {
 	user := later.GetUser()
 	if w.userTasks.TryAcquire(user) != nil {
@@ -32,8 +32,8 @@ func (w *worker) startFor(o *outcome, later *logpb.Notice, task func()) {
 	})
 }
 
-// newDueFilter returns a function that accepts the notices that one step can start. It skips those of users whose share is
-// taken, so that they can't fill the step.
+// newDueFilter returns a function that accepts the notices that one step can start. It skips those of users whose share
+// is taken, so that they can't fill the step.
 func (w *worker) newDueFilter() func(user string, conv []byte) bool {
 	accepted := make(map[string]int) // by owner
 	return func(user string, conv []byte) bool {

@@ -13,8 +13,8 @@ import (
 // maxNotices bounds the notices in one command.
 const maxNotices = 1000
 
-// storeOutcomes writes the notices of notifications that have ended. Once all notifications of an outcome have ended, the
-// worker forgets the messages and read marks that they were for.
+// storeOutcomes writes the notices of notifications that have ended. Once all notifications of an outcome have ended,
+// the worker forgets the messages and read marks that they were for.
 func (w *worker) storeOutcomes(ctx context.Context) error {
 	w.mu.Lock()
 	settled, put, remove := w.endedOutcomes, w.noticesToPut, w.noticesToRemove
@@ -22,15 +22,21 @@ func (w *worker) storeOutcomes(ctx context.Context) error {
 	all := &logpb.Notices{Put: groupNotices(put), Remove: remove}
 	for len(all.GetPut())+len(all.GetRemove()) > 0 {
 		removes := min(maxNotices, len(all.GetRemove()))
-		puts := min(maxNotices-removes, len(all.GetPut())) // all removals first, because a new notice can replace a removed one
-		if err := w.append(ctx, &logpb.Command{Notices: &logpb.Notices{Put: all.GetPut()[:puts], Remove: all.GetRemove()[:removes]}}); err != nil {
+		// All removals first, because a new notice can replace a removed one.
+		puts := min(maxNotices-removes, len(all.GetPut()))
+		err := w.append(ctx, &logpb.Command{
+			Notices: &logpb.Notices{Put: all.GetPut()[:puts], Remove: all.GetRemove()[:removes]},
+		})
+		if err != nil {
 			return err
 		}
 		all.Put, all.Remove = all.GetPut()[puts:], all.GetRemove()[removes:]
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.endedOutcomes, w.noticesToPut, w.noticesToRemove = w.endedOutcomes[len(settled):], w.noticesToPut[len(put):], w.noticesToRemove[len(remove):]
+	w.endedOutcomes = w.endedOutcomes[len(settled):]
+	w.noticesToPut = w.noticesToPut[len(put):]
+	w.noticesToRemove = w.noticesToRemove[len(remove):]
 	for _, o := range settled {
 		w.finishLocked(o)
 	}
@@ -46,12 +52,14 @@ func groupNotices(all []*logpb.Notice) []*logpb.Notice {
 			grouped = append(grouped, n)
 			continue
 		}
-		key := fmt.Sprintf("%s %v %s/%d", n.GetConv(), logpb.ToCursor(n.GetNotified()), n.GetLatest().GetOrigin(), n.GetLatest().GetSeq())
+		key := fmt.Sprintf("%s %v %s/%d",
+			n.GetConv(), logpb.ToCursor(n.GetNotified()), n.GetLatest().GetOrigin(), n.GetLatest().GetSeq())
 		if first := equal[key]; first != nil {
 			first.Others = append(first.Others, n.GetUser())
 			continue
 		}
-		first := &logpb.Notice{User: n.GetUser(), Conv: n.GetConv(), Notified: n.GetNotified(), Latest: n.GetLatest()} // a copy, because n is grouped again if it cannot be stored
+		// A copy, because n is grouped again if it cannot be stored.
+		first := &logpb.Notice{User: n.GetUser(), Conv: n.GetConv(), Notified: n.GetNotified(), Latest: n.GetLatest()}
 		equal[key], grouped = first, append(grouped, first)
 	}
 	return grouped

@@ -12,8 +12,8 @@ import (
 	"github.com/parley-chat/parley/region/homes"
 )
 
-// checkReads takes notifications back whose messages were read. Most read marks are of users without a notice, and cost one
-// read of the state.
+// checkReads takes notifications back whose messages were read. Most read marks are of users without a notice, and cost
+// one read of the state.
 func (w *worker) checkReads(ctx context.Context) error {
 	w.mu.Lock()
 	var keys []readKey
@@ -44,7 +44,9 @@ func (w *worker) checkReads(ctx context.Context) error {
 }
 
 // noticesToTakeBack returns the notices whose messages were read, and the settings of their users.
-func (w *worker) noticesToTakeBack(ctx context.Context, keys []readKey) (read map[readKey]*logpb.Notice, settings map[string]*logpb.NotificationSettings, err error) {
+func (w *worker) noticesToTakeBack(
+	ctx context.Context, keys []readKey,
+) (read map[readKey]*logpb.Notice, settings map[string]*logpb.NotificationSettings, err error) {
 	var notices []*logpb.Notice
 	err = w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
 		for _, key := range keys {
@@ -52,7 +54,8 @@ func (w *worker) noticesToTakeBack(ctx context.Context, keys []readKey) (read ma
 			if err != nil {
 				return err
 			}
-			if d := w.duties[notice.GetHome()]; notice != nil && (d.Responsibility != homes.NotResponsible || !d.risesAt.IsZero()) {
+			d := w.duties[notice.GetHome()]
+			if notice != nil && (d.Responsibility != homes.NotResponsible || !d.risesAt.IsZero()) {
 				notices = append(notices, notice)
 			}
 		}
@@ -74,7 +77,9 @@ func (w *worker) noticesToTakeBack(ctx context.Context, keys []readKey) (read ma
 	return read, settings, nil
 }
 
-func (w *worker) settingsOfUsers(ctx context.Context, notices []*logpb.Notice) (map[string]*logpb.NotificationSettings, error) {
+func (w *worker) settingsOfUsers(
+	ctx context.Context, notices []*logpb.Notice,
+) (map[string]*logpb.NotificationSettings, error) {
 	if len(notices) == 0 {
 		return nil, nil
 	}
@@ -86,7 +91,9 @@ func (w *worker) settingsOfUsers(ctx context.Context, notices []*logpb.Notice) (
 }
 
 // withoutUnread returns the notices whose messages their users have read.
-func (w *worker) withoutUnread(ctx context.Context, notices []*logpb.Notice, settings map[string]*logpb.NotificationSettings) (read []*logpb.Notice, err error) {
+func (w *worker) withoutUnread(
+	ctx context.Context, notices []*logpb.Notice, settings map[string]*logpb.NotificationSettings,
+) (read []*logpb.Notice, err error) {
 	if len(notices) == 0 {
 		return nil, nil
 	}
@@ -149,7 +156,11 @@ func (w *worker) takeBack(ctx context.Context, n *logpb.Notice, x *logpb.Notific
 	}
 	next := &logpb.Notice{User: n.GetUser(), Conv: n.GetConv(), Notified: n.GetNotified(), Attempts: n.GetAttempts()}
 	w.startFor(o, next, func() { // ends with its requests, which have a timeout
-		c := content{Conv: event.Conv(n.GetConv()).String(), Read: true, subject: logpb.ToCursor(n.GetNotified()).String()}
+		c := content{
+			Conv:    event.Conv(n.GetConv()).String(),
+			Read:    true,
+			subject: logpb.ToCursor(n.GetNotified()).String(),
+		}
 		if !w.sendTo(ctx, x, next, nil, c, false) {
 			return
 		}

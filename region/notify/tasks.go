@@ -2,8 +2,8 @@ package notify
 
 import "sync"
 
-// tasks runs functions on goroutines of their own, up to a limit at once. The others wait in a queue without a goroutine: a room
-// can have 10,000 members. It may be used concurrently.
+// tasks runs functions on goroutines of their own, up to a limit at once. The others wait in a queue without a
+// goroutine: a room can have 10,000 members. It may be used concurrently.
 type tasks struct {
 	limit   int
 	running sync.WaitGroup

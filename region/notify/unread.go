@@ -66,7 +66,8 @@ func needsEarlier(events []*event.Event, since time.Time) bool {
 	return !since.IsZero() && len(events) < maxEvents && !time.UnixMilli(events[0].Stamp.TS).Before(since)
 }
 
-// readMessage returns a message with its latest text, or followed by its latest edit. It returns nothing for an unknown one.
+// readMessage returns a message with its latest text, or followed by its latest edit. It returns nothing for an unknown
+// one.
 type readMessage func(event.ID) ([]*event.Event, error)
 
 func messageReader(l commitlog.LeaderView, conv event.Conv) readMessage {
@@ -86,8 +87,8 @@ func withLatest(messages []*event.Event, n *logpb.Notice, now time.Time, get rea
 	return append(notifyingMessages(events, now), messages...), nil
 }
 
-// notifyingMessages returns the events that can notify a user: messages that are neither deleted nor older than maxAge. Each has
-// the text and the mentions of its latest edit among the events, which are in order.
+// notifyingMessages returns the events that can notify a user: messages that are neither deleted nor older than maxAge.
+// Each has the text and the mentions of its latest edit among the events, which are in order.
 func notifyingMessages(events []*event.Event, now time.Time) (messages []*event.Event) {
 	edits := make(map[event.ID]*event.Event)
 	originals := make(map[event.ID]event.ID) // by dup

@@ -22,8 +22,12 @@ func NewWebhook(url, secret string) (*Webhook, error) {
 		return nil, err
 	}
 	return &Webhook{url: url, key: key, client: &http.Client{
-		Timeout:       pushTimeout,
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: maxSends},
+		Timeout: pushTimeout,
+		Transport: &http.Transport{
+			Proxy:               http.ProxyFromEnvironment,
+			ForceAttemptHTTP2:   true,
+			MaxIdleConnsPerHost: maxSends,
+		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}, nil
 }

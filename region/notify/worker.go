@@ -25,7 +25,8 @@ const (
 	positionName = "@notifications"
 	// stepInterval is how often a worker decides, and positionInterval how often it stores its position.
 	stepInterval, positionInterval = 200 * time.Millisecond, time.Second
-	// noticeVersion is the first version of the log's entries with notices, and upgradeInterval how often it is checked.
+	// noticeVersion is the first version of the log's entries with notices, and upgradeInterval how often it is
+	// checked.
 	noticeVersion, upgradeInterval = 3, time.Second
 	// maxStep bounds the conversations and notices of a step, and maxReads the read marks.
 	maxStep, maxReads = 500, 10_000
@@ -87,8 +88,12 @@ type arrival struct {
 
 func newWorker(n *Notifier, number int, shard shard.Shard) *worker {
 	return &worker{
-		Notifier: n, shard: shard, log: n.cfg.Logger.With("shard", number),
-		sends: share.NewPool(maxSends, maxUserSends), tasks: tasks{limit: maxSends}, userTasks: share.NewPool(math.MaxInt, maxUserTasks),
+		Notifier:  n,
+		shard:     shard,
+		log:       n.cfg.Logger.With("shard", number),
+		sends:     share.NewPool(maxSends, maxUserSends),
+		tasks:     tasks{limit: maxSends},
+		userTasks: share.NewPool(math.MaxInt, maxUserTasks),
 	}
 }
 
@@ -139,11 +144,17 @@ func (w *worker) follow(ctx context.Context, onBatch func()) error {
 	}
 	defer feed.Close()
 	w.mu.Lock()
-	w.readTo, w.convs, w.reads, w.endedOutcomes = after, make(map[event.Conv]*waitingConversation), make(map[readKey]*readMark), nil
+	w.readTo = after
+	w.convs = make(map[event.Conv]*waitingConversation)
+	w.reads = make(map[readKey]*readMark)
+	w.endedOutcomes = nil
 	w.noticesToPut, w.noticesToRemove, w.rings = nil, nil, make(map[readKey]ring)
 	w.sentRings = make(map[event.Conv][]*sentRing)
 	w.mu.Unlock()
-	w.storedRow, w.storedAt, w.digestAskedUntil, w.inProgress = position.GetRow(), time.Time{}, make(map[string]time.Time), make(map[readKey]struct{})
+	w.storedRow = position.GetRow()
+	w.storedAt = time.Time{}
+	w.digestAskedUntil = make(map[string]time.Time)
+	w.inProgress = make(map[readKey]struct{})
 	w.duties = make(map[string]duty)
 	ctx, cancel := context.WithCancel(ctx)
 	var steps sync.WaitGroup
@@ -191,8 +202,8 @@ func (w *worker) finish(ctx context.Context) {
 	}
 }
 
-// onRows notes which conversations have new messages and read marks. It runs for each message of the region, and leaves the
-// rest to step.
+// onRows notes which conversations have new messages and read marks. It runs for each message of the region, and leaves
+// the rest to step.
 func (w *worker) onRows(batch commitlog.Batch) {
 	now := time.Now()
 	w.mu.Lock()
@@ -284,7 +295,10 @@ func (w *worker) step(ctx context.Context) error {
 	if row <= w.storedRow {
 		return nil
 	}
-	if err := w.append(ctx, &logpb.Command{ExportPosition: &logpb.ExportPosition{Target: positionName, Row: row, CompleteAt: w.cfg.Now().UnixMilli()}}); err != nil {
+	err := w.append(ctx, &logpb.Command{
+		ExportPosition: &logpb.ExportPosition{Target: positionName, Row: row, CompleteAt: w.cfg.Now().UnixMilli()},
+	})
+	if err != nil {
 		return err
 	}
 	w.storedRow = row

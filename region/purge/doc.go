@@ -2,16 +2,18 @@
 //
 // # Guarantees
 //
-//   - Each voter purges its own copy of each shard, and its search index, whether it leads or not and however idle the shard is.
-//   - A purge begins at most half of Config.Within after a deletion, plus two checks. The rest of that time is for the work.
+//   - Each voter purges its own copy of each shard, and its search index, whether it leads or not and however idle the
+//     shard is.
+//   - A purge begins at most half of Config.Within after a deletion, plus two checks. The rest of that time is for the
+//     work.
 //   - Without deletions there is no work. With any number of them, a shard is purged at most twice in Config.Within.
 //   - One shard or index is purged at a time. A failed purge is retried, and does not hold up the others.
 //   - A restart neither forgets a deletion nor repeats a finished purge.
 //
 // # Left to others
 //
-// Packages commitlog and search rewrite their files. A log that was moved aside may have the only copy of some messages, so
-// an operator deletes it. Until then it counts as not purged.
+// Packages commitlog and search rewrite their files. A log that was moved aside may have the only copy of some
+// messages, so an operator deletes it. Until then it counts as not purged.
 //
 // # Ownership
 //

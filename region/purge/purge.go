@@ -64,8 +64,8 @@ type part struct {
 	err      error     // of the last attempt
 	failedAt time.Time // when that ended
 
-	// seen is the last deletion at the previous check. A purge goes no further, so that the other voters have had the time
-	// between two checks to fetch the entries that it removes.
+	// seen is the last deletion at the previous check. A purge goes no further, so that the other voters have had the
+	// time between two checks to fetch the entries that it removes.
 	seen commitlog.Deletion
 }
 

@@ -14,10 +14,29 @@ func FromViews(views []*state.View) []*View {
 			continue
 		}
 		x := &View{
-			Id: v.ID[:], Kind: v.Kind, Name: v.Name, Topic: v.Topic, Members: uint32(v.MemberCount), DirectMembers: logpb.FromMembers(v.DirectMembers),
-			Head: logpb.FromCursor(v.Head), HistoryStart: logpb.FromCursor(v.HistoryStart), HistoryRegion: v.HistoryRegion, NeedsBackfill: v.NeedsBackfill, NeedsReplica: v.NeedsReplica, IsKept: v.IsKept, HistoryStartTs: v.HistoryStartStamp.Packed(), HistoryStartN: uint32(v.HistoryStartStamp.N),
-			ActiveTs: v.Active.Packed(), ActiveN: uint32(v.Active.N), Read: logpb.FromCursor(v.Read), Role: v.Role, Hidden: v.Hidden, HasBlocked: v.HasBlocked, IsBlocked: v.IsBlocked,
-			Zone: v.Zone, Settings: v.Settings,
+			Id:             v.ID[:],
+			Kind:           v.Kind,
+			Name:           v.Name,
+			Topic:          v.Topic,
+			Members:        uint32(v.MemberCount),
+			DirectMembers:  logpb.FromMembers(v.DirectMembers),
+			Head:           logpb.FromCursor(v.Head),
+			HistoryStart:   logpb.FromCursor(v.HistoryStart),
+			HistoryRegion:  v.HistoryRegion,
+			NeedsBackfill:  v.NeedsBackfill,
+			NeedsReplica:   v.NeedsReplica,
+			IsKept:         v.IsKept,
+			HistoryStartTs: v.HistoryStartStamp.Packed(),
+			HistoryStartN:  uint32(v.HistoryStartStamp.N),
+			ActiveTs:       v.Active.Packed(),
+			ActiveN:        uint32(v.Active.N),
+			Read:           logpb.FromCursor(v.Read),
+			Role:           v.Role,
+			Hidden:         v.Hidden,
+			HasBlocked:     v.HasBlocked,
+			IsBlocked:      v.IsBlocked,
+			Zone:           v.Zone,
+			Settings:       v.Settings,
 		}
 		x.RetentionDays, x.ExpiredBefore = v.RetentionDays, v.ExpiredBefore
 		if u := v.Unread; u != nil {
@@ -49,15 +68,35 @@ func ToViews(views []*View) ([]*state.View, error) {
 			return nil, err
 		}
 		out[i] = &state.View{
-			ID: id, Kind: x.GetKind(), Name: x.GetName(), Topic: x.GetTopic(), MemberCount: int(x.GetMembers()), DirectMembers: logpb.ToMembers(x.GetDirectMembers()),
-			Head: logpb.ToCursor(x.GetHead()), HistoryStart: logpb.ToCursor(x.GetHistoryStart()), HistoryRegion: x.GetHistoryRegion(), NeedsBackfill: x.GetNeedsBackfill(), NeedsReplica: x.GetNeedsReplica(), IsKept: x.GetIsKept(),
-			HistoryStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()), Active: logpb.ToStamp(x.GetActiveTs(), x.GetActiveN()),
-			Read: logpb.ToCursor(x.GetRead()), Role: x.GetRole(), Hidden: x.GetHidden(), HasBlocked: x.GetHasBlocked(), IsBlocked: x.GetIsBlocked(),
-			Zone: x.GetZone(), Settings: x.GetSettings(),
+			ID:                id,
+			Kind:              x.GetKind(),
+			Name:              x.GetName(),
+			Topic:             x.GetTopic(),
+			MemberCount:       int(x.GetMembers()),
+			DirectMembers:     logpb.ToMembers(x.GetDirectMembers()),
+			Head:              logpb.ToCursor(x.GetHead()),
+			HistoryStart:      logpb.ToCursor(x.GetHistoryStart()),
+			HistoryRegion:     x.GetHistoryRegion(),
+			NeedsBackfill:     x.GetNeedsBackfill(),
+			NeedsReplica:      x.GetNeedsReplica(),
+			IsKept:            x.GetIsKept(),
+			HistoryStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()),
+			Active:            logpb.ToStamp(x.GetActiveTs(), x.GetActiveN()),
+			Read:              logpb.ToCursor(x.GetRead()),
+			Role:              x.GetRole(),
+			Hidden:            x.GetHidden(),
+			HasBlocked:        x.GetHasBlocked(),
+			IsBlocked:         x.GetIsBlocked(),
+			Zone:              x.GetZone(),
+			Settings:          x.GetSettings(),
 		}
 		out[i].RetentionDays, out[i].ExpiredBefore = x.GetRetentionDays(), x.GetExpiredBefore()
 		if u := x.GetUnread(); u != nil {
-			out[i].Unread = &state.Unread{Messages: int(u.GetMessages()), Mentions: int(u.GetMentions()), More: u.GetMore()}
+			out[i].Unread = &state.Unread{
+				Messages: int(u.GetMessages()),
+				Mentions: int(u.GetMentions()),
+				More:     u.GetMore(),
+			}
 			out[i].Unread.InThreads = int(u.GetInThreads())
 			out[i].Unread.MentionsInThreads = int(u.GetMentionsInThreads())
 		}

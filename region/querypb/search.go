@@ -18,14 +18,27 @@ func FromSearch(s commitlog.Search) *SearchQuery {
 
 // ToSearch is the inverse of FromSearch.
 func ToSearch(x *SearchQuery) (s commitlog.Search, err error) {
-	s = commitlog.Search{User: x.GetUser(), Query: x.GetQuery(), Best: x.GetBest(), After: x.GetAfter(), Limit: int(x.GetLimit()), AskedRegions: x.GetAskedRegions()}
+	s = commitlog.Search{
+		User:         x.GetUser(),
+		Query:        x.GetQuery(),
+		Best:         x.GetBest(),
+		After:        x.GetAfter(),
+		Limit:        int(x.GetLimit()),
+		AskedRegions: x.GetAskedRegions(),
+	}
 	s.Convs, err = toConvs(x.GetConvs())
 	return s, err
 }
 
 // FromFound returns the result of a search in the form in which it is sent.
 func FromFound(f commitlog.Found) *Found {
-	out := &Found{More: f.More, Failure: f.Failure, Refusal: f.Refusal, IsIncomplete: f.IsIncomplete, HasConversation: f.HasConversation}
+	out := &Found{
+		More:            f.More,
+		Failure:         f.Failure,
+		Refusal:         f.Refusal,
+		IsIncomplete:    f.IsIncomplete,
+		HasConversation: f.HasConversation,
+	}
 	for _, m := range f.Messages {
 		x := &FoundMessage{Message: logpb.FromEvent(m.Message), Place: m.SortKey}
 		if m.Edit != nil {
@@ -41,7 +54,13 @@ func FromFound(f commitlog.Found) *Found {
 
 // ToFound is the inverse of FromFound.
 func ToFound(x *Found) (f commitlog.Found, err error) {
-	f = commitlog.Found{More: x.GetMore(), Failure: x.GetFailure(), Refusal: x.GetRefusal(), IsIncomplete: x.GetIsIncomplete(), HasConversation: x.GetHasConversation()}
+	f = commitlog.Found{
+		More:            x.GetMore(),
+		Failure:         x.GetFailure(),
+		Refusal:         x.GetRefusal(),
+		IsIncomplete:    x.GetIsIncomplete(),
+		HasConversation: x.GetHasConversation(),
+	}
 	for _, item := range x.GetMessages() {
 		m := commitlog.FoundMessage{SortKey: item.GetPlace()}
 		if m.Message, err = item.GetMessage().Event(); err != nil {

@@ -24,7 +24,8 @@ const (
 // Query selects a page of rooms.
 type Query struct {
 	Scope logpb.RoomsQuery_Scope
-	Text  string // words that must all occur in the name, or in the topic of a public room; case and accents don't count
+	// Words that must all occur in the name, or in the topic of a public room; case and accents don't count.
+	Text  string
 	After string // Page.Next of the previous page; "" for the first one
 	Limit int    // 0 for the maximum
 	User  string // for whom Joined is set; may be ""
@@ -35,7 +36,8 @@ type Page struct {
 	Rooms       []*logpb.ListedRoom
 	Next        string   // "" on the last page
 	Unreachable []string // the regions whose rooms may be missing, sorted; this one if a shard of it is unavailable
-	IsCutShort  bool     // there are too many rooms to search: those whose names don't begin with the text may be missing
+	// There are too many rooms to search: those whose names don't begin with the text may be missing.
+	IsCutShort bool
 }
 
 // List returns a page of the rooms of all regions. It has a pinned room only if this region holds its zone.

@@ -59,6 +59,7 @@ func ClaimsName(old *logpb.RoomSettings, changes []string) bool {
 	becomes := func(is bool, on, off string) bool {
 		return slices.Contains(changes, on) || (is && !slices.Contains(changes, off))
 	}
-	return (!old.IsPublic() || old.IsArchived()) && becomes(old.IsPublic(), event.SettingPublic, event.SettingPrivate) &&
+	return (!old.IsPublic() || old.IsArchived()) &&
+		becomes(old.IsPublic(), event.SettingPublic, event.SettingPrivate) &&
 		!becomes(old.IsArchived(), event.SettingArchived, event.SettingUnarchived)
 }

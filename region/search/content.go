@@ -19,7 +19,8 @@ type eventID struct {
 var errNoHistory = errors.New(
 	"older messages are in the database, but this node has no database configured: set store.url")
 
-// withContent returns messages and edits with the content that only the database has. Events that it has lost stay empty.
+// withContent returns messages and edits with the content that only the database has. Events that it has lost stay
+// empty.
 func (x *Indexes) withContent(ctx context.Context, sources []source) ([]source, error) {
 	stored := make(map[event.Conv][]event.ID)
 	for _, s := range sources {

@@ -16,16 +16,16 @@ import (
 // placeBytes is the length of a place, see placeOf.
 const placeBytes = 10
 
-// placeOf returns the place of a message in the index of its conversation, which has the latest message first. A place is the
-// stamp, and two bytes of a hash that tell messages of other regions or epochs apart.
+// placeOf returns the place of a message in the index of its conversation, which has the latest message first. A place
+// is the stamp, and two bytes of a hash that tell messages of other regions or epochs apart.
 func placeOf(e *event.Event) []byte {
 	p := binary.BigEndian.AppendUint64(make([]byte, 0, placeBytes), ^(uint64(e.Stamp.TS)<<16 | uint64(e.Stamp.N)))
 	hash := xxhash.Sum64String(e.Origin) ^ uint64(e.Stamp.Epoch)*0x9e3779b97f4a7c15
 	return binary.BigEndian.AppendUint16(p, uint16(hash>>48))
 }
 
-// timePrefix returns the bytes with which the places of all messages of a time begin, in Unix milliseconds. Earlier messages
-// have greater places.
+// timePrefix returns the bytes with which the places of all messages of a time begin, in Unix milliseconds. Earlier
+// messages have greater places.
 func timePrefix(ts int64) []byte { return placeOf(&event.Event{Stamp: event.Stamp{TS: ts}})[:6] }
 
 // document is a message as the index stores it.
@@ -43,8 +43,8 @@ const (
 	flagLink
 )
 
-// documentOf returns the document of a message with a text, which may be that of an edit. It returns nil for a message without
-// text and files.
+// documentOf returns the document of a message with a text, which may be that of an edit. It returns nil for a message
+// without text and files.
 func documentOf(e *event.Event, text string) *document {
 	if text == "" && len(e.Files) == 0 {
 		return nil
@@ -116,7 +116,8 @@ const (
 // term is a term of a document, and what the list of the term has about the document.
 type term struct {
 	text string
-	// places has the number of words of the document, and the places of this one among them. It is empty for what is not a word.
+	// places has the number of words of the document, and the places of this one among them. It is empty for what is
+	// not a word.
 	places []byte
 }
 
@@ -132,7 +133,9 @@ func (d *document) terms() []term {
 			order = append(order, form{w, i})
 		}
 	}
-	slices.SortFunc(order, func(a, b form) int { return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.at, b.at)) })
+	slices.SortFunc(order, func(a, b form) int {
+		return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.at, b.at))
+	})
 	terms := append(make([]term, 0, len(order)+3), term{text: termFrom + d.from})
 	if d.hasFile {
 		terms = append(terms, term{text: termFile})

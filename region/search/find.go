@@ -113,7 +113,9 @@ func addEarlier(found *commitlog.Found, q *query, s commitlog.Search, convs []*s
 }
 
 // find adds the messages of the next page.
-func (ix *indexer) find(ctx context.Context, r state.Reader, q *query, s commitlog.Search, convs []*state.View, found *commitlog.Found) (err error) {
+func (ix *indexer) find(
+	ctx context.Context, r state.Reader, q *query, s commitlog.Search, convs []*state.View, found *commitlog.Found,
+) (err error) {
 	scan, err := ix.index.newScan(ctx, q, s.Best, convs)
 	if err != nil {
 		return ix.index.checkDamage(err)
@@ -139,7 +141,8 @@ func (ix *indexer) find(ctx context.Context, r state.Reader, q *query, s commitl
 	return nil
 }
 
-// includes reports whether the query includes a conversation. A user sees a direct conversation under the other user's name.
+// includes reports whether the query includes a conversation. A user sees a direct conversation under the other user's
+// name.
 func (q *query) includes(v *state.View, user string) bool {
 	return len(q.in) == 0 || slices.ContainsFunc(q.in, func(name string) bool {
 		switch {

@@ -22,7 +22,8 @@ import (
 const (
 	// memtableBytes is how much is written before Pebble flushes.
 	memtableBytes = 4 << 20
-	// flushesPerCompaction is high because each flush has words of the whole alphabet, so that a compaction rewrites a whole level.
+	// flushesPerCompaction is high because each flush has words of the whole alphabet, so that a compaction rewrites a
+	// whole level.
 	flushesPerCompaction = 8
 	// cacheBytes is the size of the cache that the indexes of a node share. Pebble takes the memtables out of it.
 	cacheBytes = 64 << 20
@@ -41,8 +42,8 @@ type meta struct {
 	Origin   string // of the log
 	Row      uint64 // the index has all changes up to this row
 	Messages int64
-	// BuiltUpTo is the place in the state up to which the messages before the first row are in the index. With IsComplete, all
-	// of them are.
+	// BuiltUpTo is the place in the state up to which the messages before the first row are in the index. With
+	// IsComplete, all of them are.
 	BuiltUpTo  []byte
 	IsComplete bool
 }
@@ -58,8 +59,8 @@ type index struct {
 	endUse context.CancelFunc
 }
 
-// comparer orders keys by their bytes. A Bloom filter has only what Split returns: the terms without their documents, which
-// are never looked up alone.
+// comparer orders keys by their bytes. A Bloom filter has only what Split returns: the terms without their documents,
+// which are never looked up alone.
 var comparer = func() pebble.Comparer {
 	c := *pebble.DefaultComparer
 	c.Name = "parley.search"
@@ -76,12 +77,21 @@ var comparer = func() pebble.Comparer {
 }()
 
 // openIndex opens the index in a folder, or creates it. It returns errDamaged if the index must be built again.
-func openIndex(dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logger, observeWrite func(error)) (*index, error) {
+func openIndex(
+	dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logger, observeWrite func(error),
+) (*index, error) {
 	x := &index{limits: defaultLimits}
 	opts := &pebble.Options{
-		FS: files, Cache: cache, Comparer: &comparer, Logger: pebbleLogger{logger}, FormatMajorVersion: pebble.FormatTableFormatV6, MaxOpenFiles: MaxOpenFiles,
-		DisableWAL:   true, // the log has what a crash loses
-		MemTableSize: memtableBytes, L0CompactionThreshold: flushesPerCompaction, MaxManifestFileSize: lsm.ManifestBytes,
+		FS:                    files,
+		Cache:                 cache,
+		Comparer:              &comparer,
+		Logger:                pebbleLogger{logger},
+		FormatMajorVersion:    pebble.FormatTableFormatV6,
+		MaxOpenFiles:          MaxOpenFiles,
+		DisableWAL:            true, // the log has what a crash loses
+		MemTableSize:          memtableBytes,
+		L0CompactionThreshold: flushesPerCompaction,
+		MaxManifestFileSize:   lsm.ManifestBytes,
 		EventListener: &pebble.EventListener{
 			DataCorruption: func(pebble.DataCorruptionInfo) {}, // the reader gets an error too
 			BackgroundError: func(err error) {
@@ -101,7 +111,8 @@ func openIndex(dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logge
 	}
 	// The lowest level has nearly everything. Zstandard would make it a fifth smaller, and indexing a fifth slower.
 	opts.Levels[len(opts.Levels)-1].BlockSize = 16 << 10
-	opts.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest() // as the state does
+	// As the state does.
+	opts.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	opts.EnsureDefaults()
 	var err error
 	if x.db, err = pebble.Open(dir, opts); err != nil {
@@ -131,7 +142,8 @@ func openError(err error) error {
 	return fmt.Errorf("%w: %w", errDamaged, err)
 }
 
-// checkDamage marks an error of a damaged index with errDamaged, and records it for the indexer, which builds the index again.
+// checkDamage marks an error of a damaged index with errDamaged, and records it for the indexer, which builds the index
+// again.
 func (x *index) checkDamage(err error) error {
 	if !errors.Is(err, errDamaged) && !pebble.IsCorruptionError(err) {
 		return err
@@ -244,8 +256,8 @@ func (x *index) drop(conv event.Conv) (isDone bool, err error) {
 	return !ok, b.commit(*x.meta.Load())
 }
 
-// dropMissing removes messages of the conversations between two places of the state, except those that the state has there. It
-// reports whether none are left.
+// dropMissing removes messages of the conversations between two places of the state, except those that the state has
+// there. It reports whether none are left.
 func (x *index) dropMissing(after, upto []byte, present map[event.Conv]struct{}) (isDone bool, err error) {
 	low, high := []byte{tableDocument}, []byte{tableDocument + 1}
 	if after != nil {

@@ -27,8 +27,8 @@ const (
 	pollInterval = 250 * time.Millisecond
 	// maxRows and maxEvents bound the changes in one write.
 	maxRows, maxEvents = 500, 500
-	// flushInterval is how often the index is written to disk. After a crash it continues there, and the log keeps its rows
-	// for an hour.
+	// flushInterval is how often the index is written to disk. After a crash it continues there, and the log keeps its
+	// rows for an hour.
 	flushInterval = 10 * time.Minute
 	// pausedInterval is how long the index waits for a disk or a database that fails.
 	pausedInterval = 2 * time.Second
@@ -134,8 +134,8 @@ var errEmptyLog = fmt.Errorf("%w: this voter is waiting for its copy of the comm
 // errOtherLog means that the index does not belong to the present log, or has an earlier format.
 var errOtherLog = errors.New("the index belongs to a different commit log")
 
-// errStateBehind means that the state lacks changes which the index has. After a crash, Raft's log has them, and the voter
-// applies them again once the shard has a leader.
+// errStateBehind means that the state lacks changes which the index has. After a crash, Raft's log has them, and the
+// voter applies them again once the shard has a leader.
 var errStateBehind = errors.New("this voter is replaying the commit log after a crash")
 
 // needsRebuild reports whether an index cannot be used any more after an error.
@@ -143,10 +143,12 @@ func needsRebuild(err error) bool {
 	return errors.Is(err, errOtherLog) || errors.Is(err, errDamaged) || pebble.IsCorruptionError(err)
 }
 
-// update opens the index, and writes what is new until ctx ends or the index cannot be used. needsRebuild tells whether a later
-// call can use it.
+// update opens the index, and writes what is new until ctx ends or the index cannot be used. needsRebuild tells whether
+// a later call can use it.
 func (ix *indexer) update(ctx context.Context) error {
-	x, err := openIndex(ix.dir, ix.disk.Files(), ix.indexes.cache, ix.indexes.cfg.Logger, func(err error) { ix.disk.ReportResult(ix.dir, err) })
+	x, err := openIndex(ix.dir, ix.disk.Files(), ix.indexes.cache, ix.indexes.cfg.Logger, func(err error) {
+		ix.disk.ReportResult(ix.dir, err)
+	})
 	if err != nil {
 		return err
 	}
@@ -190,8 +192,8 @@ func (ix *indexer) update(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// step writes the next changes or, if there are none, the next messages that the index lacks. It reports whether there may be
-// more.
+// step writes the next changes or, if there are none, the next messages that the index lacks. It reports whether there
+// may be more.
 func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error) {
 	if err := ix.checkDisk(); err != nil {
 		return false, err
@@ -241,8 +243,8 @@ func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error)
 	})
 }
 
-// skipToLastRow makes the index continue after the last row of the shard. addOlder then compares it with the earlier messages
-// of the state.
+// skipToLastRow makes the index continue after the last row of the shard. addOlder then compares it with the earlier
+// messages of the state.
 func (ix *indexer) skipToLastRow(x *index) error {
 	m := meta{Revision: revision, Messages: x.meta.Load().Messages}
 	err := ix.replica.Read(func(r state.Reader) error {
@@ -276,8 +278,8 @@ func (ix *indexer) checkOrigin(x *index) error {
 	})
 }
 
-// addRows applies changes. A row only says which message has changed: the state has its present text. Before it has removed all
-// messages of a dropped conversation, it returns without the other changes, and must be called again.
+// addRows applies changes. A row only says which message has changed: the state has its present text. Before it has
+// removed all messages of a dropped conversation, it returns without the other changes, and must be called again.
 func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) error {
 	changed := make(map[eventID]struct{}, len(rows))
 	var referring []*event.Event // edits and dups
@@ -337,8 +339,8 @@ func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) err
 	return b.commit(m)
 }
 
-// addOlder adds the next messages that were in the state when the index began, and removes the conversations among them that
-// the state no longer has.
+// addOlder adds the next messages that were in the state when the index began, and removes the conversations among them
+// that the state no longer has.
 func (ix *indexer) addOlder(ctx context.Context, x *index) error {
 	after, present := x.meta.Load().BuiltUpTo, make(map[event.Conv]struct{})
 	var next []byte

@@ -190,8 +190,8 @@ func (x *Indexes) startMissing(shards []*commitlog.Shard) error {
 	return nil
 }
 
-// closeTimeout is how long closing the indexes may take. With a disk that fails, it would last for ever. The next start then
-// continues as after a crash.
+// closeTimeout is how long closing the indexes may take. With a disk that fails, it would last for ever. The next start
+// then continues as after a crash.
 const closeTimeout = 3 * time.Second
 
 func (x *Indexes) closeFollowers() {

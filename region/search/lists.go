@@ -15,8 +15,8 @@ import (
 
 // list has the messages with a term, by conversation.
 type list interface {
-	// seek moves to the first message of a conversation at a place or after it. It returns that one's place, which is valid until
-	// the next call, or nil if there is none.
+	// seek moves to the first message of a conversation at a place or after it. It returns that one's place, which is
+	// valid until the next call, or nil if there is none.
 	seek(conv event.Conv, from []byte) ([]byte, error)
 	// addWords adds the words of the list to those of the present message, see addPlaces.
 	addWords(words []string) ([]string, error)
@@ -107,7 +107,9 @@ type entry struct {
 func (l *loadedList) seek(conv event.Conv, from []byte) ([]byte, error) {
 	var buf [convBytes + placeBytes + 1]byte
 	key := append(append(buf[:0], conv[:convBytes]...), from...)
-	l.at, _ = slices.BinarySearchFunc(l.entries, key, func(e entry, key []byte) int { return bytes.Compare(e.key[:], key) })
+	l.at, _ = slices.BinarySearchFunc(l.entries, key, func(e entry, key []byte) int {
+		return bytes.Compare(e.key[:], key)
+	})
 	if l.at == len(l.entries) || !bytes.HasPrefix(l.entries[l.at].key[:], conv[:convBytes]) {
 		return nil, nil
 	}
@@ -145,11 +147,11 @@ func (c *clause) keys() (low, high []byte) {
 
 // limits bound the lists that a search loads, in bytes of the index.
 type limits struct {
-	// word bounds the list of a whole word, for each conversation of the user. Finding a word in a conversation takes about as long
-	// as reading this much.
+	// word bounds the list of a whole word, for each conversation of the user. Finding a word in a conversation takes
+	// about as long as reading this much.
 	word uint64
-	// prefix bounds the lists of the beginning of a word. If they are larger, the search reads messages, many of which match. If it
-	// has read the number of documents without filling the page, it loads up to longPrefix after all.
+	// prefix bounds the lists of the beginning of a word. If they are larger, the search reads messages, many of which
+	// match. If it has read the number of documents without filling the page, it loads up to longPrefix after all.
 	prefix, longPrefix uint64
 	documents          int
 	// entries bounds the messages of a loaded list.
@@ -181,7 +183,9 @@ func (x *index) clauses(q *query) ([]clause, error) {
 			return nil, err
 		}
 	}
-	slices.SortFunc(clauses, func(a, b clause) int { return cmp.Or(cmp.Compare(a.bytes, b.bytes), strings.Compare(a.text, b.text)) })
+	slices.SortFunc(clauses, func(a, b clause) int {
+		return cmp.Or(cmp.Compare(a.bytes, b.bytes), strings.Compare(a.text, b.text))
+	})
 	return slices.Compact(clauses), nil
 }
 
@@ -251,7 +255,9 @@ func (s *scan) load(c clause) (*loadedList, error) {
 		}
 		from := len(l.places)
 		l.places = append(l.places, places...)
-		l.entries = append(l.entries, entry{[convBytes + placeBytes]byte(key), int32(len(l.terms) - 1), int32(from), int32(len(l.places))})
+		l.entries = append(l.entries, entry{
+			[convBytes + placeBytes]byte(key), int32(len(l.terms) - 1), int32(from), int32(len(l.places)),
+		})
 	}
 	if err := it.Close(); err != nil || len(l.entries) > s.limits.entries {
 		return nil, err

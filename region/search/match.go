@@ -58,8 +58,8 @@ const (
 	ranks = 32
 )
 
-// rank returns the rank of a matching message with these words, from 0 for the best. It depends on how often the phrases occur, relative to the
-// length of the text as in BM25, and on whether they follow each other as in the query.
+// rank returns the rank of a matching message with these words, from 0 for the best. It depends on how often the
+// phrases occur, relative to the length of the text as in BM25, and on whether they follow each other as in the query.
 func (q *query) rank(words []string) byte {
 	if len(q.phrases) == 0 {
 		return 0
@@ -108,7 +108,9 @@ func Spans(text, search string) []Span {
 			}
 		}
 	}
-	slices.SortFunc(spans, func(a, b Span) int { return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.End, b.End)) })
+	slices.SortFunc(spans, func(a, b Span) int {
+		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.End, b.End))
+	})
 	var merged []Span
 	for _, s := range spans {
 		if n := len(merged); n > 0 && s.Start <= merged[n-1].End {

@@ -15,8 +15,8 @@ const (
 	loadInterval = time.Second
 )
 
-// pacer limits the processor time of the indexes of a node: to minShare of a processor or, if that is more, to half of the
-// processors that the node leaves idle. One index is written at a time, so they never use more than one.
+// pacer limits the processor time of the indexes of a node: to minShare of a processor or, if that is more, to half of
+// the processors that the node leaves idle. One index is written at a time, so they never use more than one.
 type pacer struct {
 	isUnpaced bool
 	slot      chan struct{} // taken while an index is written; its owner may use the fields below
@@ -27,7 +27,13 @@ type pacer struct {
 }
 
 func newPacer(isUnpaced bool) *pacer {
-	return &pacer{isUnpaced: isUnpaced, slot: make(chan struct{}, 1), measuredAt: time.Now(), used: cpu.Used(), share: minShare}
+	return &pacer{
+		isUnpaced:  isUnpaced,
+		slot:       make(chan struct{}, 1),
+		measuredAt: time.Now(),
+		used:       cpu.Used(),
+		share:      minShare,
+	}
 }
 
 // run calls work while no other index is written, and then waits for as long as the limit demands.

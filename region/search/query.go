@@ -83,8 +83,8 @@ var operators = map[string]func(q *query, value string) error{
 	},
 }
 
-// parseTime returns the start and the end of a day in UTC, or the same time twice. No message is older than 1, and 0 means no
-// limit.
+// parseTime returns the start and the end of a day in UTC, or the same time twice. No message is older than 1, and 0
+// means no limit.
 func parseTime(value string) (start, end int64, err error) {
 	if day, err := time.Parse(time.DateOnly, value); err == nil {
 		return max(1, day.UnixMilli()), max(1, day.AddDate(0, 0, 1).UnixMilli()), nil
@@ -102,7 +102,8 @@ func Check(text string) error {
 	return err
 }
 
-// parse parses a query: words, "phrases", and operators with a value, such as from:bob. Other words with a colon are text.
+// parse parses a query: words, "phrases", and operators with a value, such as from:bob. Other words with a colon are
+// text.
 //
 //nolint:revive,staticcheck // the errors are sentences for chat users
 func parse(text string) (*query, error) {
@@ -144,14 +145,15 @@ func parse(text string) (*query, error) {
 			q.whole = append(q.whole, w)
 		}
 	}
-	if len(q.phrases) == 0 && len(q.from) == 0 && len(q.in) == 0 && q.since == 0 && q.before == 0 && !q.hasFile && !q.hasLink {
+	if len(q.phrases) == 0 && len(q.from) == 0 && len(q.in) == 0 && q.since == 0 && q.before == 0 && !q.hasFile &&
+		!q.hasLink {
 		return nil, errors.New(`Enter a word, a "phrase" or a filter (from:, in:, before:, after:, on: or has:).`)
 	}
 	return q, nil
 }
 
-// phraseOf returns the words of a text in their order. The last character of a sequence without spaces is in the word before
-// it already.
+// phraseOf returns the words of a text in their order. The last character of a sequence without spaces is in the word
+// before it already.
 func phraseOf(text string) (p phrase) {
 	for i, w := range wordsOf(text) {
 		if !w.isLastCharacter {
@@ -164,7 +166,8 @@ func phraseOf(text string) (p phrase) {
 	return p
 }
 
-// isCharacter reports whether a word is a single character of a script without spaces, and isPair whether it has several.
+// isCharacter reports whether a word is a single character of a script without spaces, and isPair whether it has
+// several.
 func isCharacter(text string) bool { return charactersIn(text) == 1 }
 
 func isPair(text string) bool { return charactersIn(text) > 1 }

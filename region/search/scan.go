@@ -53,7 +53,15 @@ var errManyDocuments = errors.New("many documents")
 
 // newScan starts a search in conversations. The latest active one must be the first.
 func (x *index) newScan(ctx context.Context, q *query, isRanked bool, convs []*state.View) (_ *scan, err error) {
-	s := &scan{ctx: ctx, q: q, isRanked: isRanked, isThorough: isRanked, convs: convs, snapshot: x.db.NewSnapshot(), limits: x.limits}
+	s := &scan{
+		ctx:        ctx,
+		q:          q,
+		isRanked:   isRanked,
+		isThorough: isRanked,
+		convs:      convs,
+		snapshot:   x.db.NewSnapshot(),
+		limits:     x.limits,
+	}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, s.close())
@@ -196,7 +204,8 @@ func (s *scan) addConversation(conv event.Conv) error {
 // addDocuments adds the hits of a conversation without the help of lists.
 func (s *scan) addDocuments(conv event.Conv, from []byte) error {
 	all := documentKey(conv, nil)
-	for ok := s.documents.seek(documentKey(conv, from)); ok && bytes.HasPrefix(s.documents.Key(), all); ok = s.documents.next() {
+	start := documentKey(conv, from)
+	for ok := s.documents.seek(start); ok && bytes.HasPrefix(s.documents.Key(), all); ok = s.documents.next() {
 		if err := s.countRead(); err != nil {
 			return err
 		}
@@ -211,7 +220,8 @@ func (s *scan) addDocuments(conv event.Conv, from []byte) error {
 	return s.documents.Error()
 }
 
-// countRead counts an entry of a list or a document that is read. It fails at maxReads, and soon after the end of the request.
+// countRead counts an entry of a list or a document that is read. It fails at maxReads, and soon after the end of the
+// request.
 func (s *scan) countRead() error {
 	s.reads++
 	if s.reads > maxReads {
@@ -223,8 +233,8 @@ func (s *scan) countRead() error {
 	return nil
 }
 
-// add adds a message if it matches. Without a document, it is the present one of all lists. add reports whether later ones may
-// belong to the page too.
+// add adds a message if it matches. Without a document, it is the present one of all lists. add reports whether later
+// ones may belong to the page too.
 func (s *scan) add(conv event.Conv, place []byte, d *document) (more bool, err error) {
 	if s.q.since > 0 && bytes.Compare(place[:6], timePrefix(s.q.since)) > 0 {
 		return false, nil
@@ -249,7 +259,9 @@ func (s *scan) add(conv event.Conv, place []byte, d *document) (more bool, err e
 		}
 		return len(s.hits) < maxRanked, nil
 	}
-	i, _ := slices.BinarySearchFunc(s.hits, sortKey, func(h hit, sortKey []byte) int { return bytes.Compare(h.sortKey, sortKey) })
+	i, _ := slices.BinarySearchFunc(s.hits, sortKey, func(h hit, sortKey []byte) int {
+		return bytes.Compare(h.sortKey, sortKey)
+	})
 	s.hits = slices.Insert(s.hits, i, hit{conv: conv, sortKey: sortKey})
 	s.hits = s.hits[:min(len(s.hits), s.limit+1)]
 	return true, nil

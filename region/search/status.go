@@ -132,7 +132,11 @@ func (x *Indexes) Collect(to chan<- prometheus.Metric) {
 		up = 0
 	}
 	for d, value := range map[*prometheus.Desc]float64{
-		indexMessages: float64(s.Messages), indexBytes: float64(s.Bytes), indexLag: float64(s.MissingRows), indexBuilt: s.Built, indexUp: up,
+		indexMessages: float64(s.Messages),
+		indexBytes:    float64(s.Bytes),
+		indexLag:      float64(s.MissingRows),
+		indexBuilt:    s.Built,
+		indexUp:       up,
 	} {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value)
 	}

@@ -14,13 +14,13 @@ import (
 // maxWord is the maximum length of a word in the index, in bytes. Longer ones are cut.
 const maxWord = 64
 
-// word is a word of a text, in lower case and without accents. In scripts without spaces, each character begins a word of
-// two characters, and the last one is a word of its own. So any part of a sentence is a sequence of words.
+// word is a word of a text, in lower case and without accents. In scripts without spaces, each character begins a word
+// of two characters, and the last one is a word of its own. So any part of a sentence is a sequence of words.
 type word struct {
 	text       string
 	start, end int // its place in the text, in bytes
-	// isLastCharacter means that the word is the last character of a sequence without spaces. The word before it ends with the
-	// same character.
+	// isLastCharacter means that the word is the last character of a sequence without spaces. The word before it ends
+	// with the same character.
 	isLastCharacter bool
 }
 
@@ -178,10 +178,11 @@ func (s *splitter) endCharacters() {
 	s.previous, s.isSequel = word{}, false
 }
 
-// withoutSpaces are the scripts whose texts are divided into pairs of characters. Korean has spaces, but adds particles to
-// its words.
+// withoutSpaces are the scripts whose texts are divided into pairs of characters. Korean has spaces, but adds particles
+// to its words.
 var withoutSpaces = []*unicode.RangeTable{
-	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Bopomofo, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar,
+	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Bopomofo, unicode.Thai, unicode.Lao,
+	unicode.Khmer, unicode.Myanmar,
 	japaneseMarks,
 }
 
@@ -194,8 +195,8 @@ var japaneseMarks = &unicode.RangeTable{R16: []unicode.Range16{
 // nonJoiner is the zero-width non-joiner.
 const nonJoiner = '\u200c'
 
-// firstCharacter returns the first character of a text, and its length in bytes. Korean syllables and Japanese letters may be
-// written in parts, as in the file names of macOS.
+// firstCharacter returns the first character of a text, and its length in bytes. Korean syllables and Japanese letters
+// may be written in parts, as in the file names of macOS.
 func firstCharacter(text string) (r rune, size int) {
 	r, size = utf8.DecodeRuneInString(text)
 	next, _ := utf8.DecodeRuneInString(text[size:])

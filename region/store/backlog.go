@@ -44,8 +44,9 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 	return b, true
 }
 
-// resumeBacklog takes the backlog of the former leader from the log, because the database may be unavailable. The position
-// only describes the backlog: trimming and compaction wait for the database, which may have been restored meanwhile.
+// resumeBacklog takes the backlog of the former leader from the log, because the database may be unavailable. The
+// position only describes the backlog: trimming and compaction wait for the database, which may have been restored
+// meanwhile.
 func (w *writer) resumeBacklog(ctx context.Context) {
 	p, err := w.shard.StorePosition(ctx)
 	if err != nil && ctx.Err() == nil {

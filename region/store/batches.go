@@ -20,9 +20,10 @@ const (
 	allRows = math.MaxInt32
 )
 
-// applyInBatches prepares the transaction that writes c. It deletes and updates most of the affected rows in advance, in
-// transactions of limited size. So the transaction of c stays small, even for long conversations and for users in many of them.
-// applyInBatches returns errPositionMoved if the position is no longer at, because another node has moved it.
+// applyInBatches prepares the transaction that writes c. It deletes and updates most of the affected rows in advance,
+// in transactions of limited size. So the transaction of c stays small, even for long conversations and for users in
+// many of them. applyInBatches returns errPositionMoved if the position is no longer at, because another node has moved
+// it.
 func (w *writer) applyInBatches(ctx context.Context, c *changes, at position) error {
 	if err := w.eraseInBatches(ctx, c, at); err != nil {
 		return err

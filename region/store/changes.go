@@ -20,16 +20,18 @@ import (
 type changes struct {
 	region string
 
-	events          map[eventID]*event.Event
-	convs           map[event.Conv]conversationName
-	members         map[memberID]*event.Member // nil for a user who has left
-	marks           map[memberID]event.Cursor  // read marks
-	withAllMembers  []event.Conv               // conversations with all their members in members: any others in the database have left
-	withOlderEvents []event.Conv               // conversations with events from before the region had a replica
-	dropped         []event.Conv               // conversations to delete, before the other changes are written
-	withDeletions   []event.Conv               // conversations with deletions of events that were copied from other regions, for which the log has no rows
-	homes           map[string]*logpb.UserHome
-	records         recordColumns
+	events  map[eventID]*event.Event
+	convs   map[event.Conv]conversationName
+	members map[memberID]*event.Member // nil for a user who has left
+	marks   map[memberID]event.Cursor  // read marks
+	// Conversations with all their members in members: any others in the database have left.
+	withAllMembers  []event.Conv
+	withOlderEvents []event.Conv // conversations with events from before the region had a replica
+	dropped         []event.Conv // conversations to delete, before the other changes are written
+	// Conversations with deletions of events that were copied from other regions, for which the log has no rows.
+	withDeletions []event.Conv
+	homes         map[string]*logpb.UserHome
+	records       recordColumns
 
 	sealed sealedChanges // set by Store.encrypt
 }
@@ -51,8 +53,12 @@ type conversationName struct {
 
 func newChanges(region string) *changes {
 	return &changes{
-		region: region, events: make(map[eventID]*event.Event), convs: make(map[event.Conv]conversationName), members: make(map[memberID]*event.Member),
-		marks: make(map[memberID]event.Cursor), homes: make(map[string]*logpb.UserHome),
+		region:  region,
+		events:  make(map[eventID]*event.Event),
+		convs:   make(map[event.Conv]conversationName),
+		members: make(map[memberID]*event.Member),
+		marks:   make(map[memberID]event.Cursor),
+		homes:   make(map[string]*logpb.UserHome),
 	}
 }
 
@@ -99,7 +105,9 @@ func (c *changes) addEvent(ctx context.Context, shard shard.Shard, e *event.Even
 
 // changeMembers adds the members of a conversation who have joined or left by an event. Without one it adds all
 // members.
-func (c *changes) changeMembers(ctx context.Context, shard shard.Shard, conv event.Conv, info *state.ConversationInfo, e *event.Event) error {
+func (c *changes) changeMembers(
+	ctx context.Context, shard shard.Shard, conv event.Conv, info *state.ConversationInfo, e *event.Event,
+) error {
 	c.addReadMarks(conv, info.ReadMarks...)
 	c.convs[conv] = conversationName{kind: info.Kind, name: info.Name, zone: info.Zone}
 	view, err := shard.Conversation(ctx, conv)
@@ -172,7 +180,8 @@ func (c *changes) dropReplica(conv event.Conv) {
 	maps.DeleteFunc(c.members, func(id memberID, _ *event.Member) bool { return id.conv == conv })
 	maps.DeleteFunc(c.marks, func(id memberID, _ event.Cursor) bool { return id.conv == conv })
 	isSame := func(other event.Conv) bool { return other == conv }
-	c.withAllMembers, c.withOlderEvents = slices.DeleteFunc(c.withAllMembers, isSame), slices.DeleteFunc(c.withOlderEvents, isSame)
+	c.withAllMembers = slices.DeleteFunc(c.withAllMembers, isSame)
+	c.withOlderEvents = slices.DeleteFunc(c.withOlderEvents, isSame)
 }
 
 // addReadMarks adds read marks of a conversation.
@@ -212,7 +221,8 @@ const maxMembersRead = 1000
 // queue adds the statements that write the changes.
 func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
 	if len(c.withDeletions) > 0 {
-		b.Queue(queries["older_wait"], c.region, c.withDeletions) // waits for copies in progress, whose last events the deletion below could otherwise miss
+		// Waits for copies in progress, whose last events the deletion below could otherwise miss.
+		b.Queue(queries["older_wait"], c.region, c.withDeletions)
 	}
 	if len(c.dropped) > 0 {
 		for _, table := range []string{"events", "members", "marks", "conversations", "older"} {
@@ -229,7 +239,8 @@ func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
 				name.name = ""
 			}
 			ids, kinds, names = append(ids, id), append(kinds, name.kind), append(names, withoutNUL(name.name))
-			zones, zoneRegions = append(zones, name.zone.GetName()), append(zoneRegions, strings.Join(name.zone.GetRegions(), ","))
+			zones = append(zones, name.zone.GetName())
+			zoneRegions = append(zoneRegions, strings.Join(name.zone.GetRegions(), ","))
 		}
 		b.Queue(queries["conversations"], c.region, ids, kinds, names, zones, zoneRegions, sealed)
 	}
@@ -267,7 +278,10 @@ func (c *changes) queueMarks(b *pgx.Batch, queries map[string]string) {
 	var seqs []int64
 	for id, read := range c.marks {
 		for _, p := range read {
-			convs, users, origins, seqs = append(convs, id.conv), append(users, id.user), append(origins, p.Origin), append(seqs, int64(p.Seq))
+			convs = append(convs, id.conv)
+			users = append(users, id.user)
+			origins = append(origins, p.Origin)
+			seqs = append(seqs, int64(p.Seq))
 		}
 	}
 	size := func(i int) int { return columnBytes + len(users[i]) + len(origins[i]) }
@@ -314,7 +328,10 @@ type memberColumns struct {
 }
 
 func (p *memberColumns) add(id memberID, m *event.Member) {
-	p.convs, p.users, p.homes, p.roles = append(p.convs, id.conv), append(p.users, id.user), append(p.homes, m.Home), append(p.roles, m.Role)
+	p.convs = append(p.convs, id.conv)
+	p.users = append(p.users, id.user)
+	p.homes = append(p.homes, m.Home)
+	p.roles = append(p.roles, m.Role)
 }
 
 // size estimates the bytes of row i.
@@ -344,7 +361,10 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		}
 		convs, origins, seqs = append(convs, e.Conv), append(origins, e.Origin), append(seqs, int64(e.Seq))
 		ts, ns = append(ts, e.Stamp.Packed()), append(ns, int32(e.Stamp.N))
-		authors, keys, kinds, data = append(authors, e.From), append(keys, e.Key), append(kinds, e.Kind), append(data, e.Data)
+		authors = append(authors, e.From)
+		keys = append(keys, e.Key)
+		kinds = append(kinds, e.Kind)
+		data = append(data, e.Data)
 		text := withoutNUL(e.Text)
 		var raw []byte
 		if text != e.Text {
@@ -357,11 +377,14 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 			seq := int64(e.Ref.Seq)
 			refOrigin, refSeq = &e.Ref.Origin, &seq
 		}
-		refOrigins, refSeqs, members = append(refOrigins, refOrigin), append(refSeqs, refSeq), append(members, encodeDetails(e))
+		refOrigins = append(refOrigins, refOrigin)
+		refSeqs = append(refSeqs, refSeq)
+		members = append(members, encodeDetails(e))
 		mentions = append(mentions, encodeList(e.Mentions))
 	}
 	size := func(i int) int {
-		bytes := columnBytes + len(origins[i]) + len(authors[i]) + len(keys[i]) + len(kinds[i]) + len(texts[i]) + len(raws[i]) + len(data[i])
+		bytes := columnBytes + len(origins[i]) + len(authors[i]) + len(keys[i]) + len(kinds[i]) + len(texts[i]) +
+			len(raws[i]) + len(data[i])
 		if members[i] != nil {
 			bytes += len(*members[i])
 		}
@@ -372,7 +395,8 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 	}
 	queueRows(b, queries["events"], n, size, func(i, j int) []any {
 		return []any{
-			c.region, convs[i:j], ts[i:j], ns[i:j], origins[i:j], seqs[i:j], authors[i:j], keys[i:j], kinds[i:j], texts[i:j], raws[i:j], data[i:j],
+			c.region, convs[i:j], ts[i:j], ns[i:j], origins[i:j], seqs[i:j], authors[i:j], keys[i:j], kinds[i:j],
+			texts[i:j], raws[i:j], data[i:j],
 			refOrigins[i:j], refSeqs[i:j], members[i:j], mentions[i:j], sealed[i:j],
 		}
 	})

@@ -9,8 +9,9 @@ const statementBytes = 4 << 20
 // columnBytes is the approximate size of a row without its texts: numbers, IDs, and the length of each value.
 const columnBytes = 128
 
-// queueRows queues a statement that takes rows as columns. It queues the statement several times if the rows exceed statementBytes.
-// size estimates the bytes of row i. args returns the statement's arguments for the rows from start to end, without end.
+// queueRows queues a statement that takes rows as columns. It queues the statement several times if the rows exceed
+// statementBytes. size estimates the bytes of row i. args returns the statement's arguments for the rows from start to
+// end, without end.
 func queueRows(b *pgx.Batch, query string, rows int, size func(i int) int, args func(start, end int) []any) {
 	start, bytes := 0, 0
 	for i := range rows {

@@ -34,7 +34,13 @@ func encodeDetails(e *event.Event) *string {
 	case len(e.Members) > 0:
 		data, _ = json.Marshal(e.Members) // cannot fail: a list of strings
 	case len(e.Files) > 0 || e.Forwarded != "" || !e.Thread.IsZero() || e.InThread || e.Imported:
-		other := details{Files: e.Files, Forwarded: e.Forwarded, Thread: e.Thread, InThread: e.InThread, Imported: e.Imported}
+		other := details{
+			Files:     e.Files,
+			Forwarded: e.Forwarded,
+			Thread:    e.Thread,
+			InThread:  e.InThread,
+			Imported:  e.Imported,
+		}
 		data, _ = json.Marshal(other) // likewise
 	default:
 		return nil

@@ -51,7 +51,8 @@ func (s *Store) LocateRoom(ctx context.Context, conv event.Conv) ([]UserData, er
 	return s.locate(ctx, "locate_room", "latest_in_room", conv)
 }
 
-// locate runs the statement counts for a user or a conversation. The statement latest finds its latest event in a region.
+// locate runs the statement counts for a user or a conversation. The statement latest finds its latest event in a
+// region.
 func (s *Store) locate(ctx context.Context, counts, latest string, subject any) ([]UserData, error) {
 	all := []UserData{}
 	err := s.queryEachRegion(ctx, func(ctx context.Context, queries map[string]string, region string) error {
@@ -116,7 +117,9 @@ func (s *Store) replicas(ctx context.Context, latest, region string, subject any
 		return nil, err
 	}
 	// SHOW takes no parameters. None of these values can contain a quote.
-	show := fmt.Sprintf("SELECT replica_localities FROM [SHOW RANGE FROM TABLE events FOR ROW ('%s', '%s', %d, %d, '%s')]", region, conv, ts, n, origin)
+	show := fmt.Sprintf(
+		"SELECT replica_localities FROM [SHOW RANGE FROM TABLE events FOR ROW ('%s', '%s', %d, %d, '%s')]",
+		region, conv, ts, n, origin)
 	err = s.pool.QueryRow(ctx, show).Scan(&at)
 	return at, err
 }

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// Late events may still change the measurements of past minutes. rewrittenEveryMinute is how many past minutes are written again
-	// every minute, and rewrittenHourly how many are once an hour.
+	// Late events may still change the measurements of past minutes. rewrittenEveryMinute is how many past minutes are
+	// written again every minute, and rewrittenHourly how many are once an hour.
 	rewrittenEveryMinute, rewrittenHourly = 3, 24 * 60
 	// maxMinutesPerWrite is how many minutes are written at a time.
 	maxMinutesPerWrite = 60
@@ -26,8 +26,8 @@ var measurementsJob = job.Job{
 	Interval: time.Minute,
 }
 
-// MeasurementsFunc calls visit for the measurements in the region's log, from the minute from up to the minute upto. Minutes are
-// counted since 1970.
+// MeasurementsFunc calls visit for the measurements in the region's log, from the minute from up to the minute upto.
+// Minutes are counted since 1970.
 type MeasurementsFunc func(ctx context.Context, from, upto int64, visit func(*logpb.Measurements) error) error
 
 // WriteMeasurements writes measurements to the database once a minute while this node leads the first shard, until
@@ -64,8 +64,8 @@ func (s *Store) writeMeasurements(ctx context.Context, from int64, read Measurem
 	return next, nil
 }
 
-// firstMissingMinute returns the first minute that the database may lack. If the database is empty, it returns the first minute
-// that the log may have.
+// firstMissingMinute returns the first minute that the database may lack. If the database is empty, it returns the
+// first minute that the log may have.
 func (s *Store) firstMissingMinute(ctx context.Context) (from int64, err error) {
 	var last *time.Time
 	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
@@ -105,7 +105,8 @@ func (s *Store) writeMinutes(ctx context.Context, from, upto int64, readMeasurem
 		c.Times.Encode(&times[i], false)
 	}
 	return s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		_, err := s.pool.Exec(ctx, queries["speed"], s.cfg.Region, minutes, measures, sources, good, bad, p50, p99, longest, skew, times)
+		_, err := s.pool.Exec(ctx, queries["speed"], s.cfg.Region, minutes, measures, sources, good, bad, p50, p99,
+			longest, skew, times)
 		return err
 	})
 }
@@ -113,7 +114,8 @@ func (s *Store) writeMinutes(ctx context.Context, from, upto int64, readMeasurem
 func (s *Store) deleteOldMeasurements(ctx context.Context) error {
 	return s.query(ctx, func(ctx context.Context, queries map[string]string) error {
 		for {
-			tag, err := s.pool.Exec(ctx, queries["speed_old"], s.cfg.Region, time.Now().Add(-measurementRetention), rowsAtOnce)
+			tag, err := s.pool.Exec(ctx, queries["speed_old"], s.cfg.Region, time.Now().Add(-measurementRetention),
+				rowsAtOnce)
 			if err != nil || tag.RowsAffected() < rowsAtOnce {
 				return err
 			}

@@ -48,7 +48,8 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 		to <- prometheus.MustNewConstMetric(lagRows, prometheus.GaugeValue, float64(b.Rows), shard)
 		to <- prometheus.MustNewConstMetric(lagBytes, prometheus.GaugeValue, float64(b.Bytes), shard)
 		if s.cfg.MaxBacklogBytes > 0 {
-			to <- prometheus.MustNewConstMetric(limitBytes, prometheus.GaugeValue, float64(s.cfg.MaxBacklogBytes), shard)
+			to <- prometheus.MustNewConstMetric(limitBytes, prometheus.GaugeValue, float64(s.cfg.MaxBacklogBytes),
+				shard)
 		}
 		to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), shard)
 	}

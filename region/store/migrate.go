@@ -82,7 +82,8 @@ func run(ctx context.Context, db *sql.DB, kind server) (names []string, err erro
 	if err != nil {
 		return nil, err
 	}
-	p, err := goose.NewProvider(goose.DialectPostgres, db, files, goose.WithLocker(locker), goose.WithDisableGlobalRegistry(true))
+	p, err := goose.NewProvider(goose.DialectPostgres, db, files, goose.WithLocker(locker),
+		goose.WithDisableGlobalRegistry(true))
 	if err != nil {
 		return nil, err
 	}

@@ -14,8 +14,8 @@ import (
 // pageEvents is how many older events are copied at a time.
 const pageEvents = 500
 
-// copyOlderEvents copies events from before the region had a replica, which other regions hold, one conversation after the
-// other. It returns only after an error.
+// copyOlderEvents copies events from before the region had a replica, which other regions hold, one conversation after
+// the other. It returns only after an error.
 func (w *writer) copyOlderEvents(ctx context.Context) error {
 	for {
 		conv, done, err := w.nextOlderEvents(ctx)
@@ -36,8 +36,8 @@ func (w *writer) copyOlderEvents(ctx context.Context) error {
 	}
 }
 
-// nextOlderEvents returns a conversation with older events to copy, or the zero ID if there is none. done covers the events that
-// are copied already.
+// nextOlderEvents returns a conversation with older events to copy, or the zero ID if there is none. done covers the
+// events that are copied already.
 func (w *writer) nextOlderEvents(ctx context.Context) (conv event.Conv, done event.Cursor, err error) {
 	err = w.s.query(ctx, func(ctx context.Context, queries map[string]string) error {
 		text := ""
@@ -60,8 +60,15 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 		return err
 	}
 	var page history.Page
-	if view != nil && !done.Covers(view.Head) { // includes events above the history start, because copyState has no rows for them
-		page, err = w.region.History.Page(ctx, conv, history.Query{Forward: true, After: done, Upto: view.Head, Limit: pageEvents, Bytes: 1 << 20})
+	if view != nil && !done.Covers(view.Head) {
+		// Includes events above the history start, because copyState has no rows for them.
+		page, err = w.region.History.Page(ctx, conv, history.Query{
+			Forward: true,
+			After:   done,
+			Upto:    view.Head,
+			Limit:   pageEvents,
+			Bytes:   1 << 20,
+		})
 		if err != nil {
 			return err
 		}

@@ -33,9 +33,9 @@ type placement struct {
 	survivesRegion  bool                // SURVIVE REGION FAILURE
 }
 
-// CheckPlacement returns a warning for each way in which a database may store rows of a zone's regions outside that zone.
-// It checks the given zones, and those of the pinned rooms in the database. On CockroachDB, it also checks where the
-// replicas are now. It may return warnings together with an error.
+// CheckPlacement returns a warning for each way in which a database may store rows of a zone's regions outside that
+// zone. It checks the given zones, and those of the pinned rooms in the database. On CockroachDB, it also checks where
+// the replicas are now. It may return warnings together with an error.
 func CheckPlacement(ctx context.Context, url string, zones []Zone) (warnings []string, err error) {
 	conn, err := connect(ctx, url)
 	if err != nil {
@@ -47,7 +47,10 @@ func CheckPlacement(ctx context.Context, url string, zones []Zone) (warnings []s
 		return nil, fmt.Errorf("store: read the zones of pinned rooms: %w", err)
 	}
 	for _, z := range stored {
-		if !slices.ContainsFunc(zones, func(known Zone) bool { return known.Name == z.Name && len(without(known.Regions, z.Regions)) == 0 }) {
+		if !slices.ContainsFunc(zones, func(known Zone) bool {
+			return known.Name == z.Name &&
+				len(without(known.Regions, z.Regions)) == 0
+		}) {
 			zones = append(slices.Clip(zones), z)
 		}
 	}
@@ -71,7 +74,8 @@ func CheckPlacement(ctx context.Context, url string, zones []Zone) (warnings []s
 
 // storedZones returns the zones of the pinned rooms in a database, with the regions that the rooms allow.
 func storedZones(ctx context.Context, conn *pgx.Conn) ([]Zone, error) {
-	rows, err := conn.Query(ctx, "SELECT DISTINCT zone, zone_regions FROM conversations WHERE zone IS NOT NULL ORDER BY 1, 2")
+	rows, err := conn.Query(ctx,
+		"SELECT DISTINCT zone, zone_regions FROM conversations WHERE zone IS NOT NULL ORDER BY 1, 2")
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +112,8 @@ func readPlacement(ctx context.Context, conn *pgx.Conn) (p placement, err error)
 	if err != nil {
 		return p, err
 	}
-	rows, err := conn.Query(ctx, "SELECT super_region_name, regions FROM [SHOW SUPER REGIONS FROM DATABASE "+database+"]")
+	rows, err := conn.Query(ctx,
+		"SELECT super_region_name, regions FROM [SHOW SUPER REGIONS FROM DATABASE "+database+"]")
 	if err != nil {
 		return p, err
 	}
@@ -211,7 +216,8 @@ func (p placement) remedy(zone string, regions, superRegions []string) string {
 	for _, name := range superRegions { // a region is in one at most
 		text += alter + " DROP SUPER REGION " + pgx.Identifier{name}.Sanitize() + "; "
 	}
-	return text + alter + " ADD SUPER REGION " + pgx.Identifier{zone}.Sanitize() + " VALUES " + strings.Join(quoted, ", ") + ";"
+	return text + alter + " ADD SUPER REGION " + pgx.Identifier{zone}.Sanitize() + " VALUES " +
+		strings.Join(quoted, ", ") + ";"
 }
 
 // without returns the names of a that b lacks.

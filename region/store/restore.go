@@ -21,8 +21,8 @@ import (
 // again, because the log skips what it has. What can't be restored is set aside: see unrestored.go.
 
 const (
-	// restoreRows is how many users, conversations or events are read at a time. restoreItems is how many members or marks
-	// one entry has at most.
+	// restoreRows is how many users, conversations or events are read at a time. restoreItems is how many members or
+	// marks one entry has at most.
 	restoreRows, restoreItems = 500, 1_000
 	// restoreBytes is the approximate size of one entry.
 	restoreBytes = 256 << 10
@@ -99,7 +99,9 @@ func (w *writer) restoreAgain(ctx context.Context, conv event.Conv) error {
 }
 
 // queryPage runs a query whose first argument is the region, and collects its rows.
-func queryPage[T any](ctx context.Context, s *Store, query string, scan pgx.RowToFunc[T], args ...any) (all []T, err error) {
+func queryPage[T any](
+	ctx context.Context, s *Store, query string, scan pgx.RowToFunc[T], args ...any,
+) (all []T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
 	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
@@ -276,7 +278,10 @@ func (w *writer) restoreMarks(ctx context.Context, c storedConversation, own *lo
 	var marks []*logpb.ReadMark
 	for _, m := range rows {
 		if known[m.user].Get(m.at.Origin) < m.at.Seq {
-			marks = append(marks, &logpb.ReadMark{User: m.user, Upto: []*logpb.Pos{{Origin: m.at.Origin, Seq: m.at.Seq}}})
+			marks = append(marks, &logpb.ReadMark{
+				User: m.user,
+				Upto: []*logpb.Pos{{Origin: m.at.Origin, Seq: m.at.Seq}},
+			})
 		}
 	}
 	for some := range slices.Chunk(marks, restoreItems) {

@@ -223,7 +223,8 @@ func (r *rewrite) readEvent(row pgx.CollectableRow) error {
 	if err != nil || (e.sealed == nil && !hasContent(e.Event)) {
 		return err
 	}
-	if c := r.accept(0, keyring.KeyOf(e.sealed), func() error { return r.s.decryptEvent(e.Event, e.sealed) }); c != nil {
+	c := r.accept(0, keyring.KeyOf(e.sealed), func() error { return r.s.decryptEvent(e.Event, e.sealed) })
+	if c != nil {
 		c.events[eventID{e.Conv, e.ID()}] = e.Event
 	}
 	return nil

@@ -123,7 +123,8 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 	for _, table := range tables {
 		partition := pgx.Identifier{table + "_" + region}.Sanitize()
 		var hasParent, partitionExists bool
-		if err := conn.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL, to_regclass($2) IS NOT NULL", table, partition).Scan(&hasParent, &partitionExists); err != nil {
+		row := conn.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL, to_regclass($2) IS NOT NULL", table, partition)
+		if err := row.Scan(&hasParent, &partitionExists); err != nil {
 			return fmt.Errorf("store: %w", err)
 		}
 		if !hasParent {

@@ -34,8 +34,8 @@ type Config struct {
 	// OnUnavailable is called when the database stops answering. The function that it returns is called when the
 	// database answers again. Neither may block. OnUnavailable may be nil.
 	OnUnavailable func() (restored func())
-	// Place returns where the database is declared to be. While a shard has pinned rooms that it may not hold, the shard is
-	// not written. Nil means that nothing is declared.
+	// Place returns where the database is declared to be. While a shard has pinned rooms that it may not hold, the
+	// shard is not written. Nil means that nothing is declared.
 	Place func() storage.Place
 	// Keyring encrypts content. Nil means that nothing is encrypted.
 	Keyring *keyring.Keyring
@@ -69,8 +69,9 @@ type Store struct {
 	// hostTurn selects the first host for the next connection to CockroachDB.
 	hostTurn atomic.Uint32
 
-	mu      sync.Mutex
-	queries map[string]string // SQL statements by the names of their files; nil until the type of the server is known; guarded by mu
+	mu sync.Mutex
+	// SQL statements by the names of their files; nil until the type of the server is known; guarded by mu.
+	queries map[string]string
 	// rejectedHints names the hints that queries lacks, because the server has rejected them; guarded by mu.
 	rejectedHints []string
 
@@ -151,8 +152,8 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// query runs an operation on the database. If recent ones have failed, it returns ErrUnavailable instead. The operation gets the
-// SQL statements by name. It runs again if the server rejects one of their hints.
+// query runs an operation on the database. If recent ones have failed, it returns ErrUnavailable instead. The operation
+// gets the SQL statements by name. It runs again if the server rejects one of their hints.
 func (s *Store) query(ctx context.Context, operation func(ctx context.Context, queries map[string]string) error) error {
 	_, err := s.breaker.Execute(func() (struct{}, error) {
 		for {
@@ -244,8 +245,8 @@ func (s *Store) HasRecords(shard int) bool {
 	return w != nil && (*w)[shard].hasRecords.Load()
 }
 
-// WrittenUpTo returns the row up to which the log can remove the rows of a shard. The database has these rows and, if KeepContent
-// is set, their content was trimmed. WrittenUpTo returns 0 if this node does not lead the shard.
+// WrittenUpTo returns the row up to which the log can remove the rows of a shard. The database has these rows and, if
+// KeepContent is set, their content was trimmed. WrittenUpTo returns 0 if this node does not lead the shard.
 func (s *Store) WrittenUpTo(shard int) uint64 {
 	writers := s.writers.Load()
 	if writers == nil || !(*writers)[shard].isLeader.Load() {

@@ -54,7 +54,14 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 	var writers []*writer
 	rotation := s.cfg.Keyring.Track("database", 1)
 	for i, shard := range r.Shards() {
-		w := &writer{s: s, region: r, number: i, shard: shard, log: s.cfg.Logger.With("shard", i), olderEventsAdded: make(chan struct{}, 1)}
+		w := &writer{
+			s:                s,
+			region:           r,
+			number:           i,
+			shard:            shard,
+			log:              s.cfg.Logger.With("shard", i),
+			olderEventsAdded: make(chan struct{}, 1),
+		}
 		writers = append(writers, w)
 		s.running.Go(func() {
 			leadership.RunWhileLeader(s.ctx, i, func(ctx context.Context) {
@@ -295,9 +302,9 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 	return err
 }
 
-// checkPlace returns an error if the shard has pinned rooms that the database may not hold. It is called between reading
-// the log and writing what was read. The rows then wait in the log, as for a database that is unavailable: skipping only
-// those of pinned rooms would lose their content when the log trims it.
+// checkPlace returns an error if the shard has pinned rooms that the database may not hold. It is called between
+// reading the log and writing what was read. The rows then wait in the log, as for a database that is unavailable:
+// skipping only those of pinned rooms would lose their content when the log trims it.
 func (w *writer) checkPlace(ctx context.Context) error {
 	return w.shard.CheckStorage(ctx, w.s.cfg.Place())
 }
@@ -335,8 +342,8 @@ func (s *Store) transact(ctx context.Context, queue queueFunc) error {
 // runBatch runs statements in one explicit transaction, with the callbacks that are set on them. It calls queue for
 // each attempt.
 //
-// A nil error means that the server has confirmed the COMMIT, on PostgreSQL and CockroachDB alike. After any other error
-// the transaction may have been committed: the caller must read again what it depends on, such as the position.
+// A nil error means that the server has confirmed the COMMIT, on PostgreSQL and CockroachDB alike. After any other
+// error the transaction may have been committed: the caller must read again what it depends on, such as the position.
 // Serialization failures are certain not to be committed, and are retried here.
 func (s *Store) runBatch(ctx context.Context, queue queueFunc) error {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)

@@ -43,7 +43,9 @@ func New(nodes []string) *Ring {
 		}
 	}
 	// If two nodes have the same point, the first one by name gets it. So all processes build the same ring.
-	slices.SortFunc(r.points, func(a, b point) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.node, b.node)) })
+	slices.SortFunc(r.points, func(a, b point) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.node, b.node))
+	})
 	return r
 }
 

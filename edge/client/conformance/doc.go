@@ -1,12 +1,13 @@
-// Package conformance tests clients of Parley, in any language, against a server that plays what a real one does once in a year:
+// Package conformance tests clients of Parley, in any language, against a server that plays what a real one does once
+// in a year:
 //
 //	make check-client CLIENT="node --experimental-websocket edge/client/conformance/js_client.mjs"
 //
-// CLIENT is a command that runs the client, from the root of the repository. The suite starts it once for each situation, with the
-// server's URL in PARLEY_URL and a token in PARLEY_TOKEN. They exchange lines, each a JSON object:
+// CLIENT is a command that runs the client, from the root of the repository. The suite starts it once for each
+// situation, with the server's URL in PARLEY_URL and a token in PARLEY_TOKEN. They exchange lines, each a JSON object:
 //
 //	suite > {"send": {"conv": "17e0b3e9-...", "text": "hello"}}  send a message
-//	suite > {"order": true}                                      name all events received so far, in the order of the conversation
+//	suite > {"order": true}                                      name all received events, in conversation order
 //	suite > {"restart": true}                                    restart with the state saved in the latest event
 //	client > {"event": "us-east.k3f9ab/4"}                       an event was received
 //	client > {"sent": "us-east.k3f9ab/5"}                        the server has the message

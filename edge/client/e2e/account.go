@@ -124,9 +124,9 @@ func (a account) openVault(code string) (*root, *keyPair, error) {
 	return nil, nil, fail(CodeWrongRecoveryCode)
 }
 
-// vouch judges the signer of h at a time. The result is a warning, an error, or both: what a revoked device or a planted
-// root key has signed can still be shown with the warning. Revokes by revoked devices and the times of root keys never
-// cause an error, because a thief chooses them.
+// vouch judges the signer of h at a time. The result is a warning, an error, or both: what a revoked device or a
+// planted root key has signed can still be shown with the warning. Revokes by revoked devices and the times of root
+// keys never cause an error, because a thief chooses them.
 func (a account) vouch(h *header, at int64) (warning string, err error) {
 	r := a.find(h.Root)
 	switch {

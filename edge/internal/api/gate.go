@@ -34,7 +34,8 @@ type Route struct {
 	IsLongLived bool
 	// AllowsApps lets web pages of the allowed origins read the response. Requests from other origins are still served.
 	AllowsApps bool
-	// IsStateless means that the response has none of the region's data, so a region that was rolled back still gives it.
+	// IsStateless means that the response has none of the region's data, so a region that was rolled back still gives
+	// it.
 	IsStateless bool
 
 	token        func(*http.Request) string // nil for bearerToken

@@ -146,7 +146,8 @@ func (s *tokenSession) signIn(ctx context.Context, server Server, token string) 
 	}
 	s.conn = conn
 	answers := make(chan answer, 1)
-	ctx, cancel := progress.WithTimeout(context.WithoutCancel(ctx), requestTimeout) // others may wait for the session too
+	// Others may wait for the session too.
+	ctx, cancel := progress.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	s.mu.Lock()
 	s.waiting[helloID] = waitingRequest{ctx, answers}
 	s.mu.Unlock()

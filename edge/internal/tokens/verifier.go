@@ -72,7 +72,8 @@ func (v *Verifier) VerifyPerson(ctx context.Context, token string) (auth.Identit
 	if by.issuer != nil && signin.IsIssuerToken(token) {
 		identity, person, err := by.issuer.Verify(ctx, token, by.keys)
 		if accounts.IsDeviceID(identity.TokenID) {
-			return auth.Identity{}, fmt.Errorf("%w: jti: this prefix is reserved for built-in accounts", auth.ErrInvalid)
+			return auth.Identity{}, fmt.Errorf("%w: jti: this prefix is reserved for built-in accounts",
+				auth.ErrInvalid)
 		}
 		if err == nil {
 			identity.User, err = v.Account(ctx, person, identity)

@@ -10,7 +10,7 @@
 //	habits        links to rooms and messages, unread and saved messages, formatting and @here, for make check-web
 //	search        searching messages
 //	signin        signing in, with a token and at an OpenID provider
-//	accounts      built-in accounts: their screens, a team in three regions, and a standby; make check-web runs all of it
+//	accounts      built-in accounts: their screens, a team in three regions, and a standby; in full in make check-web
 //	content       highlighted code, emoji codes, forwarding and profiles, for make check-web
 //	panel         the details panel and the settings, for make check-web
 //	calls         calls between three regions, directly and through relays, for make check-calls
@@ -18,11 +18,12 @@
 //	admin         the admin console, for make check-web
 //	encryption    encrypted conversations in the page, in three regions, for make check-e2e
 //	protocol      end-to-end encryption in the JavaScript client, also with the Go client, for make check-e2e
-//	regions       three users in three regions of parley dev; make check-web runs all of it. make pictures draws the screens there
+//	regions       three users in three regions of parley dev; in full in make check-web, and for make pictures
 //	app           the example app, built from the packed JavaScript client and on its own origin, for make check-app
 //	engines       the core in Chromium, Firefox and WebKit, for make check-engines
 //	network       distant, silent and intercepted networks, and upgrades, for make check-web
 //	screens       accessibility and speed, for make check-web
 //
-// person.mjs performs what a user does. scripted.mjs is a server that tests control. Except for screens, tests compare what users see, never how soon.
+// person.mjs performs what a user does. scripted.mjs is a server that tests control. Except for screens, tests compare
+// what users see, never how soon.
 package browser

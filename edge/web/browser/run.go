@@ -18,7 +18,8 @@ import (
 // timeToEnd is how long a script that hangs may take to print its state and end.
 const timeToEnd = 10 * time.Second
 
-// Run runs a script under Node.js and returns its output. The script is in the folder of the test, which is one of this folder.
+// Run runs a script under Node.js and returns its output. The script is in the folder of the test, which is one of this
+// folder.
 func Run(t *testing.T, script string, env ...string) (output []byte) {
 	t.Helper()
 	programtest.Need(t, "node", "chromium", "browser-modules", "client-modules")
@@ -44,7 +45,8 @@ func Run(t *testing.T, script string, env ...string) (output []byte) {
 	return output
 }
 
-// RunWithPage runs a script with the address of the web client in PARLEY_PAGE. The script provides the server of the client protocol.
+// RunWithPage runs a script with the address of the web client in PARLEY_PAGE. The script provides the server of the
+// client protocol.
 func RunWithPage(t *testing.T, script string, env ...string) (output []byte) {
 	t.Helper()
 	page := httptest.NewServer(web.New(web.Config{}))

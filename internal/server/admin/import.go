@@ -38,7 +38,8 @@ func (c *Client) BeginImport(ctx context.Context, req ImportRequest) (*importer.
 func (b *Backend) serveImport(w http.ResponseWriter, r *http.Request) {
 	var req ImportRequest
 	if err := decodeStrictly(strings.NewReader(r.Header.Get(importHeader)), &req); err != nil || req.Source == "" {
-		failWithStatus(w, r, fmt.Errorf(`%s: want JSON such as {"source":"slack"}`, importHeader), http.StatusBadRequest)
+		failWithStatus(w, r, fmt.Errorf(`%s: want JSON such as {"source":"slack"}`, importHeader),
+			http.StatusBadRequest)
 		return
 	}
 	if err := b.importer.Serve(w, r, req.DryRun); err != nil {

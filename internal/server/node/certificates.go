@@ -29,7 +29,8 @@ func (f *configFiles) readCertificates(c *config.Config, log *slog.Logger) error
 		f.peerNetwork = f.peerTLS
 	}
 	return errors.Join(
-		settingError("edge.tls", edgeErr), settingError("edge.tls.acme.ca_file", acmeErr), settingError("peer.tls", peerErr))
+		settingError("edge.tls", edgeErr), settingError("edge.tls.acme.ca_file", acmeErr),
+		settingError("peer.tls", peerErr))
 }
 
 // readPeerTLS returns a network that adds the mutual TLS of peer.tls to base.

@@ -146,7 +146,8 @@ func (n *Node) checkNextGossip(next *config.Config, keys [][]byte) error {
 		return errors.New("gossip.join: missing: want the gossip address of another node in the region")
 	}
 	decrypts := func(receiver, sender [][]byte) bool {
-		return len(sender) > 0 && slices.ContainsFunc(receiver, func(k []byte) bool { return bytes.Equal(k, sender[0]) })
+		return len(sender) > 0 &&
+			slices.ContainsFunc(receiver, func(k []byte) bool { return bytes.Equal(k, sender[0]) })
 	}
 	if now := *n.gossipKeys.Load(); len(now)+len(keys) > 0 && (!decrypts(now, keys) || !decrypts(keys, now)) {
 		return errors.New("gossip.key_file: the other nodes could not gossip with this one: " +

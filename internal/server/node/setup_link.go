@@ -9,8 +9,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
-// SetupLink returns a one-time link that creates the first administrator, or "" if there is one or built-in accounts are
-// off. It waits until the region can tell, or until ctx is done. The node must have started.
+// SetupLink returns a one-time link that creates the first administrator, or "" if there is one or built-in accounts
+// are off. It waits until the region can tell, or until ctx is done. The node must have started.
 func (n *Node) SetupLink(ctx context.Context) (string, error) {
 	const attemptTimeout = 10 * time.Second
 	for delays := retry.New(50*time.Millisecond, 10*time.Second); ; {

@@ -27,7 +27,10 @@ func turnPart(n *Node) part {
 		reload: func(r *reload) {
 			n.turn.Update(r.next.TURN, r.loaded.turnSecret)
 			inUse, next := &r.inUse.TURN, r.next.TURN
-			inUse.URLs, inUse.SecretFile, inUse.Always, inUse.Allow = next.URLs, next.SecretFile, next.Always, next.Allow
+			inUse.URLs = next.URLs
+			inUse.SecretFile = next.SecretFile
+			inUse.Always = next.Always
+			inUse.Allow = next.Allow
 			inUse.AllocationsPerUser, inUse.BytesPerSecond = next.AllocationsPerUser, next.BytesPerSecond
 			r.claim("turn.urls", "turn.secret_file", "turn.always", "turn.allow",
 				"turn.allocations_per_user", "turn.bytes_per_second")

@@ -43,7 +43,8 @@ func (d *deployment) addACME(n *Node) error {
 	case !d.ACME || n.Edge.TLS.ACME.Enabled:
 		return nil
 	case !n.IsNew:
-		return invalidf("--acme: %s was created without it: want another --out, or edge.tls.acme in %s", n.Node, n.File())
+		return invalidf("--acme: %s was created without it: want another --out, or edge.tls.acme in %s",
+			n.Node, n.File())
 	case len(d.region(n.Region)) > 1:
 		return invalidf("--acme: the nodes of %s would each need a certificate for the same name: "+
 			"want a region of one node, or see docs/operate/security.md", n.Region)
@@ -80,7 +81,8 @@ func (d *deployment) addRelay(n *Node, i int) error {
 func (n *Node) addPush(contact string) {
 	switch push := &n.Notifications; {
 	case n.Model != nil:
-		push.PushKeyFile, push.Contact = n.Model.relative(n.Model.Notifications.PushKeyFile), n.Model.Notifications.Contact
+		push.PushKeyFile = n.Model.relative(n.Model.Notifications.PushKeyFile)
+		push.Contact = n.Model.Notifications.Contact
 	case strings.HasPrefix(n.Edge.Advertise, "https://"):
 		push.PushKeyFile, push.Contact = pushKeyFile, cmp.Or(contact, n.Edge.Advertise)
 	default:

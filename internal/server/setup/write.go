@@ -144,7 +144,8 @@ func (n *Node) follow(planned *Node, ca *certs.Authority) error {
 		}
 		isCertificate := strings.HasPrefix(key, "edge.tls.") && model.Edge.TLS.ACME.Enabled
 		isRelay := (key == "turn.listen" || key == "turn.address") && planned.TURN.Listen != ""
-		return slices.Contains(ownSettings, key) || (key == "data_dir" && planned.IsPackaged()) || isCertificate || isRelay
+		return slices.Contains(ownSettings, key) || (key == "data_dir" && planned.IsPackaged()) || isCertificate ||
+			isRelay
 	})
 
 	for _, file := range n.FileNames() {

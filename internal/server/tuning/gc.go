@@ -15,8 +15,8 @@ const (
 	// uses as its memory limit.
 	memoryShare = 0.9
 	// However small the heap is, it may grow between two garbage collections by what the process allocates in
-	// targetInterval: from minHeadroom to maxHeadroom bytes. So only a busy node pays with memory for fewer collections.
-	// The memory limit still applies.
+	// targetInterval: from minHeadroom to maxHeadroom bytes. So only a busy node pays with memory for fewer
+	// collections. The memory limit still applies.
 	targetInterval = 1500 * time.Millisecond
 	minHeadroom    = 16 << 20
 	maxHeadroom    = 96 << 20

@@ -81,8 +81,15 @@ func New(cfg Config) *Builder {
 		cfg.Objectives = withMinWindow(*cfg.Objectives, cfg.To.Sub(cfg.From.Truncate(time.Minute)))
 	}
 	return &Builder{
-		cfg: cfg, step: stepOf(cfg.To.Sub(cfg.From)), probes: make(probeCounts),
-		totals: make(map[key]*total), counts: make(map[objectiveKey]*objectiveCount), minutes: make(map[Pair][]uint64), slow: make(map[minuteKey]*slowMinute), requests: make(map[key][]requestCount), regions: make(map[string]bool),
+		cfg:      cfg,
+		step:     stepOf(cfg.To.Sub(cfg.From)),
+		probes:   make(probeCounts),
+		totals:   make(map[key]*total),
+		counts:   make(map[objectiveKey]*objectiveCount),
+		minutes:  make(map[Pair][]uint64),
+		slow:     make(map[minuteKey]*slowMinute),
+		requests: make(map[key][]requestCount),
+		regions:  make(map[string]bool),
 	}
 }
 
@@ -172,8 +179,16 @@ func stepOf(d time.Duration) time.Duration {
 // Report returns the report on everything that was added.
 func (b *Builder) Report() *Report {
 	r := &Report{
-		Version: Version, From: b.cfg.From, To: b.cfg.To, Regions: slices.Sorted(maps.Keys(b.regions)), Missing: append([]Missing{}, b.missing...),
-		NoObjective: []Pair{}, Objectives: []Result{}, Deliveries: []Delivery{}, Worst: []Minute{}, Failed: []Minute{},
+		Version:     Version,
+		From:        b.cfg.From,
+		To:          b.cfg.To,
+		Regions:     slices.Sorted(maps.Keys(b.regions)),
+		Missing:     append([]Missing{}, b.missing...),
+		NoObjective: []Pair{},
+		Objectives:  []Result{},
+		Deliveries:  []Delivery{},
+		Worst:       []Minute{},
+		Failed:      []Minute{},
 	}
 	r.age = b.cfg.Now.Sub(b.cfg.To)
 	r.Probes = b.reportProbes(r.Regions)
@@ -243,7 +258,15 @@ func (b *Builder) delivery(pair Pair) Delivery {
 }
 
 func (t *total) span(start time.Time) Span {
-	return Span{Start: start, Events: t.events(), Lost: t.lost, P50MS: t.quantile(.5), P90MS: t.quantile(.9), P99MS: t.quantile(.99), P999MS: t.quantile(.999)}
+	return Span{
+		Start:  start,
+		Events: t.events(),
+		Lost:   t.lost,
+		P50MS:  t.quantile(.5),
+		P90MS:  t.quantile(.9),
+		P99MS:  t.quantile(.99),
+		P999MS: t.quantile(.999),
+	}
 }
 
 func (t *total) mean() float64 { return milli(t.times.GetSum() / t.times.GetCount()) }

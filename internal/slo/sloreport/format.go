@@ -11,7 +11,12 @@ import (
 )
 
 // stepNames are the names of the parts of a delivery in the report.
-var stepNames = map[string]string{slo.Commit: "commit", slo.Link: "link", slo.Write: "remote commit", slo.HandOver: "delivery"}
+var stepNames = map[string]string{
+	slo.Commit:   "commit",
+	slo.Link:     "link",
+	slo.Write:    "remote commit",
+	slo.HandOver: "delivery",
+}
 
 // formatMS formats milliseconds.
 func formatMS(v float64) string {
@@ -94,7 +99,8 @@ func formatHours(h float64) string {
 // listPairs lists regions or pairs. If there are more than six, it returns their number and an example.
 func listPairs(pairs []Pair) string {
 	if len(pairs) > 6 {
-		return fmt.Sprintf("for %d %s, such as %s", len(pairs), pairs[0].kind(), strings.TrimPrefix(pairs[0].String(), "in "))
+		return fmt.Sprintf("for %d %s, such as %s",
+			len(pairs), pairs[0].kind(), strings.TrimPrefix(pairs[0].String(), "in "))
 	}
 	names := make([]string, len(pairs))
 	for i, p := range pairs {

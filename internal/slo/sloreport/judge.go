@@ -94,10 +94,19 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			continue
 		}
 		r := Result{
-			Name: o.Name, Title: o.Title, Pair: pair, State: NoData, Measure: o.Measure, Target: o.Target, WithinMS: milli(limit.Seconds()),
-			Hours: round(min(o.Window, b.cfg.To.Sub(b.cfg.From)).Hours(), 1000), Burn: []Burn{}, order: order,
-			coversWindow: o.Window <= b.cfg.To.Sub(b.cfg.From), worst: b.worstRequests(key{measureNames[o.Measure], pair}),
-			UsesDefault: o.Within.OneWay && !isListed,
+			Name:         o.Name,
+			Title:        o.Title,
+			Pair:         pair,
+			State:        NoData,
+			Measure:      o.Measure,
+			Target:       o.Target,
+			WithinMS:     milli(limit.Seconds()),
+			Hours:        round(min(o.Window, b.cfg.To.Sub(b.cfg.From)).Hours(), 1000),
+			Burn:         []Burn{},
+			order:        order,
+			coversWindow: o.Window <= b.cfg.To.Sub(b.cfg.From),
+			worst:        b.worstRequests(key{measureNames[o.Measure], pair}),
+			UsesDefault:  o.Within.OneWay && !isListed,
 		}
 		if t := b.counts[objectiveKey{o.Name, pair}]; t != nil && t.events > 0 {
 			r.Events, r.Bad, r.BadSure = t.events, t.bad, t.badDespiteClockError
@@ -112,7 +121,11 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			}
 			for i, d := range recent {
 				if d.Hours() < r.Hours {
-					r.Burn = append(r.Burn, Burn{Hours: d.Hours(), Events: t.recent[i].events, Rate: round(rate(t.recent[i].bad, t.recent[i].events, o.Target), 100)})
+					r.Burn = append(r.Burn, Burn{
+						Hours:  d.Hours(),
+						Events: t.recent[i].events,
+						Rate:   round(rate(t.recent[i].bad, t.recent[i].events, o.Target), 100),
+					})
 				}
 			}
 		}

@@ -21,7 +21,8 @@ func (r *Report) Markdown(out io.Writer) error {
 }
 
 // marks are the characters with a meaning in Markdown, its tables or HTML.
-var marks = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`, "#", `\#`,
+var marks = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`,
+	"#", `\#`,
 	"<", "&lt;", ">", "&gt;", "&", "&amp;", "@", "&#64;", "\n", " ", "\r", " ")
 
 // escapeMarkdown escapes text that may contain markup.

@@ -15,8 +15,8 @@ type Report struct {
 	Version int       `json:"version"`
 	From    time.Time `json:"from"`
 	To      time.Time `json:"to"`
-	// Met is true if all regions have answered and all objectives are met. Objectives for requests do not count if there
-	// were no requests, nor do objectives with too few events to judge.
+	// Met is true if all regions have answered and all objectives are met. Objectives for requests do not count if
+	// there were no requests, nor do objectives with too few events to judge.
 	Met         bool       `json:"met"`
 	Regions     []string   `json:"regions"`
 	Missing     []Missing  `json:"missing"`      // regions that did not answer
@@ -86,15 +86,17 @@ type Result struct {
 	Measure  string  `json:"measure"`
 	Target   float64 `json:"target"`              // the required share of good events
 	WithinMS float64 `json:"within_ms,omitempty"` // missing if only success counts
-	Hours    float64 `json:"hours"`               // the evaluated period: the window of the objective, or the period of the report if that is shorter
-	Events   uint64  `json:"events"`
-	Bad      uint64  `json:"bad"`      // late or failed
-	BadSure  uint64  `json:"bad_sure"` // the bad events that remain if the clocks had the maximum error
+	// The evaluated period: the window of the objective, or the period of the report if that is shorter.
+	Hours   float64 `json:"hours"`
+	Events  uint64  `json:"events"`
+	Bad     uint64  `json:"bad"`      // late or failed
+	BadSure uint64  `json:"bad_sure"` // the bad events that remain if the clocks had the maximum error
 	// BudgetLeft is the unused share of the allowed bad events. It is 1 without bad events, and negative if there
 	// were more than allowed.
 	BudgetLeft float64 `json:"budget_left"`
 	Burn       []Burn  `json:"burn"`
-	// TooFew is true if there are events, but too few to judge. State is then Met if none was bad, and otherwise NoData.
+	// TooFew is true if there are events, but too few to judge. State is then Met if none was bad, and otherwise
+	// NoData.
 	TooFew bool `json:"too_few"`
 	// CausedBy is another region, if its faults caused most of the bad events.
 	CausedBy string `json:"caused_by,omitempty"`

@@ -49,7 +49,8 @@ func (b *Builder) recordMinute(c slo.Aggregate, others []slo.Aggregate) error {
 
 	bad := uint64(0)
 	for _, o := range b.cfg.Objectives.List {
-		if limit, ok := b.cfg.Objectives.Limit(o, c.From, c.To); ok && limit > 0 && measureNames[o.Measure] == slo.Delivery {
+		limit, ok := b.cfg.Objectives.Limit(o, c.From, c.To)
+		if ok && limit > 0 && measureNames[o.Measure] == slo.Delivery {
 			bad = max(bad, c.Bad+countAbove(c.Times, limit))
 		}
 	}
@@ -116,7 +117,8 @@ func (b *Builder) worst() []Minute {
 			if t == nil {
 				continue
 			}
-			if longest, half := t.quantile(1), usual.quantile(.5); longest != nil && half != nil && *longest-*half > most {
+			longest, half := t.quantile(1), usual.quantile(.5)
+			if longest != nil && half != nil && *longest-*half > most {
 				most, m.Slowest, m.SlowestMS = *longest-*half, what, *longest
 			}
 		}

@@ -13,8 +13,9 @@ const manual = "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#"
 // share.
 const minBadEvents = 5
 
-// burnCondition is the condition for an alert: in the latest longPeriod, at least budgetShare of the error budget was used,
-// and in the latest shortPeriod it was used at the same rate or faster. The short period ends the alert soon after its cause.
+// burnCondition is the condition for an alert: in the latest longPeriod, at least budgetShare of the error budget was
+// used, and in the latest shortPeriod it was used at the same rate or faster. The short period ends the alert soon
+// after its cause.
 type burnCondition struct {
 	budgetShare             float64
 	longPeriod, shortPeriod time.Duration
@@ -60,11 +61,18 @@ func (w *writer) alerts() []rule {
 func (w *writer) burnQuery(c burnCondition, window time.Duration) string {
 	rate, which := decimal(c.budgetShare*window.Hours()/c.longPeriod.Hours()), w.selectWindow(window)
 	return fmt.Sprintf("(%s{%s} > %s\n  and %s > %s\n  and sum_over_time(parley:slo_bad:rate5m[%s]) * %s >= %d)",
-		burnSeries(c.longPeriod), which, rate, burnSeries(c.shortPeriod), rate, w.time(c.longPeriod), decimal(step.Seconds()/float64(max(1, w.Shorten))), minBadEvents)
+		burnSeries(c.longPeriod), which, rate, burnSeries(c.shortPeriod), rate, w.time(c.longPeriod),
+		decimal(step.Seconds()/float64(max(1, w.Shorten))), minBadEvents)
 }
 
 func alert(name, severity, expr, after, summary, description string) rule {
-	return rule{Alert: name, Expr: expr, For: after, Labels: map[string]string{"severity": severity}, Annotations: map[string]string{
-		"summary": summary, "description": description, "runbook_url": manual + strings.ToLower(name),
-	}}
+	return rule{
+		Alert:  name,
+		Expr:   expr,
+		For:    after,
+		Labels: map[string]string{"severity": severity},
+		Annotations: map[string]string{
+			"summary": summary, "description": description, "runbook_url": manual + strings.ToLower(name),
+		},
+	}
 }

@@ -30,15 +30,29 @@ func Dashboard(out io.Writer) error {
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
 	return e.Encode(object{
-		"title": "Parley", "uid": "parley", "tags": []string{"parley"}, "schemaVersion": 39, "editable": true, "refresh": "30s", "timezone": "utc",
-		"graphTooltip": 1, // a line at the pointer in all charts
-		"time":         object{"from": "now-6h", "to": "now"},
+		"title":         "Parley",
+		"uid":           "parley",
+		"tags":          []string{"parley"},
+		"schemaVersion": 39,
+		"editable":      true,
+		"refresh":       "30s",
+		"timezone":      "utc",
+		"graphTooltip":  1, // a line at the pointer in all charts
+		"time":          object{"from": "now-6h", "to": "now"},
 		"templating": object{"list": []object{
 			{"name": "source", "label": "Data source", "type": "datasource", "query": "prometheus"},
 			{
-				"name": "region", "label": "Region", "type": "query", "datasource": source, "refresh": 2, "sort": 1, "multi": true, "includeAll": true, "allValue": ".*",
-				"query":   object{"query": "label_values(parley_ready, region)", "refId": "region"},
-				"current": object{"text": []string{"All"}, "value": []string{"$__all"}},
+				"name":       "region",
+				"label":      "Region",
+				"type":       "query",
+				"datasource": source,
+				"refresh":    2,
+				"sort":       1,
+				"multi":      true,
+				"includeAll": true,
+				"allValue":   ".*",
+				"query":      object{"query": "label_values(parley_ready, region)", "refId": "region"},
+				"current":    object{"text": []string{"All"}, "value": []string{"$__all"}},
 			},
 		}},
 		"panels": panels,
@@ -50,18 +64,40 @@ func (c chart) panel(source object) object {
 	targets := make([]object, len(c.lines))
 	for i, l := range c.lines {
 		targets[i] = object{
-			"refId": string(rune('A' + i)), "datasource": source, "editorMode": "code", "expr": l.expr, "legendFormat": l.name, "range": !c.gauge, "instant": c.gauge,
+			"refId":        string(rune('A' + i)),
+			"datasource":   source,
+			"editorMode":   "code",
+			"expr":         l.expr,
+			"legendFormat": l.name,
+			"range":        !c.gauge,
+			"instant":      c.gauge,
 		}
 	}
 	kind := "timeseries"
-	options := object{"legend": object{"displayMode": "list", "placement": "bottom"}, "tooltip": object{"mode": "multi", "sort": "desc"}}
-	defaults := object{"unit": c.unit, "min": 0, "custom": object{"lineWidth": 2, "fillOpacity": 0, "showPoints": "auto", "spanNulls": false}}
+	options := object{
+		"legend":  object{"displayMode": "list", "placement": "bottom"},
+		"tooltip": object{"mode": "multi", "sort": "desc"},
+	}
+	defaults := object{
+		"unit":   c.unit,
+		"min":    0,
+		"custom": object{"lineWidth": 2, "fillOpacity": 0, "showPoints": "auto", "spanNulls": false},
+	}
 	if c.gauge {
 		kind = "bargauge"
-		options = object{"orientation": "horizontal", "displayMode": "basic", "reduceOptions": object{"calcs": []string{"lastNotNull"}}}
-		defaults = object{"unit": c.unit, "min": 0, "max": 1, "thresholds": object{"mode": "absolute", "steps": []object{
-			{"color": "red", "value": nil}, {"color": "orange", "value": .0001}, {"color": "blue", "value": .25},
-		}}}
+		options = object{
+			"orientation":   "horizontal",
+			"displayMode":   "basic",
+			"reduceOptions": object{"calcs": []string{"lastNotNull"}},
+		}
+		defaults = object{
+			"unit": c.unit,
+			"min":  0,
+			"max":  1,
+			"thresholds": object{"mode": "absolute", "steps": []object{
+				{"color": "red", "value": nil}, {"color": "orange", "value": .0001}, {"color": "blue", "value": .25},
+			}},
+		}
 	}
 	return object{
 		"type": kind, "title": c.title, "description": c.help, "datasource": source, "targets": targets,

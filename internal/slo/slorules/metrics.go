@@ -19,8 +19,8 @@ const (
 	failedRequests  = "parley_request_failures_total"
 )
 
-// homeSeries has one series for each region, with the region's name in the labels from and region. A join with it selects
-// the events that stayed in their region.
+// homeSeries has one series for each region, with the region's name in the labels from and region. A join with it
+// selects the events that stayed in their region.
 const homeSeries = "parley:home"
 
 // upSeries is 1 while a region has a ready node, and 0 while it has none.
@@ -90,7 +90,8 @@ func (w *writer) failedProbes() string {
 
 // slowRate returns a query for the events per second that exceed a limit.
 func (w *writer) slowRate(limit time.Duration, which ...string) string {
-	return w.rate("from, region", deliverySeconds+"_count", which...) + " - " + w.rate("from, region", deliverySeconds+"_bucket", append(which, le(limit))...)
+	return w.rate("from, region", deliverySeconds+"_count", which...) + " - " +
+		w.rate("from, region", deliverySeconds+"_bucket", append(which, le(limit))...)
 }
 
 // slowRateByNode is like slowRate, but leaves out the nodes that lack the limit's bucket, such as those of an earlier

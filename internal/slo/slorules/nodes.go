@@ -55,8 +55,8 @@ max by (region, node) (
 and on (region, node, shard) parley_shard_votes == 1
 or
 (parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2`, w.time(2*time.Minute))
-	// If all voters of a shard are down, only the other nodes report it: as no replicas with log.replicas, and otherwise
-	// as silence.
+	// If all voters of a shard are down, only the other nodes report it: as no replicas with log.replicas, and
+	// otherwise as silence.
 	const silent = "min by (region, shard) (parley_feed_silent_seconds) > 5"
 	const replicas = "max by (region, shard) (parley_shard_replicas)"
 	const noLeader = "sum by (region, shard) (parley_shard_leader) < 1\nor\n" + replicas + " == 0\nor\n" +
@@ -66,66 +66,163 @@ or
 	unreachable := fmt.Sprintf("%s > 0.3 unless min_over_time(%s[%s]) == 0",
 		failedProbesSeries, upSeries, w.time(baseWindow))
 	return []nodeAlert{
-		{"ParleyNodeNotReady", page, "parley_ready == 0", time.Minute,
-			"{{ $labels.node }} is not ready and is not serving clients", "Run parley status to see why."},
-		{"ParleyNodeGone", page, gone, 2 * time.Minute,
-			"{{ $labels.node }} in {{ $labels.region }} is not responding", "The node is down, hung or unreachable."},
-		{"ParleyRegionGone", page, w.regionGone(), 30 * time.Second,
-			"No node in {{ $labels.region }} is responding", "Neither the other regions nor Prometheus can reach it."},
-		{"ParleyAllRegionsGone", page, "count(" + w.vanished() + ") > 1", 30 * time.Second,
-			"Prometheus cannot reach any of the {{ $value }} regions", "Check its network and its targets first."},
-		{"ParleyProbesFailing", page, unreachable, time.Minute,
-			"{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",
-			"Its nodes are ready, but no other region can send a message through its client URL. " +
-				"Check its load balancer, DNS and certificate."},
-		{"ParleyNoLeader", page, noLeader, 30 * time.Second,
-			"Shard {{ $labels.shard }} in {{ $labels.region }} has no leader",
-			"Its conversations are unavailable until a majority of its voters is up."},
-		{"ParleyLogRolledBack", page, "max by (region) (parley_shard_rolled_back) == 1", 0,
-			"The commit log of {{ $labels.region }} was rolled back, or a second copy of it has written",
-			"The region is out of service until it is recovered. Run parley status there."},
-		{"ParleyTwoCommitLogs", page, "max by (region, node, other) (parley_other_commit_log) == 1", time.Minute,
-			"{{ $labels.node }} and {{ $labels.other }} in {{ $labels.region }} have different commit logs",
-			"Their users don't see each other's messages. Run parley status, and empty the nodes of one commit log."},
-		{"ParleyShardUnderReplicated", ticket, underReplicated, 10 * time.Minute,
-			"Shard {{ $labels.shard }} in {{ $labels.region }} is under-replicated: {{ $value }} replicas are up",
-			"It has fewer than log.replicas, so it tolerates fewer failures. Run parley status to see why."},
-		{"ParleyVoterBehind", ticket, behind, 3 * time.Minute,
-			"{{ $labels.node }} is minutes behind on shard {{ $labels.shard }}",
-			"If another voter fails, the shard may have to wait for this one to catch up."},
-		{"ParleyFeedSilent", page, "parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0", 30 * time.Second,
-			"{{ $labels.node }} is not receiving data from shard {{ $labels.shard }}",
-			"Its clients are not getting messages from this shard."},
-		{"ParleyLinkDown", page, "max by (region, to) (parley_link_up) == 0", time.Minute,
-			"{{ $labels.region }} cannot reach {{ $labels.to }}",
-			"Messages from that region will arrive once the link is back up."},
-		{"ParleyLinkDetour", ticket, "max by (region, to) (parley_link_detour) == 1", 5 * time.Minute,
-			"{{ $labels.region }} can only reach {{ $labels.to }} through a detour",
-			"The direct link is down or slow. Messages take longer and depend on a third region."},
-		{"ParleyLinkBehind", ticket, "min by (region, to) (parley_link_lag_rows) > 1000", 5 * time.Minute,
-			"{{ $labels.region }} is {{ $value }} rows behind {{ $labels.to }}",
-			"Replication is not keeping up with the other region's commit log."},
-		{"ParleyOverloaded", page, `sum by (region, node) (rate(parley_frames_refused_total{reason="load"}[` + w.time(baseWindow) + "])) > 0", 2 * time.Minute,
-			"{{ $labels.node }} is overloaded and is rejecting {{ $value | humanize }} requests per second",
-			"It sheds typing and presence first, then history requests, and messages last."},
-		{"ParleyDefect", ticket, `sum by (region, node) (rate(parley_refusals_total{code="internal"}[` + w.time(baseWindow) + "])) > 0", 0,
-			"{{ $labels.node }} is returning internal errors",
-			`This is a bug in Parley. Report it with the "request failed" lines from the node's logs.`},
+		{
+			name:        "ParleyNodeNotReady",
+			severity:    page,
+			expr:        "parley_ready == 0",
+			after:       time.Minute,
+			summary:     "{{ $labels.node }} is not ready and is not serving clients",
+			description: "Run parley status to see why.",
+		},
+		{
+			name:        "ParleyNodeGone",
+			severity:    page,
+			expr:        gone,
+			after:       2 * time.Minute,
+			summary:     "{{ $labels.node }} in {{ $labels.region }} is not responding",
+			description: "The node is down, hung or unreachable.",
+		},
+		{
+			name:        "ParleyRegionGone",
+			severity:    page,
+			expr:        w.regionGone(),
+			after:       30 * time.Second,
+			summary:     "No node in {{ $labels.region }} is responding",
+			description: "Neither the other regions nor Prometheus can reach it.",
+		},
+		{
+			name:        "ParleyAllRegionsGone",
+			severity:    page,
+			expr:        "count(" + w.vanished() + ") > 1",
+			after:       30 * time.Second,
+			summary:     "Prometheus cannot reach any of the {{ $value }} regions",
+			description: "Check its network and its targets first.",
+		},
+		{
+			name:     "ParleyProbesFailing",
+			severity: page,
+			expr:     unreachable,
+			after:    time.Minute,
+			summary:  "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",
+			description: "Its nodes are ready, but no other region can send a message through its client URL. " +
+				"Check its load balancer, DNS and certificate.",
+		},
+		{
+			name:        "ParleyNoLeader",
+			severity:    page,
+			expr:        noLeader,
+			after:       30 * time.Second,
+			summary:     "Shard {{ $labels.shard }} in {{ $labels.region }} has no leader",
+			description: "Its conversations are unavailable until a majority of its voters is up.",
+		},
+		{
+			name:        "ParleyLogRolledBack",
+			severity:    page,
+			expr:        "max by (region) (parley_shard_rolled_back) == 1",
+			after:       0,
+			summary:     "The commit log of {{ $labels.region }} was rolled back, or a second copy of it has written",
+			description: "The region is out of service until it is recovered. Run parley status there.",
+		},
+		{
+			name:     "ParleyTwoCommitLogs",
+			severity: page,
+			expr:     "max by (region, node, other) (parley_other_commit_log) == 1",
+			after:    time.Minute,
+			summary: "{{ $labels.node }} and {{ $labels.other }} in {{ $labels.region }} have different " +
+				"commit logs",
+			description: "Their users don't see each other's messages. " +
+				"Run parley status, and empty the nodes of one commit log.",
+		},
+		{
+			name:     "ParleyShardUnderReplicated",
+			severity: ticket,
+			expr:     underReplicated,
+			after:    10 * time.Minute,
+			summary: "Shard {{ $labels.shard }} in {{ $labels.region }} is under-replicated: " +
+				"{{ $value }} replicas are up",
+			description: "It has fewer than log.replicas, so it tolerates fewer failures. " +
+				"Run parley status to see why.",
+		},
+		{
+			name:        "ParleyVoterBehind",
+			severity:    ticket,
+			expr:        behind,
+			after:       3 * time.Minute,
+			summary:     "{{ $labels.node }} is minutes behind on shard {{ $labels.shard }}",
+			description: "If another voter fails, the shard may have to wait for this one to catch up.",
+		},
+		{
+			name:     "ParleyFeedSilent",
+			severity: page,
+			expr: "parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, " +
+				"shard) (parley_shard_leader) > 0",
+			after:       30 * time.Second,
+			summary:     "{{ $labels.node }} is not receiving data from shard {{ $labels.shard }}",
+			description: "Its clients are not getting messages from this shard.",
+		},
+		{
+			name:        "ParleyLinkDown",
+			severity:    page,
+			expr:        "max by (region, to) (parley_link_up) == 0",
+			after:       time.Minute,
+			summary:     "{{ $labels.region }} cannot reach {{ $labels.to }}",
+			description: "Messages from that region will arrive once the link is back up.",
+		},
+		{
+			name:        "ParleyLinkDetour",
+			severity:    ticket,
+			expr:        "max by (region, to) (parley_link_detour) == 1",
+			after:       5 * time.Minute,
+			summary:     "{{ $labels.region }} can only reach {{ $labels.to }} through a detour",
+			description: "The direct link is down or slow. Messages take longer and depend on a third region.",
+		},
+		{
+			name:        "ParleyLinkBehind",
+			severity:    ticket,
+			expr:        "min by (region, to) (parley_link_lag_rows) > 1000",
+			after:       5 * time.Minute,
+			summary:     "{{ $labels.region }} is {{ $value }} rows behind {{ $labels.to }}",
+			description: "Replication is not keeping up with the other region's commit log.",
+		},
+		{
+			name:     "ParleyOverloaded",
+			severity: page,
+			expr: `sum by (region, node) (rate(parley_frames_refused_total{reason="load"}[` +
+				w.time(baseWindow) + "])) > 0",
+			after: 2 * time.Minute,
+			summary: "{{ $labels.node }} is overloaded and is rejecting {{ $value | humanize }} " +
+				"requests per second",
+			description: "It sheds typing and presence first, then history requests, and messages last.",
+		},
+		{
+			name:     "ParleyDefect",
+			severity: ticket,
+			expr: `sum by (region, node) (rate(parley_refusals_total{code="internal"}[` + w.time(baseWindow) +
+				"])) > 0",
+			after:       0,
+			summary:     "{{ $labels.node }} is returning internal errors",
+			description: `This is a bug in Parley. Report it with the "request failed" lines from the node's logs.`,
+		},
 	}
 }
 
 // disks returns the alerts about the disks of voters, the database and backups.
 func (w *writer) disks() []nodeAlert {
 	// A new voter copies the log and fills its disk quickly until it has all of it. The expression
-	// leaves out this time. Its window of half an hour still has it afterwards, which is less than the hour that the alert waits.
+	// leaves out this time. Its window of half an hour still has it afterwards, which is less than the hour that the
+	// alert waits.
 	full := func(over time.Duration) string {
-		return fmt.Sprintf("predict_linear(parley_disk_free_bytes[%s], %d) < parley_disk_reserve_bytes", w.time(over), int((24*time.Hour).Seconds())/max(1, w.Shorten))
+		return fmt.Sprintf("predict_linear(parley_disk_free_bytes[%s], %d) < parley_disk_reserve_bytes",
+			w.time(over), int((24*time.Hour).Seconds())/max(1, w.Shorten))
 	}
-	filling := full(6*time.Hour) + "\nand " + full(30*time.Minute) + "\nunless on (region, node) parley_shard_votes == 0"
+	filling := full(6*time.Hour) + "\nand " + full(30*time.Minute) +
+		"\nunless on (region, node) parley_shard_votes == 0"
 	slow := func(by, histogram string) string {
-		return fmt.Sprintf("histogram_quantile(0.99, sum by (%s, le) (rate(%s_bucket[%s]))) > 0.1", by, histogram, w.time(baseWindow))
+		return fmt.Sprintf("histogram_quantile(0.99, sum by (%s, le) (rate(%s_bucket[%s]))) > 0.1",
+			by, histogram, w.time(baseWindow))
 	}
-	// The leader of a shard exports its backlogs. An alert must outlast a change of the leader, and the time without one.
+	// The leader of a shard exports its backlogs. An alert must outlast a change of the leader, and the time without
+	// one.
 	ofLeader := func(by, metric string) string {
 		return fmt.Sprintf("max by (region, %s) (last_over_time(%s[%s]))", by, metric, w.time(2*time.Minute))
 	}
@@ -134,57 +231,136 @@ func (w *writer) disks() []nodeAlert {
 		return fmt.Sprintf(format, selector, w.time(baseWindow))
 	}
 	behind := fmt.Sprint(" > ", 600/max(1, w.Shorten))
-	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) (parley_backup_interval_seconds)"
+	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) " +
+		"(parley_backup_interval_seconds)"
 	return []nodeAlert{
-		{"ParleyDiskLow", page, "parley_disk_free_bytes < parley_disk_reserve_bytes", time.Minute,
-			"{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left",
-			"A voter with more space takes over its shards. If there is none, new messages are rejected."},
-		{"ParleyDiskLow", ticket, "parley_disk_free_bytes < 5 * parley_disk_reserve_bytes", 5 * time.Minute,
-			"{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left",
-			"Below log.reserve_bytes, it transfers leadership of its shards to other voters."},
-		{"ParleyDiskFilling", ticket, filling, time.Hour,
-			"The disk on {{ $labels.node }} will be full within a day",
-			"The estimate is based on its growth over the last few hours."},
-		{"ParleyDiskSlow", ticket, slow("region, node", "parley_disk_write_seconds"), 5 * time.Minute,
-			"Disk writes on {{ $labels.node }} are taking {{ $value | humanizeDuration }}",
-			"This delays messages in the shards that the node leads, " +
-				"and in all of its shards while another voter is down."},
-		{"ParleyCommitSlow", ticket, slow("region", "parley_commit_seconds"), 5 * time.Minute,
-			"Commits in {{ $labels.region }} are taking {{ $value | humanizeDuration }}",
-			"The voters' disks or the network between them are delaying messages."},
-		{"ParleyStoreBehind", ticket, ofLeader("shard", "parley_store_lag_seconds") + behind, 5 * time.Minute,
-			"The database in {{ $labels.region }} is {{ $value | humanizeDuration }} behind",
-			"The commit log keeps growing, because it retains all rows that are not yet in the database."},
-		{"ParleyStoreNearLimit", page, ofLeader("shard", "parley_store_lag_bytes") + " / " + ofLeader("shard", "parley_store_limit_bytes") + " > 0.7", time.Minute,
-			"The database backlog for shard {{ $labels.shard }} in {{ $labels.region }} is " +
+		{
+			name:        "ParleyDiskLow",
+			severity:    page,
+			expr:        "parley_disk_free_bytes < parley_disk_reserve_bytes",
+			after:       time.Minute,
+			summary:     "{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left",
+			description: "A voter with more space takes over its shards. If there is none, new messages are rejected.",
+		},
+		{
+			name:        "ParleyDiskLow",
+			severity:    ticket,
+			expr:        "parley_disk_free_bytes < 5 * parley_disk_reserve_bytes",
+			after:       5 * time.Minute,
+			summary:     "{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left",
+			description: "Below log.reserve_bytes, it transfers leadership of its shards to other voters.",
+		},
+		{
+			name:        "ParleyDiskFilling",
+			severity:    ticket,
+			expr:        filling,
+			after:       time.Hour,
+			summary:     "The disk on {{ $labels.node }} will be full within a day",
+			description: "The estimate is based on its growth over the last few hours.",
+		},
+		{
+			name:     "ParleyDiskSlow",
+			severity: ticket,
+			expr:     slow("region, node", "parley_disk_write_seconds"),
+			after:    5 * time.Minute,
+			summary:  "Disk writes on {{ $labels.node }} are taking {{ $value | humanizeDuration }}",
+			description: "This delays messages in the shards that the node leads, " +
+				"and in all of its shards while another voter is down.",
+		},
+		{
+			name:        "ParleyCommitSlow",
+			severity:    ticket,
+			expr:        slow("region", "parley_commit_seconds"),
+			after:       5 * time.Minute,
+			summary:     "Commits in {{ $labels.region }} are taking {{ $value | humanizeDuration }}",
+			description: "The voters' disks or the network between them are delaying messages.",
+		},
+		{
+			name:        "ParleyStoreBehind",
+			severity:    ticket,
+			expr:        ofLeader("shard", "parley_store_lag_seconds") + behind,
+			after:       5 * time.Minute,
+			summary:     "The database in {{ $labels.region }} is {{ $value | humanizeDuration }} behind",
+			description: "The commit log keeps growing, because it retains all rows that are not yet in the database.",
+		},
+		{
+			name:     "ParleyStoreNearLimit",
+			severity: page,
+			expr: ofLeader("shard", "parley_store_lag_bytes") + " / " +
+				ofLeader("shard", "parley_store_limit_bytes") + " > 0.7",
+			after: time.Minute,
+			summary: "The database backlog for shard {{ $labels.shard }} in {{ $labels.region }} is " +
 				"{{ $value | humanizePercentage }} full",
-			"At 100%, new messages are rejected."},
-		{"ParleyExportBehind", ticket, ofLeader("target", "parley_export_lag_seconds") + behind, 5 * time.Minute,
-			"The export from {{ $labels.region }} to {{ $labels.target }} is {{ $value | humanizeDuration }} behind",
-			"Chat is not affected. The commit log retains the events until the export target recovers."},
-		{"ParleySignInDown", page, "max by (region) (parley_sign_in_service_up) == 0", 5 * time.Minute,
-			"Sign-in is unavailable in {{ $labels.region }}",
-			"The provider in auth.oidc is not responding. Users who are already signed in are not affected."},
-		{"ParleySendHookFailing", ticket, hookRequests(`{result="failed"}`) + " > 0.05 * " + hookRequests(""),
-			5 * time.Minute,
-			"The send hook of {{ $labels.region }} is failing",
-			"Depending on send_hook.on_failure, messages are either delayed or sent unchecked."},
-		{"ParleyCannotStoreFiles", ticket, "parley_files_store_writable == 0", 5 * time.Minute,
-			"{{ $labels.node }} cannot store files",
-			"Uploads to this node fail. Run parley status to see why."},
-		{"ParleyPurgeOverdue", ticket, "parley_purge_pending_seconds > parley_purge_within_seconds", 5 * time.Minute,
-			"Deleted content has remained on the disk of {{ $labels.node }} for {{ $value | humanizeDuration }}",
-			"This exceeds log.purge_within. Run parley status to see why."},
-		{"ParleyCannotDecrypt", ticket, "sum by (region, node) (increase(parley_decryption_failures_total[15m])) > 0 " +
-			"or max by (region, node) (parley_encryption_key_info) == 0", 5 * time.Minute,
-			"{{ $labels.node }} cannot decrypt stored data",
-			"An encryption key is missing, or data is damaged. Run parley status to see which."},
-		{"ParleyBackupLate", ticket, late, time.Hour, // time for the first backup
-			"{{ $labels.region }} has no recent backup",
-			"The latest successful backup is more than two intervals old. Run parley status to see why."},
-		{"ParleyUnrelatedBackups", ticket, "max by (region) (parley_backup_unrelated) > 0", 5 * time.Minute,
-			"The backup destination of {{ $labels.region }} has backups of another commit log",
-			"The region may have started without its data. Run parley status to see the backups."},
+			description: "At 100%, new messages are rejected.",
+		},
+		{
+			name:     "ParleyExportBehind",
+			severity: ticket,
+			expr:     ofLeader("target", "parley_export_lag_seconds") + behind,
+			after:    5 * time.Minute,
+			summary: "The export from {{ $labels.region }} to {{ $labels.target }} is {{ $value | " +
+				"humanizeDuration }} behind",
+			description: "Chat is not affected. The commit log retains the events until the export target recovers.",
+		},
+		{
+			name:     "ParleySignInDown",
+			severity: page,
+			expr:     "max by (region) (parley_sign_in_service_up) == 0",
+			after:    5 * time.Minute,
+			summary:  "Sign-in is unavailable in {{ $labels.region }}",
+			description: "The provider in auth.oidc is not responding. " +
+				"Users who are already signed in are not affected.",
+		},
+		{
+			name:        "ParleySendHookFailing",
+			severity:    ticket,
+			expr:        hookRequests(`{result="failed"}`) + " > 0.05 * " + hookRequests(""),
+			after:       5 * time.Minute,
+			summary:     "The send hook of {{ $labels.region }} is failing",
+			description: "Depending on send_hook.on_failure, messages are either delayed or sent unchecked.",
+		},
+		{
+			name:        "ParleyCannotStoreFiles",
+			severity:    ticket,
+			expr:        "parley_files_store_writable == 0",
+			after:       5 * time.Minute,
+			summary:     "{{ $labels.node }} cannot store files",
+			description: "Uploads to this node fail. Run parley status to see why.",
+		},
+		{
+			name:     "ParleyPurgeOverdue",
+			severity: ticket,
+			expr:     "parley_purge_pending_seconds > parley_purge_within_seconds",
+			after:    5 * time.Minute,
+			summary: "Deleted content has remained on the disk of {{ $labels.node }} for {{ $value | " +
+				"humanizeDuration }}",
+			description: "This exceeds log.purge_within. Run parley status to see why.",
+		},
+		{
+			name:     "ParleyCannotDecrypt",
+			severity: ticket,
+			expr: "sum by (region, node) (increase(parley_decryption_failures_total[15m])) > 0 " +
+				"or max by (region, node) (parley_encryption_key_info) == 0",
+			after:       5 * time.Minute,
+			summary:     "{{ $labels.node }} cannot decrypt stored data",
+			description: "An encryption key is missing, or data is damaged. Run parley status to see which.",
+		},
+		{
+			name:        "ParleyBackupLate",
+			severity:    ticket,
+			expr:        late,
+			after:       time.Hour, // time for the first backup
+			summary:     "{{ $labels.region }} has no recent backup",
+			description: "The latest successful backup is more than two intervals old. Run parley status to see why.",
+		},
+		{
+			name:        "ParleyUnrelatedBackups",
+			severity:    ticket,
+			expr:        "max by (region) (parley_backup_unrelated) > 0",
+			after:       5 * time.Minute,
+			summary:     "The backup destination of {{ $labels.region }} has backups of another commit log",
+			description: "The region may have started without its data. Run parley status to see the backups.",
+		},
 	}
 }
 
@@ -192,27 +368,48 @@ func (w *writer) disks() []nodeAlert {
 func (*writer) machines() []nodeAlert {
 	const day = 24 * time.Hour
 	// Programs renew a certificate 30 days before its end, or when a third of its lifetime remains, or earlier. The
-	// share of the lifetime keeps short-lived certificates from firing the alert. It does not apply to nodes that do not
-	// export the start.
+	// share of the lifetime keeps short-lived certificates from firing the alert. It does not apply to nodes that do
+	// not export the start.
 	ends := func(within time.Duration, share float64) string {
 		const start, end = "parley_certificate_start_timestamp_seconds", "parley_certificate_expiry_timestamp_seconds"
-		return fmt.Sprintf("%[1]s - time() < %[3]d\nunless %[1]s - time() > %[4]g * (%[1]s - %[2]s)", end, start, int(within.Seconds()), share)
+		return fmt.Sprintf("%[1]s - time() < %[3]d\nunless %[1]s - time() > %[4]g * (%[1]s - %[2]s)",
+			end, start, int(within.Seconds()), share)
 	}
 	return []nodeAlert{
-		{"ParleyClockOff", ticket, "abs(parley_clock_offset_seconds) > 0.25", 2 * time.Minute,
-			"The clock on {{ $labels.node }} is off by {{ $value | humanizeDuration }}",
-			"Above 500 ms, the node becomes unready and stops serving clients."},
-		{"ParleyCertificateEnds", page, ends(3*day, 0.15), 0,
-			"The {{ $labels.certificate }} certificate of {{ $labels.node }} " +
+		{
+			name:        "ParleyClockOff",
+			severity:    ticket,
+			expr:        "abs(parley_clock_offset_seconds) > 0.25",
+			after:       2 * time.Minute,
+			summary:     "The clock on {{ $labels.node }} is off by {{ $value | humanizeDuration }}",
+			description: "Above 500 ms, the node becomes unready and stops serving clients.",
+		},
+		{
+			name:     "ParleyCertificateEnds",
+			severity: page,
+			expr:     ends(3*day, 0.15),
+			after:    0,
+			summary: "The {{ $labels.certificate }} certificate of {{ $labels.node }} " +
 				"expires in {{ $value | humanizeDuration }}",
-			"Once it expires, other nodes or clients will reject its connections."},
-		{"ParleyCertificateEnds", ticket, ends(29*day, 0.3), 0,
-			"The {{ $labels.certificate }} certificate of {{ $labels.node }} " +
+			description: "Once it expires, other nodes or clients will reject its connections.",
+		},
+		{
+			name:     "ParleyCertificateEnds",
+			severity: ticket,
+			expr:     ends(29*day, 0.3),
+			after:    0,
+			summary: "The {{ $labels.certificate }} certificate of {{ $labels.node }} " +
 				"expires in {{ $value | humanizeDuration }}",
-			"Once it expires, other nodes or clients will reject its connections."},
-		{"ParleyVersionsDiffer", ticket, "count(count by (version) (parley_build_info)) > 1", day,
-			"{{ $value }} different versions have been running for a day",
-			"An upgrade was not completed. Run parley status to see each node's version."},
+			description: "Once it expires, other nodes or clients will reject its connections.",
+		},
+		{
+			name:        "ParleyVersionsDiffer",
+			severity:    ticket,
+			expr:        "count(count by (version) (parley_build_info)) > 1",
+			after:       day,
+			summary:     "{{ $value }} different versions have been running for a day",
+			description: "An upgrade was not completed. Run parley status to see each node's version.",
+		},
 	}
 }
 
@@ -228,15 +425,22 @@ func (w *writer) jobs() []nodeAlert {
 )
 unless on (region) ALERTS{alertname="ParleyLinkDown", alertstate="firing"}
 unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}`, w.time(baseWindow))
-	return []nodeAlert{{"ParleyJobFailing", ticket, failing, 20 * time.Minute,
-		"The background job {{ $labels.name }} in {{ $labels.region }} is {{ $value | humanizeDuration }} overdue",
-		"It keeps failing or is stuck. The logs of the node that runs it have the error."}}
+	return []nodeAlert{{
+		name:     "ParleyJobFailing",
+		severity: ticket,
+		expr:     failing,
+		after:    20 * time.Minute,
+		summary: "The background job {{ $labels.name }} in {{ $labels.region }} is {{ $value | " +
+			"humanizeDuration }} overdue",
+		description: "It keeps failing or is stuck. The logs of the node that runs it have the error.",
+	}}
 }
 
 // regionGone returns a query for the regions of which Prometheus has no node.
 func (w *writer) regionGone() string {
-	// Other regions report a region that they cannot reach. If Prometheus has no node of any region, such as when the only
-	// one has vanished from its targets, it reports the regions that it had. A region that is removed leaves others.
+	// Other regions report a region that they cannot reach. If Prometheus has no node of any region, such as when the
+	// only one has vanished from its targets, it reports the regions that it had. A region that is removed leaves
+	// others.
 	return fmt.Sprintf(`max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
 or
 %s`, w.vanished())

@@ -108,7 +108,9 @@ func burnSeries(over time.Duration) string { return "parley:slo_burn:" + (&write
 
 // counts returns the recording rules for each objective: events per second, bad events per second, and the used budget.
 func (w *writer) counts() []rule {
-	all := []rule{{Record: homeSeries, Expr: `label_replace(max by (region) (parley_ready), "from", "$1", "region", "(.*)")`}}
+	all := []rule{
+		{Record: homeSeries, Expr: `label_replace(max by (region) (parley_ready), "from", "$1", "region", "(.*)")`},
+	}
 	all = append(all, rule{Record: upSeries, Expr: w.regionUp()})
 	all = append(all, rule{Record: failedProbesSeries, Expr: w.failedProbes()})
 	for _, o := range w.Objectives.List {
@@ -121,7 +123,11 @@ func (w *writer) counts() []rule {
 		all = append(all,
 			rule{Record: "parley:slo_events:rate5m", Expr: events, Labels: labels},
 			rule{Record: "parley:slo_bad:rate5m", Expr: bad, Labels: labels},
-			rule{Record: "parley:slo_spent:rate5m", Expr: fmt.Sprintf("parley:slo_bad:rate5m{slo=%q} / %s", o.Name, decimal(1-o.Target)), Labels: labels},
+			rule{
+				Record: "parley:slo_spent:rate5m",
+				Expr:   fmt.Sprintf("parley:slo_bad:rate5m{slo=%q} / %s", o.Name, decimal(1-o.Target)),
+				Labels: labels,
+			},
 		)
 	}
 	return all
@@ -137,14 +143,17 @@ func (w *writer) rates() []rule {
 }
 
 func (w *writer) burn(d time.Duration) string {
-	return fmt.Sprintf("sum_over_time(parley:slo_spent:rate5m[%[1]s]) / (sum_over_time(parley:slo_events:rate5m[%[1]s]) > 0)", w.time(d))
+	return fmt.Sprintf(
+		"sum_over_time(parley:slo_spent:rate5m[%[1]s]) / (sum_over_time(parley:slo_events:rate5m[%[1]s]) > 0)",
+		w.time(d))
 }
 
 // budgets returns the recording rules for the remaining budgets.
 func (w *writer) budgets() []rule {
 	var all []rule
 	for _, window := range w.windows() {
-		expr := fmt.Sprintf("1 - sum_over_time(parley:slo_spent:rate5m{%[2]s}[%[1]s]) / (sum_over_time(parley:slo_events:rate5m{%[2]s}[%[1]s]) > 0)",
+		expr := fmt.Sprintf("1 - sum_over_time(parley:slo_spent:rate5m{%[2]s}[%[1]s]) / "+
+			"(sum_over_time(parley:slo_events:rate5m{%[2]s}[%[1]s]) > 0)",
 			w.time(window), w.selectWindow(window))
 		all = append(all, rule{Record: "parley:slo_budget_left", Expr: expr})
 	}

@@ -48,5 +48,6 @@ func Resolve(ctx context.Context, client Lister, text string) (string, error) {
 	case 1:
 		return ids[0], nil
 	}
-	return "", fmt.Errorf("%d of your rooms have this name: use one of their IDs: %s", len(ids), strings.Join(ids, ", "))
+	return "", fmt.Errorf("%d of your rooms have this name: use one of their IDs: %s",
+		len(ids), strings.Join(ids, ", "))
 }

@@ -108,7 +108,8 @@ func (m *model) makeRoom(words []string) (tea.Cmd, error) {
 
 func (m *model) rename(words []string) (tea.Cmd, error) {
 	name := strings.Join(words, " ")
-	return m.change(nil, "Renamed the room to "+name+".", func(ctx context.Context, conv event.Conv, _ ...string) error {
+	return m.change(nil, "Renamed the room to "+name+
+		".", func(ctx context.Context, conv event.Conv, _ ...string) error {
 		return m.client.Rename(ctx, conv, name)
 	})
 }

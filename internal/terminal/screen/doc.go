@@ -3,11 +3,11 @@
 //
 // # Guarantees
 //
-//   - Each message is shown once, in the order that all regions agree on, however late it arrives. It has its latest text,
-//     or is shown as deleted.
-//   - A sent message is shown at once, with a mark until it is answered. Without a connection it waits for the next one.
-//     Run names messages that were refused or not answered, and unsent text, on Config.Notes, and returns ErrNotSent.
-//     Those of a deleted room are dropped with it.
+//   - Each message is shown once, in the order that all regions agree on, however late it arrives. It has its latest
+//     text, or is shown as deleted.
+//   - A sent message is shown at once, with a mark until it is answered. Without a connection it waits for the next
+//     one. Run names messages that were refused or not answered, and unsent text, on Config.Notes, and returns
+//     ErrNotSent. Those of a deleted room are dropped with it.
 //   - The visible part of a conversation does not move when events are added above or below it.
 //   - A message is marked read only after it was on the screen, was dismissed, or was skipped with End. A late one,
 //     which sorts before an event that was read, can't be skipped. A bar counts the unseen messages above the screen.

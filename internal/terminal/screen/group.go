@@ -57,6 +57,8 @@ func (m *model) othersIn(t *thread) []string {
 // groupTitle returns the current names of the others in a group, in alphabetical order.
 func (m *model) groupTitle(t *thread) string {
 	others := m.othersIn(t)
-	slices.SortFunc(others, func(a, b string) int { return strings.Compare(fold.Text(m.name(a)), fold.Text(m.name(b))) })
+	slices.SortFunc(others, func(a, b string) int {
+		return strings.Compare(fold.Text(m.name(a)), fold.Text(m.name(b)))
+	})
 	return m.nameList(others)
 }

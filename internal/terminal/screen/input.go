@@ -44,7 +44,11 @@ func newInput() editor {
 func styleInput(in *textarea.Model, s styles) {
 	plain := textarea.StyleState{Prompt: s.mark, Placeholder: s.dim, Selection: s.chosen}
 	quiet := textarea.StyleState{Prompt: s.dim, Placeholder: s.dim, Selection: s.chosen, Text: s.dim}
-	in.SetStyles(textarea.Styles{Focused: plain, Blurred: quiet, Cursor: textarea.CursorStyle{Shape: tea.CursorBlock, Blink: true, Color: lipgloss.NoColor{}}})
+	in.SetStyles(textarea.Styles{
+		Focused: plain,
+		Blurred: quiet,
+		Cursor:  textarea.CursorStyle{Shape: tea.CursorBlock, Blink: true, Color: lipgloss.NoColor{}},
+	})
 }
 
 // target is the message to which the input refers, if it is not a message of its own.

@@ -78,7 +78,13 @@ func (t *thread) rows() []*row {
 // lines returns the present lines of the thread.
 func (m *model) lines(t *thread) []line {
 	l, now, width := &t.layout, t.layout.key, m.threadWidth()
-	now.version, now.width, now.cells, now.chosen, now.dark, now.online, now.region = t.version, width, m.cells, m.chosen, m.dark, m.online, m.region
+	now.version = t.version
+	now.width = width
+	now.cells = m.cells
+	now.chosen = m.chosen
+	now.dark = m.dark
+	now.online = m.online
+	now.region = m.region
 	if l.lines != nil && l.key == now {
 		return l.lines
 	}
@@ -131,7 +137,13 @@ func (m *model) localTime(ts int64) time.Time { return time.UnixMilli(ts).In(m.c
 
 // look returns the look of a row. A message from another region shows the region.
 func (m *model) look(r *row) rowLook {
-	v := rowLook{at: m.localTime(r.saidAt).Format("15:04"), width: m.threadWidth(), cells: m.cells, chosen: r.ID() == m.chosen, isDark: m.dark}
+	v := rowLook{
+		at:     m.localTime(r.saidAt).Format("15:04"),
+		width:  m.threadWidth(),
+		cells:  m.cells,
+		chosen: r.ID() == m.chosen,
+		isDark: m.dark,
+	}
 	switch undone := client.Undone(r.Event, m.name); {
 	case undone != "":
 		v.text = oneLine(undone)
@@ -234,7 +246,8 @@ func (m *model) draw(v rowLook) []string {
 		}
 		out = append(out, lead+text)
 	}
-	if last, end := len(out)-1, " "+m.styles.dim.Render(v.end); v.hasEndLine && m.cells.StringWidth(out[last]+end) >= v.width {
+	last, end := len(out)-1, " "+m.styles.dim.Render(v.end)
+	if v.hasEndLine && m.cells.StringWidth(out[last]+end) >= v.width {
 		out = append(out, m.cells.ends("", end, v.width))
 	} else if v.end != "" {
 		out[last] = m.cells.ends(out[last], end, v.width)

@@ -63,8 +63,8 @@ func lacksBlockList(err error) bool {
 	return ok && refusal.Code == wire.CodeUnsupported
 }
 
-// applyDMSettings applies this user's settings of a direct conversation, which another device may have changed. Nil changes
-// nothing.
+// applyDMSettings applies this user's settings of a direct conversation, which another device may have changed. Nil
+// changes nothing.
 func (t *thread) applyDMSettings(settings *wire.DMSettings) {
 	if settings != nil {
 		t.hasLeft = settings.Left

@@ -125,9 +125,21 @@ func newModel(cfg Config, in *inbox) *model {
 		cfg.Location = time.Local
 	}
 	m := &model{
-		ctx: context.Background(), cfg: cfg, inbox: in, maxOpenEvents: maxOpen, dark: true, cells: cells{ansi.WcWidth}, styles: newStyles(true),
-		threads: make(map[event.Conv]*thread), presence: newPresence(), input: newInput(), lastKeyAt: time.Now(), width: 80, height: 24,
-		deleted: make(map[event.Conv]bool), people: newPeople(),
+		ctx:           context.Background(),
+		cfg:           cfg,
+		inbox:         in,
+		maxOpenEvents: maxOpen,
+		dark:          true,
+		cells:         cells{ansi.WcWidth},
+		styles:        newStyles(true),
+		threads:       make(map[event.Conv]*thread),
+		presence:      newPresence(),
+		input:         newInput(),
+		lastKeyAt:     time.Now(),
+		width:         80,
+		height:        24,
+		deleted:       make(map[event.Conv]bool),
+		people:        newPeople(),
 	}
 	m.resize()
 	return m
@@ -135,7 +147,8 @@ func newModel(cfg Config, in *inbox) *model {
 
 // Init starts the background commands.
 func (m *model) Init() tea.Cmd {
-	return tea.Batch(tea.RequestBackgroundColor, m.inbox.next, m.input.Focus(), m.ended, m.cancelled, m.tick(), m.schedulePing(pingInterval))
+	return tea.Batch(tea.RequestBackgroundColor, m.inbox.next, m.input.Focus(), m.ended, m.cancelled, m.tick(),
+		m.schedulePing(pingInterval))
 }
 
 // endedMsg means that the client has given up or ctx has ended.
@@ -173,7 +186,8 @@ func (m *model) thread() *thread { return m.threads[m.open] }
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	cmd := tea.Batch(m.handle(msg), m.markInView(), m.fetchUnread())
-	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount(), m.fetchUnreadCounts(), m.updateEncryption())
+	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount(), m.fetchUnreadCounts(),
+		m.updateEncryption())
 }
 
 func (m *model) handle(msg tea.Msg) tea.Cmd {
@@ -186,7 +200,8 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		m.styles = newStyles(m.dark)
 		styleInput(&m.input.Model, m.styles)
 	case tea.ModeReportMsg: // makes the renderer measure text by grapheme
-		if msg.Mode == ansi.ModeUnicodeCore && (msg.Value == ansi.ModeReset || msg.Value == ansi.ModeSet || msg.Value == ansi.ModePermanentlySet) {
+		if msg.Mode == ansi.ModeUnicodeCore &&
+			(msg.Value == ansi.ModeReset || msg.Value == ansi.ModeSet || msg.Value == ansi.ModePermanentlySet) {
 			m.cells = cells{ansi.GraphemeWidth}
 		}
 	case tea.FocusMsg:
@@ -364,7 +379,14 @@ func (m *model) handleState(st client.State) tea.Cmd {
 		clear(m.presence.status) // statuses are not updated without a connection
 		return nil
 	}
-	m.connection = connection{online: true, user: w.User, region: w.Region, home: w.Home, node: w.Node, textLimit: w.Limits.TextBytes}
+	m.connection = connection{
+		online:    true,
+		user:      w.User,
+		region:    w.Region,
+		home:      w.Home,
+		node:      w.Node,
+		textLimit: w.Limits.TextBytes,
+	}
 	m.fileLimit, m.outage.Incomplete = w.Limits.FileBytes, w.Incomplete
 	m.people.want(m.user)
 	for _, about := range w.Conversations {

@@ -31,7 +31,10 @@ func (m *model) postWith(files attachments, kind, text string, ref event.ID) err
 	if err := cmp.Or(t.checkWritable(kind), m.tooLong(text)); err != nil {
 		return err
 	}
-	o := &outgoing{Send: wire.Send{Conv: t.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref}, at: time.Now()}
+	o := &outgoing{
+		Send: wire.Send{Conv: t.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref},
+		at:   time.Now(),
+	}
 	o.InThread = kind == event.KindMessage && !ref.IsZero() && m.target.inThread
 	if kind == event.KindMessage || kind == event.KindEdit {
 		o.Mentions, o.attachments = m.mentionsIn(t, text), files

@@ -113,7 +113,8 @@ func (m *model) move(p *panel, by int) {
 
 func (m *model) panelKey(name string, k tea.KeyPressMsg) tea.Cmd {
 	p, height := m.panel, m.threadHeight()
-	if by := map[string]int{"up": -1, "down": 1, "pgup": 1 - height, "pgdown": height - 1}[name]; by != 0 && p.kind != panelWaiting {
+	by := map[string]int{"up": -1, "down": 1, "pgup": 1 - height, "pgdown": height - 1}[name]
+	if by != 0 && p.kind != panelWaiting {
 		m.move(p, by)
 		return nil
 	}

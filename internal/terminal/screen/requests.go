@@ -171,7 +171,9 @@ func (m *model) findNamed(ctx context.Context, what string) (*wire.Conversation,
 }
 
 // openFound opens a conversation when the server has returned it. Keys that are pressed meanwhile belong to it.
-func (m *model) openFound(what string, find func(context.Context) (*wire.Conversation, error), failed func(*model, error) tea.Cmd) tea.Cmd {
+func (m *model) openFound(
+	what string, find func(context.Context) (*wire.Conversation, error), failed func(*model, error) tea.Cmd,
+) tea.Cmd {
 	p := &panel{kind: panelWaiting, title: "Opening " + oneLine(what) + "…"}
 	m.panel = p
 	return m.request(func(ctx context.Context) answerMsg {

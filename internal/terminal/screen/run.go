@@ -70,7 +70,8 @@ func (s *Screen) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	m.ctx = ctx
-	_, err := tea.NewProgram(m, tea.WithInput(m.cfg.In), tea.WithOutput(m.cfg.Out), tea.WithEnvironment(os.Environ()), tea.WithoutSignalHandler()).Run()
+	_, err := tea.NewProgram(m, tea.WithInput(m.cfg.In), tea.WithOutput(m.cfg.Out), tea.WithEnvironment(os.Environ()),
+		tea.WithoutSignalHandler()).Run()
 	close(m.inbox.stop) // so that the client's handlers do not block
 	cancel()
 	m.transfers.running.Wait()

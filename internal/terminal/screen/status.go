@@ -15,7 +15,8 @@ func (m *model) status() string {
 	} else if n := m.unread(); n > 0 && m.listWidth() == 0 {
 		right = fmt.Sprintf("%d new (Ctrl-K) ", n)
 	}
-	return m.styles.bar.Render(m.cells.ends(m.cells.clip(m.regionText(), m.width-m.cells.StringWidth(right)-1), right, m.width))
+	return m.styles.bar.Render(m.cells.ends(m.cells.clip(m.regionText(), m.width-m.cells.StringWidth(right)-1), right,
+		m.width))
 }
 
 func (m *model) regionText() string {

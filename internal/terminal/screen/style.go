@@ -26,7 +26,10 @@ func newStyles(dark bool) styles {
 		bad:    fg("124", "210"),
 		chosen: lipgloss.NewStyle().Reverse(true),
 	}
-	for _, c := range [][2]string{{"25", "75"}, {"28", "114"}, {"90", "177"}, {"130", "215"}, {"30", "80"}, {"125", "211"}} {
+	authorColors := [][2]string{
+		{"25", "75"}, {"28", "114"}, {"90", "177"}, {"130", "215"}, {"30", "80"}, {"125", "211"},
+	}
+	for _, c := range authorColors {
 		s.authors = append(s.authors, fg(c[0], c[1]).Bold(true))
 	}
 	return s

@@ -124,7 +124,8 @@ func (t *thread) addEvent(e *event.Event) {
 	t.noteReading(e)
 	if t.known[id] {
 		// The event may have become a duplicate since.
-		if i := slices.IndexFunc(t.events, func(x *event.Event) bool { return x.ID() == id }); t.events[i].Kind != e.Kind {
+		i := slices.IndexFunc(t.events, func(x *event.Event) bool { return x.ID() == id })
+		if t.events[i].Kind != e.Kind {
 			t.events[i] = e
 			t.version++
 		}

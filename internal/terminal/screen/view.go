@@ -50,7 +50,13 @@ func (m *model) resize() {
 // View implements tea.Model.
 func (m *model) View() tea.View {
 	lines, cursor := m.screen()
-	v := tea.View{AltScreen: true, ReportFocus: true, Content: strings.Join(lines, "\n"), Cursor: cursor, WindowTitle: "Parley"}
+	v := tea.View{
+		AltScreen:   true,
+		ReportFocus: true,
+		Content:     strings.Join(lines, "\n"),
+		Cursor:      cursor,
+		WindowTitle: "Parley",
+	}
 	if t := m.thread(); t != nil {
 		v.WindowTitle = markedTitle(t.conv, m.title(t.conv)) + " - Parley"
 	}

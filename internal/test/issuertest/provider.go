@@ -45,7 +45,8 @@ type Provider struct {
 // firstKey is the key with which all providers start, because generating one is slow.
 var firstKey = sync.OnceValues(func() (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, 2048) })
 
-// Start starts a provider for as long as the test runs. Users are signed in by their names. redirects are the accepted addresses.
+// Start starts a provider for as long as the test runs. Users are signed in by their names. redirects are the accepted
+// addresses.
 func Start(t testing.TB, users []string, redirects ...string) *Provider {
 	t.Helper()
 	p := &Provider{}
@@ -90,13 +91,19 @@ func (p *Provider) Rotate(t testing.TB, method jwt.SigningMethod) {
 	p.keys.current = k
 }
 
-// Token returns a token that the provider's present key has signed, for an hour. Changes to its claims may remove some with nil.
-// By default its sub is that of the user in preferred_username.
+// Token returns a token that the provider's present key has signed, for an hour. Changes to its claims may remove some
+// with nil. By default its sub is that of the user in preferred_username.
 func (p *Provider) Token(t testing.TB, changes map[string]any) string {
 	t.Helper()
 	now := time.Now()
 	name, _ := changes["preferred_username"].(string)
-	claims := jwt.MapClaims{"iss": p.URL, "aud": ClientID, "sub": idOf(name), "iat": now.Unix(), "exp": now.Add(time.Hour).Unix()}
+	claims := jwt.MapClaims{
+		"iss": p.URL,
+		"aud": ClientID,
+		"sub": idOf(name),
+		"iat": now.Unix(),
+		"exp": now.Add(time.Hour).Unix(),
+	}
 	signed, err := p.sign(claims, changes)
 	require.NoError(t, err)
 	return signed
@@ -109,7 +116,13 @@ type userStore []string
 func (s userStore) GetUserByID(id string) *storage.User {
 	for _, name := range s {
 		if id == idOf(name) {
-			return &storage.User{ID: id, Username: name, Password: Password, Email: name + "@example.net", EmailVerified: true}
+			return &storage.User{
+				ID:            id,
+				Username:      name,
+				Password:      Password,
+				Email:         name + "@example.net",
+				EmailVerified: true,
+			}
 		}
 	}
 	return nil

@@ -15,7 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Server is a mail server. It refuses recipients whose address begins with "unknown", and answers QUIT by disconnecting.
+// Server is a mail server. It refuses recipients whose address begins with "unknown", and answers QUIT by
+// disconnecting.
 type Server struct {
 	URL string // for notify.Mail, which has to be Insecure
 
@@ -76,7 +77,8 @@ func (s *Server) Received() int { return len(s.received) }
 func (s *Server) serve(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	r := bufio.NewReader(conn)
-	answer := func(line string) { _, _ = io.WriteString(conn, line+"\r\n") } // a client that has gone ends the next read
+	// A client that has gone ends the next read.
+	answer := func(line string) { _, _ = io.WriteString(conn, line+"\r\n") }
 	answer("220 mailtest")
 	var to string
 	var commands []string

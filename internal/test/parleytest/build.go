@@ -20,7 +20,8 @@ func Build(dir string) (string, error) {
 		return program, nil
 	}
 	program := filepath.Join(dir, "parley")
-	out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", program, "github.com/parley-chat/parley/cmd/parley").CombinedOutput() //nolint:gosec,noctx // ends by itself
+	args := []string{"build", "-ldflags=-s -w", "-o", program, "github.com/parley-chat/parley/cmd/parley"}
+	out, err := exec.Command("go", args...).CombinedOutput() //nolint:gosec,noctx // ends by itself
 	if err != nil {
 		return "", fmt.Errorf("build parley: %w\n%s", err, out)
 	}

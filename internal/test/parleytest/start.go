@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
-// Start runs the program for as long as the test runs. It returns the lines that the program has printed, up to the first one that
-// begins with prefix. It fails the test if the program ends before, or later with an error.
+// Start runs the program for as long as the test runs. It returns the lines that the program has printed, up to the
+// first one that begins with prefix. It fails the test if the program ends before, or later with an error.
 func Start(t *testing.T, prefix, program string, args ...string) []string {
 	t.Helper()
 	process := exec.CommandContext(t.Context(), program, args...) //nolint:gosec // a program that the test has built

@@ -74,7 +74,11 @@ var Programs = []Program{
 	{Name: "amqp-consume", Debian: "amqp-tools", Only: "check-export"},
 	{Name: "rabbitmq-server", Debian: "rabbitmq-server", Only: "check-export"},
 
-	{Name: "ip", Debian: "iproute2", Only: "check-aws check-disk check-narrow check-package check-reports check-systemd"},
+	{
+		Name:   "ip",
+		Debian: "iproute2",
+		Only:   "check-aws check-disk check-narrow check-package check-reports check-systemd",
+	},
 	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports check-systemd"},
 	{Name: "mmdebstrap", Debian: "mmdebstrap", Only: "check-systemd"},
 	{Name: "nft", Debian: "nftables", Only: "check-narrow check-reports"},
@@ -86,7 +90,12 @@ var Programs = []Program{
 
 	// These two aren't taken from PATH, where pip may have put another version, or one without its optional modules.
 	{Name: "awscli", Glob: ".tools/conda/bin/aws", Conda: "awscli=2", Only: "check-aws"},
-	{Name: "moto", Glob: ".tools/conda/bin/moto_server", Conda: "moto=5.1.22 cbor2 flask flask-cors", Only: "check-aws"},
+	{
+		Name:  "moto",
+		Glob:  ".tools/conda/bin/moto_server",
+		Conda: "moto=5.1.22 cbor2 flask flask-cors",
+		Only:  "check-aws",
+	},
 
 	{Name: "etcd", Conda: "etcd", Only: "check-kubernetes"},
 	{Name: "helm", Conda: "kubernetes-helm=4", Only: "check-kubernetes"},
@@ -94,7 +103,8 @@ var Programs = []Program{
 	{Name: "kube-controller-manager", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "kubectl", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "mailpit", Conda: "mailpit", Only: "check-notifications"},
-	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-aws check-terraform"}, // the oldest that the modules allow
+	// The oldest that the modules allow.
+	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-aws check-terraform"},
 	{
 		Name:  "terraform-provider-aws",
 		Glob:  ".tools/conda/plugins/*/hashicorp/aws/*/*/terraform-provider-aws_v*",

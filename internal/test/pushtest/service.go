@@ -109,7 +109,8 @@ func (s *Service) Subscribe() *Browser {
 	require.NoError(s.t, err)
 	b := &Browser{service: s, key: key, secret: make([]byte, 16), pushes: make(chan Push, 1000)}
 	_, _ = rand.Read(b.secret) // never fails
-	b.P256DH, b.Auth = base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()), base64.RawURLEncoding.EncodeToString(b.secret)
+	b.P256DH = base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes())
+	b.Auth = base64.RawURLEncoding.EncodeToString(b.secret)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b.Endpoint = fmt.Sprintf("%s/%d", s.URL, len(s.browsers))
@@ -172,7 +173,8 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (b *Browser) receive(r *http.Request) (Push, error) {
 	p := Push{Topic: r.Header.Get("Topic"), Token: r.Header.Get("Authorization")}
 	ttl, err := strconv.Atoi(r.Header.Get("TTL"))
-	if err != nil || ttl <= 0 || r.Method != http.MethodPost || r.Header.Get("Content-Encoding") != "aes128gcm" || len(p.Topic) > 32 {
+	if err != nil || ttl <= 0 || r.Method != http.MethodPost || r.Header.Get("Content-Encoding") != "aes128gcm" ||
+		len(p.Topic) > 32 {
 		return p, fmt.Errorf("method %s, headers %v", r.Method, r.Header)
 	}
 	p.Urgency, p.TTL = r.Header.Get("Urgency"), time.Duration(ttl)*time.Second
@@ -237,8 +239,10 @@ func (b *Browser) decrypt(body []byte) ([]byte, error) {
 		}
 		return key
 	}
-	secret := derive(shared, b.secret, string(slices.Concat([]byte("WebPush: info\x00"), b.key.PublicKey().Bytes(), point)), 32)
-	key, nonce := derive(secret, salt, "Content-Encoding: aes128gcm\x00", 16), derive(secret, salt, "Content-Encoding: nonce\x00", 12)
+	secret := derive(shared, b.secret,
+		string(slices.Concat([]byte("WebPush: info\x00"), b.key.PublicKey().Bytes(), point)), 32)
+	key := derive(secret, salt, "Content-Encoding: aes128gcm\x00", 16)
+	nonce := derive(secret, salt, "Content-Encoding: nonce\x00", 12)
 	if err != nil {
 		return nil, err
 	}

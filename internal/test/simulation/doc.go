@@ -34,9 +34,9 @@
 //   - work-finishes: Nodes start, links catch up, requests succeed, deleted rooms are restored or destroyed, and parley
 //     status lists no problem.
 //
-// Each verb declares the facts that it sets, such as a pin or a read mark, and the run compares them with what users get
-// back. It does so at the end, and at each step "check". Each "settle" checks the stores, the zone, the deliveries and
-// the usernames, since a later step could hide a violation of those.
+// Each verb declares the facts that it sets, such as a pin or a read mark, and the run compares them with what users
+// get back. It does so at the end, and at each step "check". Each "settle" checks the stores, the zone, the deliveries
+// and the usernames, since a later step could hide a violation of those.
 //
 // In scenarios_test.go, verbsWithoutFacts lists the requests that declare no fact, and excludedCommands lists the
 // commands that the simulation never causes. Both give the reasons.

@@ -38,7 +38,9 @@ func (s *stepDraft) drawArgument(kind argument) string {
 	case argNewMember:
 		strangers := s.usuallyWithout(s.users, s.conv.members)
 		if s.isCasting && len(s.conv.members) == 1 { // so that a cut can divide the room
-			strangers = s.usually(strangers, func(user string) bool { return s.homes[user] != s.homes[s.conv.members[0]] })
+			strangers = s.usually(strangers, func(user string) bool {
+				return s.homes[user] != s.homes[s.conv.members[0]]
+			})
 		}
 		return s.someone(strangers)
 	case argAnyone:

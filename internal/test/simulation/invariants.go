@@ -55,7 +55,8 @@ func (a *audit) checkReplicasExist(c *copies) {
 				case there == nil || !there.NeedsReplica:
 					a.breaks(storesAreRight, "no replica", c, region, "for "+m.User)
 				case region != m.Home && len(there.HistoryStart) > 0:
-					detail := fmt.Sprintf("for %s up to %s (backfill pending: %v)", m.User, there.HistoryStart, there.NeedsBackfill)
+					detail := fmt.Sprintf("for %s up to %s (backfill pending: %v)",
+						m.User, there.HistoryStart, there.NeedsBackfill)
 					a.breaks(storesAreRight, "a standby lacks history", c, region, detail)
 				case region != m.Home:
 					isHome := func(other event.Member) bool { return other.Home == region }
@@ -142,7 +143,8 @@ var opposites = [][2]string{
 }
 
 // claimsOf returns the subjects that an event changes. For each, it reports whether the copy agrees with the event.
-// mayLackLeaves is for a room that may have been recovered from a former replica, which gets leaves without their events.
+// mayLackLeaves is for a room that may have been recovered from a former replica, which gets leaves without their
+// events.
 func (s *stored) claimsOf(e *event.Event, mayLackLeaves bool) map[string]bool {
 	claims := make(map[string]bool)
 	switch e.Kind {

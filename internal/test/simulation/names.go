@@ -60,7 +60,8 @@ func (r *run) checkNames(ctx context.Context) (all []Violation) {
 			switch {
 			case first.name != second.name:
 			case first.isAccount && second.isAccount:
-				if !first.isAtRisk || (isSignedIn(first) && isSignedIn(second)) { // a disk may have taken the first along
+				if !first.isAtRisk || (isSignedIn(first) && isSignedIn(second)) {
+					// A disk may have taken the first along.
 					what = "two accounts"
 				}
 			case first.isAccount != second.isAccount:

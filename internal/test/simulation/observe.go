@@ -101,7 +101,11 @@ func (r *run) observeReports(ctx context.Context, w witness, region *worldtest.R
 		if r.mayStore(region.Name, conv) {
 			r.seesReports(w, name, about)
 		} else if len(about) > 0 {
-			r.report(Violation{Promise: staysInZone, Case: "report", Detail: region.Name + " has a report about " + name})
+			r.report(Violation{
+				Promise: staysInZone,
+				Case:    "report",
+				Detail:  region.Name + " has a report about " + name,
+			})
 		}
 	}
 	return nil

@@ -23,7 +23,10 @@ type snapshot struct {
 // takeSnapshot copies a region's disks if the scenario rolls them back. A run does that at its start, and with each
 // backup.
 func (r *run) takeSnapshot(region *worldtest.Region, decisions []*decision) {
-	if slices.ContainsFunc(r.scenario.Steps, func(s Step) bool { return s.Verb == "roll-back" && s.Args[0] == region.Name }) {
+	if slices.ContainsFunc(r.scenario.Steps, func(s Step) bool {
+		return s.Verb == "roll-back" &&
+			s.Args[0] == region.Name
+	}) {
 		dir := region.CopyDisks()
 		r.faults.snapshots[region.Name] = snapshot{backup{dir, decisions}, r.lastRows(region)}
 	}

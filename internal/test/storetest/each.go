@@ -15,7 +15,8 @@ func Each(t *testing.T, do func(t *testing.T, url string)) {
 	}
 	t.Run("PostgreSQL", func(t *testing.T) {
 		url := Database(t)
-		regionsByURL.Store(url, []string{"gcp-us-east1", "aws-eu-west-1"}) // so that a test can't assume the usual names
+		// So that a test can't assume the usual names.
+		regionsByURL.Store(url, []string{"gcp-us-east1", "aws-eu-west-1"})
 		do(t, url)
 	})
 }

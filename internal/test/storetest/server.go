@@ -101,5 +101,6 @@ func (s *Server) Replace(t testing.TB, old, replacement string) {
 		return c.Database
 	}
 	s.Run(t, "psql", s.URL("postgres"), "--set=ON_ERROR_STOP=1",
-		"-c", "DROP DATABASE "+name(old)+" WITH (FORCE)", "-c", "ALTER DATABASE "+name(replacement)+" RENAME TO "+name(old))
+		"-c", "DROP DATABASE "+name(old)+" WITH (FORCE)", "-c",
+		"ALTER DATABASE "+name(replacement)+" RENAME TO "+name(old))
 }

@@ -37,12 +37,18 @@ type EventResult struct {
 }
 
 // Run returns the times from when each message of the host was due until each guest received it. It fails unless each
-// guest receives all messages after their join, once and in order. The service may refuse messages of the host and delay
-// joins.
+// guest receives all messages after their join, once and in order. The service may refuse messages of the host and
+// delay joins.
 func (o *Event) Run(ctx context.Context, p *Parley) (*Result, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	r := &eventRun{Event: o, fail: cancel, latency: newLatencies(), joins: newLatencies(), guests: make([]guest, o.Guests)}
+	r := &eventRun{
+		Event:   o,
+		fail:    cancel,
+		latency: newLatencies(),
+		joins:   newLatencies(),
+		guests:  make([]guest, o.Guests),
+	}
 	r.sending = &Rooms{Connections: 1, Members: 1, Rate: o.Rate, Duration: o.Duration, Payload: o.Payload}
 	if err := r.sending.Check(); err != nil {
 		return nil, err
@@ -60,7 +66,12 @@ func (o *Event) Run(ctx context.Context, p *Parley) (*Result, error) {
 	}
 	begin := time.Now()
 	defer tellProgress(o.Progress, func() Progress {
-		return Progress{Elapsed: time.Since(begin), Sent: r.sent.Load(), Delivered: r.delivered.Load(), Second: r.latency.latest()}
+		return Progress{
+			Elapsed:   time.Since(begin),
+			Sent:      r.sent.Load(),
+			Delivered: r.delivered.Load(),
+			Second:    r.latency.latest(),
+		}
 	})()
 	if err := r.hold(ctx, begin); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
@@ -110,7 +121,8 @@ func (r *eventRun) prepare(ctx context.Context, p *Parley, conns []Conn) error {
 		connecting.Go(func() (err error) {
 			g := &r.guests[i]
 			g.order = newReceiver(1, 1)
-			conns[i], err = p.Connect(ctx, i, fmt.Sprint("bench-guest-", i), func(text []byte) { r.receive(g, text) }, r.fail)
+			conns[i], err = p.Connect(ctx, i, fmt.Sprint("bench-guest-", i), func(text []byte) { r.receive(g, text) },
+				r.fail)
 			g.conn, _ = conns[i].(*parleyConn)
 			return err
 		})

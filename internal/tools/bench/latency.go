@@ -52,7 +52,14 @@ func quantiles(h *hdrhistogram.Histogram) Quantiles {
 		return Quantiles{}
 	}
 	ms := func(q float64) float64 { return float64(h.ValueAtQuantile(q)) / 1000 }
-	return Quantiles{Count: h.TotalCount(), P50: ms(50), P90: ms(90), P99: ms(99), P999: ms(99.9), Max: float64(h.Max()) / 1000}
+	return Quantiles{
+		Count: h.TotalCount(),
+		P50:   ms(50),
+		P90:   ms(90),
+		P99:   ms(99),
+		P999:  ms(99.9),
+		Max:   float64(h.Max()) / 1000,
+	}
 }
 
 // Total returns the figures of the whole run.

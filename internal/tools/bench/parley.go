@@ -22,8 +22,8 @@ import (
 type Parley struct {
 	URLs  []string                          // base URLs of nodes or regions: its endpoints
 	Token func(user string) (string, error) // signs a user in
-	// OnRefused is called for each message that the service refuses for now. Such messages are not repeated. If it is nil, they end
-	// the run.
+	// OnRefused is called for each message that the service refuses for now. Such messages are not repeated. If it is
+	// nil, they end the run.
 	OnRefused func()
 	// Binary makes the connections use protobuf frames instead of JSON.
 	Binary bool
@@ -33,7 +33,9 @@ type Parley struct {
 const answerWithin = time.Minute
 
 // Connect signs a user in.
-func (p *Parley) Connect(ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error)) (Conn, error) {
+func (p *Parley) Connect(
+	ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error),
+) (Conn, error) {
 	c, err := p.dial(ctx, endpoint, user, receive, failed)
 	if err != nil {
 		return nil, err
@@ -46,13 +48,20 @@ func (p *Parley) Connect(ctx context.Context, endpoint int, user string, receive
 }
 
 // dial opens a WebSocket that has not signed in.
-func (p *Parley) dial(ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error)) (*parleyConn, error) {
+func (p *Parley) dial(
+	ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error),
+) (*parleyConn, error) {
 	url := "ws" + strings.TrimPrefix(p.URLs[endpoint%len(p.URLs)], "http") + "/v1/ws"
 	token, err := p.Token(user)
 	if err != nil {
 		return nil, err
 	}
-	d := websocket.Dialer{ReadBufferSize: 4 << 10, WriteBufferSize: 1 << 10, WriteBufferPool: &writeBuffers, HandshakeTimeout: answerWithin}
+	d := websocket.Dialer{
+		ReadBufferSize:   4 << 10,
+		WriteBufferSize:  1 << 10,
+		WriteBufferPool:  &writeBuffers,
+		HandshakeTimeout: answerWithin,
+	}
 	if p.Binary {
 		d.Subprotocols = []string{wire.SubprotocolProto}
 	}
@@ -63,18 +72,29 @@ func (p *Parley) dial(ctx context.Context, endpoint int, user string, receive fu
 	if err != nil {
 		return nil, fmt.Errorf("connect %s to %s: %w", user, url, err)
 	}
-	ws.SetPingHandler(func(data string) error { // the default handler breaks the connection if this process pauses for a second
-		_ = ws.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(answerWithin)) // after an error the next read fails
+	ws.SetPingHandler(func(data string) error {
+		// The default handler breaks the connection if this process pauses for a second.
+		// After an error the next read fails.
+		_ = ws.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(answerWithin))
 		return nil
 	})
 	return &parleyConn{
-		user: user, token: token, ws: ws, receive: receive, failed: failed, onRefused: p.OnRefused, keys: rand.Text()[:8], answers: make(chan wire.ServerFrame, 1), ended: make(chan struct{}),
+		user:      user,
+		token:     token,
+		ws:        ws,
+		receive:   receive,
+		failed:    failed,
+		onRefused: p.OnRefused,
+		keys:      rand.Text()[:8],
+		answers:   make(chan wire.ServerFrame, 1),
+		ended:     make(chan struct{}),
 	}, nil
 }
 
 var writeBuffers sync.Pool
 
-// parleyConn parses only the necessary part of each frame, so that the load generator needs less processor time than the service.
+// parleyConn parses only the necessary part of each frame, so that the load generator needs less processor time than
+// the service.
 type parleyConn struct {
 	user, token string
 	ws          *websocket.Conn
@@ -253,7 +273,8 @@ func (c *parleyConn) checkCaughtUp() {
 // Send sends a text, which must need no escapes in JSON.
 func (c *parleyConn) Send(room string, text []byte) error {
 	c.sent++
-	c.frame = fmt.Appendf(c.frame[:0], `{"t":"send","id":%d,"conv":"%s","key":"%s-%d","text":"%s"}`, c.sent+firstMessage, room, c.keys, c.sent, text)
+	c.frame = fmt.Appendf(c.frame[:0], `{"t":"send","id":%d,"conv":"%s","key":"%s-%d","text":"%s"}`,
+		c.sent+firstMessage, room, c.keys, c.sent, text)
 	return c.write(c.frame)
 }
 
@@ -265,7 +286,8 @@ func (c *parleyConn) Close() error {
 	return c.ws.Close()
 }
 
-// ask sends a request and waits for its answer. It repeats the request if the service is too busy. Only one request may be in flight.
+// ask sends a request and waits for its answer. It repeats the request if the service is too busy. Only one request may
+// be in flight.
 func (c *parleyConn) ask(ctx context.Context, f wire.ClientFrame) (wire.ServerFrame, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
@@ -319,7 +341,8 @@ func (p *Parley) CreateRoom(ctx context.Context, members []Conn) (string, error)
 		return "", fmt.Errorf("create a room: unexpected response %T", answer)
 	}
 	for names = names[len(first):]; len(names) > 0; names = names[min(atOnce, len(names)):] {
-		if _, err := owner.ask(ctx, &wire.Add{ID: 3, Conv: room.ID, Users: names[:min(atOnce, len(names))]}); err != nil {
+		_, err := owner.ask(ctx, &wire.Add{ID: 3, Conv: room.ID, Users: names[:min(atOnce, len(names))]})
+		if err != nil {
 			return "", err
 		}
 	}

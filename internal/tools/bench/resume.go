@@ -12,14 +12,15 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Resumes is a load of clients whose connections break while the first member of each room writes. They reconnect with their cursors and receive the missed
-// messages.
+// Resumes is a load of clients whose connections break while the first member of each room writes. They reconnect with
+// their cursors and receive the missed messages.
 type Resumes struct {
 	Rooms              // its Rate is that of the messages
 	ResumeRate float64 // broken connections per second
 }
 
-// Run returns the times from when each connection broke until the client had all messages from before its new sign-in. Messages are checked as in Rooms.
+// Run returns the times from when each connection broke until the client had all messages from before its new sign-in.
+// Messages are checked as in Rooms.
 func (o *Resumes) Run(ctx context.Context, p *Parley) (*Result, error) {
 	if o.ResumeRate <= 0 || o.Members < 2 {
 		return nil, fmt.Errorf(
@@ -33,7 +34,12 @@ func (o *Resumes) Run(ctx context.Context, p *Parley) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Result{Sent: r.latency.Total().Count, Delivered: messages.Delivered, Latency: r.latency.Total(), Seconds: r.latency.Seconds()}, nil
+	return &Result{
+		Sent:      r.latency.Total().Count,
+		Delivered: messages.Delivered,
+		Latency:   r.latency.Total(),
+		Seconds:   r.latency.Seconds(),
+	}, nil
 }
 
 // resuming is Parley with clients that reconnect.
@@ -54,7 +60,9 @@ type resumedConn struct {
 	breaking sync.Mutex // held while the connection is replaced
 }
 
-func (r *resuming) Connect(ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error)) (Conn, error) {
+func (r *resuming) Connect(
+	ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error),
+) (Conn, error) {
 	first, err := r.dial(ctx, endpoint, user, receive, failed)
 	if err != nil {
 		return nil, err

@@ -36,9 +36,11 @@ type Rooms struct {
 	// Refused returns how many messages the service has refused. No member receives those. It may be nil.
 	Refused func() int64
 
-	senders      int                                              // number of members of each room that write; 0 means all
+	// Number of members of each room that write; 0 means all.
+	senders      int
 	whileSending func(ctx context.Context, begin time.Time) error // runs while messages are sent; may be nil
-	latest       func() Quantiles                                 // the latencies for Progress; nil for those of messages
+	// The latencies for Progress; nil for those of messages.
+	latest func() Quantiles
 }
 
 // Progress is the progress of a run.
@@ -70,15 +72,23 @@ func (o *Rooms) quiet() time.Duration { return cmp.Or(o.Quiet, 30*time.Second) }
 // duplicateTime is how long a run waits for duplicates of its last messages.
 const duplicateTime = 100 * time.Millisecond
 
-// Run puts the load on a service. It returns the times from when each message was due until each member received it. With Regions, Pairs has the same for each
-// pair of regions.
+// Run puts the load on a service. It returns the times from when each message was due until each member received it.
+// With Regions, Pairs has the same for each pair of regions.
 func (o *Rooms) Run(ctx context.Context, service Service) (*Result, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	r := &roomsRun{Rooms: o, fail: cancel, regions: max(len(o.Regions), 1), all: newLatencies(), lateness: newLatencies(), receivers: make([]*receiver, o.Connections), conns: make([]Conn, o.Connections)}
+	r := &roomsRun{
+		Rooms:     o,
+		fail:      cancel,
+		regions:   max(len(o.Regions), 1),
+		all:       newLatencies(),
+		lateness:  newLatencies(),
+		receivers: make([]*receiver, o.Connections),
+		conns:     make([]Conn, o.Connections),
+	}
 	if r.regions > 1 {
 		r.pairs = make([]*Latencies, r.regions*r.regions)
 		for i := range r.pairs {
@@ -149,7 +159,9 @@ func (r *roomsRun) connect(ctx context.Context, service Service) error {
 		r.receivers[i] = newReceiver(r.Members, r.regions)
 		connecting.Go(func() (err error) {
 			receive := func(text []byte) { r.receive(i, text) }
-			r.conns[i], err = service.Connect(ctx, r.endpoint(i), fmt.Sprintf("bench-%d", i), receive, func(err error) { r.fail(err) })
+			r.conns[i], err = service.Connect(ctx, r.endpoint(i), fmt.Sprintf("bench-%d", i), receive, func(err error) {
+				r.fail(err)
+			})
 			return err
 		})
 	}
@@ -207,7 +219,9 @@ func (r *roomsRun) sendMessages(ctx context.Context) error {
 	for s := range senders {
 		sending.Go(func() error {
 			var text []byte
-			return callSomeAtRate(ctx, r.begin, r.Rate, n, func(i int) bool { return r.sender(i)%senders == s }, func(i int) error {
+			return callSomeAtRate(ctx, r.begin, r.Rate, n, func(i int) bool {
+				return r.sender(i)%senders == s
+			}, func(i int) error {
 				from := r.sender(i)
 				r.lateness.record(0, time.Since(dueAt(r.begin, r.Rate, i)))
 				text = appendText(text[:0], i, r.Payload)
@@ -272,7 +286,8 @@ func (r *roomsRun) progress(now time.Time) Progress {
 	return Progress{Elapsed: now.Sub(r.begin), Sent: r.sent.Load(), Delivered: r.delivered.Load(), Second: latest()}
 }
 
-// compareOrder checks that all members of a room received the messages of each region in the same order. It is called when all have arrived.
+// compareOrder checks that all members of a room received the messages of each region in the same order. It is called
+// when all have arrived.
 func (r *roomsRun) compareOrder() error {
 	for first := 0; first < len(r.receivers); first += r.Members {
 		for i := first; i < first+r.Members; i++ {
@@ -285,13 +300,23 @@ func (r *roomsRun) compareOrder() error {
 }
 
 func (r *roomsRun) result() *Result {
-	res := &Result{Sent: r.sent.Load(), Delivered: r.delivered.Load(), Latency: r.all.Total(), Lateness: r.lateness.Total(), Seconds: r.all.Seconds()}
+	res := &Result{
+		Sent:      r.sent.Load(),
+		Delivered: r.delivered.Load(),
+		Latency:   r.all.Total(),
+		Lateness:  r.lateness.Total(),
+		Seconds:   r.all.Seconds(),
+	}
 	if r.Refused != nil {
 		res.Refused = r.Refused()
 	}
 	for i, l := range r.pairs {
 		if total := l.Total(); total.Count > 0 {
-			res.Pairs = append(res.Pairs, Pair{From: r.Regions[i/r.regions], To: r.Regions[i%r.regions], Latency: total})
+			res.Pairs = append(res.Pairs, Pair{
+				From:    r.Regions[i/r.regions],
+				To:      r.Regions[i%r.regions],
+				Latency: total,
+			})
 		}
 	}
 	return res

@@ -11,7 +11,9 @@ func callAtRate(ctx context.Context, begin time.Time, rate float64, n int, f fun
 }
 
 // callSomeAtRate is callAtRate for the numbers that isOwn selects. It does not wake up for the others.
-func callSomeAtRate(ctx context.Context, begin time.Time, rate float64, n int, isOwn func(i int) bool, f func(i int) error) error {
+func callSomeAtRate(
+	ctx context.Context, begin time.Time, rate float64, n int, isOwn func(i int) bool, f func(i int) error,
+) error {
 	timer, err := newPreciseTimer()
 	if err != nil {
 		return err

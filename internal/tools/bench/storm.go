@@ -14,8 +14,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
-// Storm is a load of clients that all lose their connections at the same moment and reconnect, as after the loss of a node
-// or of a network.
+// Storm is a load of clients that all lose their connections at the same moment and reconnect, as after the loss of a
+// node or of a network.
 type Storm struct {
 	Connections int
 	Rate        float64 // connections a second before the cut
@@ -26,8 +26,8 @@ type Storm struct {
 	Measured func()
 }
 
-// A client waits between minReconnect and maxReconnect before it reconnects, like package client. After a refusal it waits
-// as long as the service says.
+// A client waits between minReconnect and maxReconnect before it reconnects, like package client. After a refusal it
+// waits as long as the service says.
 const minReconnect, maxReconnect = 125 * time.Millisecond, 375 * time.Millisecond
 
 // Run connects all clients, cuts their connections, and returns the times from the cut until each client was signed in
@@ -86,8 +86,8 @@ func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 // maxAttempts is how often a client tries to connect before the run fails.
 const maxAttempts = 20
 
-// reconnect signs a user in. After a refusal the client connects again when the service says, and after any other failure
-// later each time.
+// reconnect signs a user in. After a refusal the client connects again when the service says, and after any other
+// failure later each time.
 func reconnect(ctx context.Context, service Service, i int) (Conn, error) {
 	for attempt := 1; ; attempt++ {
 		c, err := service.Connect(ctx, i, user(i), func([]byte) {}, func(error) {})

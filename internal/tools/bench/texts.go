@@ -17,8 +17,8 @@ const (
 	vocabulary, proseBytes = 20_000, 4 << 20
 )
 
-// prose is the same in each run: invented words, as long and as frequent as those of a language (Zipf's law). So texts cost what
-// real ones do to compress and to index. It needs no escapes in JSON.
+// prose is the same in each run: invented words, as long and as frequent as those of a language (Zipf's law). So texts
+// cost what real ones do to compress and to index. It needs no escapes in JSON.
 var prose = sync.OnceValue(func() []byte {
 	const consonants, vowels = "bcdfghklmnprstvw", "aeiou"
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // not a secret
@@ -44,10 +44,12 @@ func appendText(b []byte, i, size int) []byte {
 	return append(fmt.Appendf(b, "%0*d ", numberDigits, i), wordsOf(i, size)...)
 }
 
-// messageNumber returns the number in a text. It returns an error unless the text is that of one of n messages of this size.
+// messageNumber returns the number in a text. It returns an error unless the text is that of one of n messages of this
+// size.
 func messageNumber(text []byte, n, size int) (int, error) {
 	if len(text) == size && text[numberDigits] == ' ' {
-		if i, err := strconv.Atoi(string(text[:numberDigits])); err == nil && i >= 0 && i < n && bytes.Equal(text[numberDigits+1:], wordsOf(i, size)) {
+		i, err := strconv.Atoi(string(text[:numberDigits]))
+		if err == nil && i >= 0 && i < n && bytes.Equal(text[numberDigits+1:], wordsOf(i, size)) {
 			return i, nil
 		}
 	}

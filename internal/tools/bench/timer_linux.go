@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// preciseTimer wakes a goroutine within some microseconds. On Linux, the timers of the Go runtime fire up to a millisecond late
-// in an idle process, which would be half of the latency that is measured.
+// preciseTimer wakes a goroutine within some microseconds. On Linux, the timers of the Go runtime fire up to a
+// millisecond late in an idle process, which would be half of the latency that is measured.
 type preciseTimer struct {
 	file *os.File // a timerfd
 	raw  syscall.RawConn

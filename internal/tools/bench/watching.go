@@ -50,7 +50,9 @@ func (w *Watching) Prepare(ctx context.Context, connections int) error {
 }
 
 // Connect signs the user of a connection in, and waits for the statuses.
-func (w *Watching) Connect(ctx context.Context, connection int, name string, receive func([]byte), failed func(error)) (Conn, error) {
+func (w *Watching) Connect(
+	ctx context.Context, connection int, name string, receive func([]byte), failed func(error),
+) (Conn, error) {
 	c, err := w.dial(ctx, connection, name, receive, failed)
 	if err != nil {
 		return nil, err

@@ -18,8 +18,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// belongings are what one user stores beside messages during one fault: files, a block and invitations. The user has two
-// devices, one in their home region and one in another, so that a failover puts them on both sides of a partition.
+// belongings are what one user stores beside messages during one fault: files, a block and invitations. The user has
+// two devices, one in their home region and one in another, so that a failover puts them on both sides of a partition.
 // Only acknowledged changes are recorded.
 type belongings struct {
 	owner      string

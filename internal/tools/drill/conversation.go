@@ -79,7 +79,11 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 	var names []string
 	for _, r := range w.regions {
 		for i, nodes := range w.nodesOfUsers(r) {
-			t := &user{name: fmt.Sprintf("%s-user-%d", r.name, i+1), region: r.name, latest: make(map[messageStream]int)}
+			t := &user{
+				name:   fmt.Sprintf("%s-user-%d", r.name, i+1),
+				region: r.name,
+				latest: make(map[messageStream]int),
+			}
 			var err error
 			if t.client, err = w.connect(t.name, r.name, []*region{nodes}, true, client.Handlers{
 				State:     func(client.State) { t.welcomedAt = time.Since(c.began) },
@@ -95,7 +99,11 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 		}
 	}
 	for i := range roomCount {
-		room, err := c.users[i%len(c.users)].client.Create(ctx, wire.Create{Kind: event.ConvRoom, Name: fmt.Sprint("room ", i+1), Members: names})
+		room, err := c.users[i%len(c.users)].client.Create(ctx, wire.Create{
+			Kind:    event.ConvRoom,
+			Name:    fmt.Sprint("room ", i+1),
+			Members: names,
+		})
 		if err != nil {
 			return c, err
 		}
@@ -132,8 +140,8 @@ func (r *region) startingAt(n *node) *region {
 	return &region{nodes: slices.Concat(r.nodes[first:], r.nodes[:first])}
 }
 
-// sendMessages sends messages at a rate per second, from random users in random rooms, until ctx ends. Only one call may
-// run.
+// sendMessages sends messages at a rate per second, from random users in random rooms, until ctx ends. Only one call
+// may run.
 func (c *conversation) sendMessages(ctx context.Context, rate float64, random *rand.Rand) {
 	tick := time.NewTicker(time.Duration(float64(time.Second) / rate))
 	defer tick.Stop()
@@ -153,7 +161,8 @@ func (c *conversation) sendMessages(ctx context.Context, rate float64, random *r
 		c.messages = append(c.messages, m)
 		c.byKey[t.name+" "+strconv.Itoa(number)] = m
 		c.mu.Unlock()
-		err := t.client.Post(wire.Send{Conv: m.conv, Kind: event.KindMessage, Text: strconv.Itoa(number)}, func(_ *wire.Sent, err error) {
+		frame := wire.Send{Conv: m.conv, Kind: event.KindMessage, Text: strconv.Itoa(number)}
+		err := t.client.Post(frame, func(_ *wire.Sent, err error) {
 			if errors.Is(err, client.ErrClosed) {
 				return
 			}

@@ -62,8 +62,8 @@ func (cfg Config) Check() error {
 	return nil
 }
 
-// Run runs a drill. It returns a report also if a promise is broken; the error is about the drill itself. Call EnterSandbox
-// first.
+// Run runs a drill. It returns a report also if a promise is broken; the error is about the drill itself. Call
+// EnterSandbox first.
 func Run(ctx context.Context, cfg Config) (_ *Report, err error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err

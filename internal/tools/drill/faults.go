@@ -60,15 +60,32 @@ var faults = []fault{
 		return nil
 	})},
 	{name: "drop", needs: threeNodes, isSandboxed: true, choose: leadingNode, cause: dropAll(packetsBetween)},
-	{name: "deaf", needs: threeNodes, isSandboxed: true, choose: leadingNode, cause: dropAll(func(self, peers []*node) []packets {
-		return packetsFrom(peers, self)
-	})},
-	{name: "partial", needs: threeNodes, isSandboxed: true, choose: leadingNode, cause: dropAll(func(self, peers []*node) []packets {
-		return packetsBetween(self, peers[:1])
-	})},
-	{name: "loss", isSandboxed: true, choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
-		return w.dropPackets(ctx, 10, packetsOf(r.nodes))
-	})},
+	{
+		name:        "deaf",
+		needs:       threeNodes,
+		isSandboxed: true,
+		choose:      leadingNode,
+		cause: dropAll(func(self, peers []*node) []packets {
+			return packetsFrom(peers, self)
+		}),
+	},
+	{
+		name:        "partial",
+		needs:       threeNodes,
+		isSandboxed: true,
+		choose:      leadingNode,
+		cause: dropAll(func(self, peers []*node) []packets {
+			return packetsBetween(self, peers[:1])
+		}),
+	},
+	{
+		name:        "loss",
+		isSandboxed: true,
+		choose:      anyRegion,
+		cause: onRegion(func(ctx context.Context, w *world, r *region) error {
+			return w.dropPackets(ctx, 10, packetsOf(r.nodes))
+		}),
+	},
 	{name: "disk", choose: leadingNode, cause: onNode(refuseWrites)},
 	{name: "clock", choose: leadingNode, cause: onNode(func(ctx context.Context, n *node) error {
 		// The node that leads next has the right clock, so the second error meets a follower, and the end of both a
@@ -88,16 +105,26 @@ var faults = []fault{
 		}
 		return n.startLater(ctx)
 	})},
-	{name: "database", needs: postgreSQL, choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
-		if err := r.database.Stop(); err != nil {
-			return err
-		}
-		retry.Sleep(ctx, w.outage)
-		return r.database.Start(ctx)
-	})},
-	{name: "majority", needs: threeNodes, choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
-		return killAndRestart(ctx, w.outage, r.nodes[len(r.nodes)/2:], nil)
-	})},
+	{
+		name:   "database",
+		needs:  postgreSQL,
+		choose: anyRegion,
+		cause: onRegion(func(ctx context.Context, w *world, r *region) error {
+			if err := r.database.Stop(); err != nil {
+				return err
+			}
+			retry.Sleep(ctx, w.outage)
+			return r.database.Start(ctx)
+		}),
+	},
+	{
+		name:   "majority",
+		needs:  threeNodes,
+		choose: anyRegion,
+		cause: onRegion(func(ctx context.Context, w *world, r *region) error {
+			return killAndRestart(ctx, w.outage, r.nodes[len(r.nodes)/2:], nil)
+		}),
+	},
 	{name: "region", choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
 		return killAndRestart(ctx, w.outage, r.nodes, nil)
 	})},
@@ -118,46 +145,61 @@ var faults = []fault{
 	{name: "move", needs: threeNodes, movesShards: true, choose: placedNode, cause: interruptMoves},
 	{name: "cut", needs: twoRegions, hasDetour: true, choose: anyLink, cause: cutLink((*wan.WAN).Cut)},
 	{name: "one-way", needs: twoRegions, hasDetour: true, choose: anyLink, cause: cutLink((*wan.WAN).CutOneWay)},
-	{name: "slow", needs: twoRegions, choose: anyLink, cause: onLink(func(ctx context.Context, w *world, a, b string) error {
-		for _, way := range [][2]string{{a, b}, {b, a}} {
-			if err := w.wan.SetDelay(way[0], way[1], time.Second); err != nil {
-				return err
-			}
-		}
-		retry.Sleep(ctx, w.outage)
-		return w.wan.Reset(a, b)
-	})},
-	{name: "narrow", needs: twoRegions, choose: anyLink, cause: onLink(narrowLink)},
-	{name: "flap", needs: twoRegions, choose: anyLink, cause: onLink(func(ctx context.Context, w *world, a, b string) error {
-		for end := time.Now().Add(w.outage); time.Now().Before(end) && ctx.Err() == nil; {
-			if err := w.wan.Cut(a, b); err != nil {
-				return err
-			}
-			retry.Sleep(ctx, time.Second)
-			if err := w.wan.Reset(a, b); err != nil {
-				return err
-			}
-			retry.Sleep(ctx, time.Second)
-		}
-		return nil
-	})},
-	{name: "isolate", needs: twoRegions, choose: anyRegion, cause: onRegion(func(ctx context.Context, w *world, r *region) error {
-		each := func(change func(a, b string) error) error {
-			for _, o := range w.regions {
-				if o != r {
-					if err := change(r.name, o.name); err != nil {
-						return err
-					}
+	{
+		name:   "slow",
+		needs:  twoRegions,
+		choose: anyLink,
+		cause: onLink(func(ctx context.Context, w *world, a, b string) error {
+			for _, way := range [][2]string{{a, b}, {b, a}} {
+				if err := w.wan.SetDelay(way[0], way[1], time.Second); err != nil {
+					return err
 				}
 			}
+			retry.Sleep(ctx, w.outage)
+			return w.wan.Reset(a, b)
+		}),
+	},
+	{name: "narrow", needs: twoRegions, choose: anyLink, cause: onLink(narrowLink)},
+	{
+		name:   "flap",
+		needs:  twoRegions,
+		choose: anyLink,
+		cause: onLink(func(ctx context.Context, w *world, a, b string) error {
+			for end := time.Now().Add(w.outage); time.Now().Before(end) && ctx.Err() == nil; {
+				if err := w.wan.Cut(a, b); err != nil {
+					return err
+				}
+				retry.Sleep(ctx, time.Second)
+				if err := w.wan.Reset(a, b); err != nil {
+					return err
+				}
+				retry.Sleep(ctx, time.Second)
+			}
 			return nil
-		}
-		if err := each(w.wan.Cut); err != nil {
-			return err
-		}
-		retry.Sleep(ctx, w.outage)
-		return each(w.wan.Reset)
-	})},
+		}),
+	},
+	{
+		name:   "isolate",
+		needs:  twoRegions,
+		choose: anyRegion,
+		cause: onRegion(func(ctx context.Context, w *world, r *region) error {
+			each := func(change func(a, b string) error) error {
+				for _, o := range w.regions {
+					if o != r {
+						if err := change(r.name, o.name); err != nil {
+							return err
+						}
+					}
+				}
+				return nil
+			}
+			if err := each(w.wan.Cut); err != nil {
+				return err
+			}
+			retry.Sleep(ctx, w.outage)
+			return each(w.wan.Reset)
+		}),
+	},
 }
 
 // narrowLink leaves a link less bandwidth than the users' messages need.

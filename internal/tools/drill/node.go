@@ -107,7 +107,8 @@ type status struct {
 func (n *node) status(ctx context.Context) (s status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+n.Admin+"/status", bytes.NewReader([]byte("{}")))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+n.Admin+"/status",
+		bytes.NewReader([]byte("{}")))
 	if err != nil {
 		return s, err
 	}

@@ -38,7 +38,8 @@ func (w *world) setUpNetwork(ctx context.Context) error {
 	}
 	for _, n := range w.nodes() {
 		n.group = firstGroup + usedGroups.Add(1) - 1
-		commands = append(commands, fmt.Sprintf("add rule ip drill marks ct state new meta skgid %d ct mark set %[1]d", n.group))
+		commands = append(commands,
+			fmt.Sprintf("add rule ip drill marks ct state new meta skgid %d ct mark set %[1]d", n.group))
 	}
 	return runTool(ctx, "nft", strings.Join(commands, "\n"))
 }
@@ -56,7 +57,8 @@ func startDropping(ctx context.Context, percent int, selected []packets) error {
 	commands := make([]string, len(selected))
 	for i, p := range selected {
 		// A packet that matches several rules gets only one draw.
-		commands[i] = fmt.Sprintf("add rule ip drill drops %s numgen random mod 100 vmap { 0-%d : drop, %d-100 : accept }",
+		commands[i] = fmt.Sprintf(
+			"add rule ip drill drops %s numgen random mod 100 vmap { 0-%d : drop, %d-100 : accept }",
 			p, percent-1, percent)
 	}
 	return runTool(ctx, "nft", strings.Join(commands, "\n"))

@@ -18,7 +18,9 @@ const maxListed = 10
 // checkPromises checks the promises once all faults have ended. It adds what it finds to the violations.
 func (c *conversation) checkPromises(ctx context.Context, w *world) {
 	waitCtx, cancel := context.WithTimeout(ctx, w.patience)
-	c.waitFor(waitCtx, func(m *message) bool { return m.isRefused || (m.isAnswered() && len(m.receivedBy) == len(c.users)) })
+	c.waitFor(waitCtx, func(m *message) bool {
+		return m.isRefused || (m.isAnswered() && len(m.receivedBy) == len(c.users))
+	})
 	cancel()
 	c.mu.Lock()
 	missing := 0
@@ -60,7 +62,8 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 	}
 }
 
-// checkHistory checks that the history of a room has each acknowledged message once, and those of each sender in their order.
+// checkHistory checks that the history of a room has each acknowledged message once, and those of each sender in their
+// order.
 func (c *conversation) checkHistory(number int, room event.Conv, history []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

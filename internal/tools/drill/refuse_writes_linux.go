@@ -33,7 +33,8 @@ func limitFileSize(ctx context.Context, n *node) error {
 	if err := unix.Prlimit(n.process.Process.Pid, unix.RLIMIT_FSIZE, nil, &before); err != nil {
 		return err
 	}
-	if err := unix.Prlimit(n.process.Process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: 0, Max: before.Max}, nil); err != nil {
+	err := unix.Prlimit(n.process.Process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: 0, Max: before.Max}, nil)
+	if err != nil {
 		return err
 	}
 	retry.Sleep(ctx, n.world.outage)

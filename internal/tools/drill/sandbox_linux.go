@@ -20,9 +20,9 @@ const (
 	namespaces      = unix.CLONE_NEWNET | unix.CLONE_NEWNS
 )
 
-// EnterSandbox restarts this process in network and mount namespaces of its own if the faults of a drill need them. Packet
-// filters and mounts then affect nothing else on the machine, and end with the drill. It returns nil if no restart is
-// needed.
+// EnterSandbox restarts this process in network and mount namespaces of its own if the faults of a drill need them.
+// Packet filters and mounts then affect nothing else on the machine, and end with the drill. It returns nil if no
+// restart is needed.
 func EnterSandbox(cfg Config) error {
 	kinds, _, err := chosen(cfg)
 	if err != nil || !needSandbox(kinds) || isSandboxed() {

@@ -21,9 +21,11 @@ type newUser struct {
 	home string // as named by the token, or ""
 }
 
-// connect opens a client of a user that uses the nodes of some regions. The token names the home region, or none. If the
-// client may roam, it also learns the addresses of other regions.
-func (w *world) connect(user, home string, regions []*region, roam bool, handlers client.Handlers) (*client.Client, error) {
+// connect opens a client of a user that uses the nodes of some regions. The token names the home region, or none. If
+// the client may roam, it also learns the addresses of other regions.
+func (w *world) connect(
+	user, home string, regions []*region, roam bool, handlers client.Handlers,
+) (*client.Client, error) {
 	token, err := auth.Issue(auth.Key{Secret: w.secret}, user, home, time.Now().Add(24*time.Hour))
 	if err != nil {
 		return nil, err
@@ -47,8 +49,8 @@ func (w *world) connect(user, home string, regions []*region, roam bool, handler
 	return client.New(cfg)
 }
 
-// visit opens the app for three users one second after the beginning of a fault, and measures how long they wait: a user
-// of an affected region who reads a room, and two new users who arrive in another region, if there is one.
+// visit opens the app for three users one second after the beginning of a fault, and measures how long they wait: a
+// user of an affected region who reads a room, and two new users who arrive in another region, if there is one.
 func (c *conversation) visit(ctx context.Context, w *world, at place, waits *Visits) error {
 	if !retry.Sleep(ctx, min(time.Second, w.outage/2)) {
 		return ctx.Err()

@@ -53,7 +53,8 @@ func interruptMoves(ctx context.Context, _ *world, at place) error {
 	return r.growAndShrink(ctx, at.node, r.spare)
 }
 
-// growAndShrink adds the spare node to the voters and removes it. In each direction, it kills a node unless that is nil.
+// growAndShrink adds the spare node to the voters and removes it. In each direction, it kills a node unless that is
+// nil.
 func (r *region) growAndShrink(ctx context.Context, killedGrowing, killedShrinking *node) error {
 	if err := r.spare.start(); err != nil {
 		return err

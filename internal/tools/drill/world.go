@@ -72,7 +72,14 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 	}
 	secret := make([]byte, 32)
 	_, _ = rand.Read(secret) // never fails
-	w := &world{program: cfg.Program, dir: dir, secret: []byte(hex.EncodeToString(secret)), wan: wan.New(transport.TCP(), table, wan.Config{}), outage: cmp.Or(cfg.Outage, 10*time.Second), patience: 2 * time.Minute}
+	w := &world{
+		program:  cfg.Program,
+		dir:      dir,
+		secret:   []byte(hex.EncodeToString(secret)),
+		wan:      wan.New(transport.TCP(), table, wan.Config{}),
+		outage:   cmp.Or(cfg.Outage, 10*time.Second),
+		patience: 2 * time.Minute,
+	}
 	w.ctx, w.cancel = context.WithCancel(ctx)
 	if err := os.WriteFile(filepath.Join(dir, "secret"), w.secret, 0o600); err != nil {
 		return w, err
@@ -197,7 +204,8 @@ func (w *world) linksOf(from *region) (map[string][]string, error) {
 	return links, nil
 }
 
-// forward listens in one network, and connects each client to an address in another one. It returns the address of the listener.
+// forward listens in one network, and connects each client to an address in another one. It returns the address of the
+// listener.
 func (w *world) forward(in, out transport.Network, to string) (string, error) {
 	l, err := in.Listen(w.ctx, "127.0.0.1:0")
 	if err != nil {

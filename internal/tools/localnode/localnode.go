@@ -86,8 +86,8 @@ func LogSettings(settings map[string]any) map[string]any {
 	return log
 }
 
-// Command returns the command that runs a program for nodes. The process ignores Ctrl-C in the terminal: the caller ends
-// it, or ctx does. It then has some seconds to remove its temporary files.
+// Command returns the command that runs a program for nodes. The process ignores Ctrl-C in the terminal: the caller
+// ends it, or ctx does. It then has some seconds to remove its temporary files.
 func Command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, program, args...) //nolint:gosec // the caller chooses it
 	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }

@@ -48,7 +48,8 @@ func New(ctx context.Context) (*Server, error) {
 			return nil, errors.Join(err, s.Remove())
 		}
 	}
-	out, err := s.Command("initdb", "--pgdata", "data", "--username", "parley", "--auth", "trust", "--encoding", "UTF8", "--locale", "C", "--no-sync").CombinedOutput()
+	out, err := s.Command("initdb", "--pgdata", "data", "--username", "parley", "--auth", "trust", "--encoding", "UTF8",
+		"--locale", "C", "--no-sync").CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("initdb: %w\n%s", err, out)
 	} else {
@@ -99,7 +100,8 @@ func find(name string) string {
 
 // Start starts a stopped server, and returns when it answers.
 func (s *Server) Start(ctx context.Context) error {
-	process := s.Command("postgres", "-D", "data", "-k", s.dir, "-c", "listen_addresses=", "-c", "fsync=off", "-c", "max_connections=50")
+	process := s.Command("postgres", "-D", "data", "-k", s.dir, "-c", "listen_addresses=", "-c", "fsync=off", "-c",
+		"max_connections=50")
 	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err

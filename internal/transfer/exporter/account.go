@@ -76,7 +76,8 @@ func (a *exportedAccount) addSettings(c *archive.Conversation) {
 	c.Favorite = isIn(a.Favorites)
 	for _, b := range a.Saved {
 		if isIn(b.GetConv()) {
-			c.Saved = append(c.Saved, event.ID{Origin: b.GetMessage().GetOrigin(), Seq: b.GetMessage().GetSeq()}.String())
+			c.Saved = append(c.Saved,
+				event.ID{Origin: b.GetMessage().GetOrigin(), Seq: b.GetMessage().GetSeq()}.String())
 		}
 	}
 }
@@ -94,7 +95,8 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 		loginErr = nil
 	}
 	roamer, roamerErr := ex.Region.Moves.Roamer(ctx, user)
-	if err := cmp.Or(profileErr, statusErr, bindingErr, roleErr, botsErr, settingsErr, loginErr, roamerErr); err != nil {
+	err := cmp.Or(profileErr, statusErr, bindingErr, roleErr, botsErr, settingsErr, loginErr, roamerErr)
+	if err != nil {
 		return nil, fmt.Errorf("read the account of %s: %w", user, err)
 	}
 	s := settings[user]

@@ -51,7 +51,8 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 	days, err := im.RetentionDays(ctx)
 	public, listErr := im.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
 	bootstrap, bootstrapErr := im.Region.UserShard(event.Administrator).Bootstrap(ctx)
-	hasGroups := bootstrap.GetInUse() >= state.VersionGroups && im.Region.Peers.CheckVersions(state.VersionGroups) == nil
+	hasGroups := bootstrap.GetInUse() >= state.VersionGroups &&
+		im.Region.Peers.CheckVersions(state.VersionGroups) == nil
 	t := Target{
 		Region:          im.RegionName,
 		Regions:         im.AllRegions(),

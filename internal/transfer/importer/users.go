@@ -117,7 +117,8 @@ func (im *Importer) findImportedUser(ctx context.Context, u User) (found FoundUs
 			found.ByEmail.Name = owners[0].User
 		}
 	}
-	if err = logins.CheckName(ctx, u.Name); errors.Is(err, accounts.ErrNameTaken) || errors.Is(err, accounts.ErrBadName) {
+	err = logins.CheckName(ctx, u.Name)
+	if errors.Is(err, accounts.ErrNameTaken) || errors.Is(err, accounts.ErrBadName) {
 		found.ByName.Name, err = im.Region.Bindings.ResolveUser(ctx, u.Name)
 	}
 	for _, known := range []*KnownUser{&found.Imported, &found.ByEmail, &found.ByName} {

@@ -47,7 +47,8 @@ func openArchive(name string) (*archive, error) {
 	}
 	z, err := zip.OpenReader(name)
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // nothing is extracted
-		return nil, fmt.Errorf("%s: %w: want the complete ZIP file from Slack, or the folder that it unpacks to", name, err)
+		return nil, fmt.Errorf("%s: %w: want the complete ZIP file from Slack, or the folder that it unpacks to",
+			name, err)
 	}
 	a := &archive{entries: make(map[string]entry), close: z.Close}
 	for _, f := range z.File {

@@ -58,7 +58,8 @@ func (r *run) proposeUsernames(people []*person, choices map[*person]choice) err
 	for _, p := range people {
 		if c := choices[p]; c.user != "" {
 			if err := event.CheckUser(c.user); err != nil || state.IsBot(c.user) {
-				return fmt.Errorf("%s: user: %q: want up to %d letters, digits and . _ @ -", c.line, c.user, event.MaxUser)
+				return fmt.Errorf("%s: user: %q: want up to %d letters, digits and . _ @ -",
+					c.line, c.user, event.MaxUser)
 			}
 			p.user, isTaken[strings.ToLower(c.user)] = c.user, true
 		}
@@ -135,8 +136,9 @@ func checkDistinct(people []*person, choices map[*person]choice) (err error) {
 			byUser[p.user] = p
 		case p.origin == importedBefore && other.origin == importedBefore:
 		case p.origin == created || choices[p].user+choices[other].user == "":
-			err = errors.Join(err, fmt.Errorf("%s and %s would both become %s: give one of them another name in --users",
-				other.id, p.id, p.user))
+			err = errors.Join(err,
+				fmt.Errorf("%s and %s would both become %s: give one of them another name in --users",
+					other.id, p.id, p.user))
 		}
 	}
 	return err

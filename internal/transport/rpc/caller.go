@@ -33,7 +33,9 @@ type certificateCredentials struct {
 // ServerHandshake implements credentials.TransportCredentials.
 func (certificateCredentials) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	transport.LimitUnsent(conn, maxUnsent) // gRPC has no other hook for a new connection
-	return conn, caller{credentials.CommonAuthInfo{SecurityLevel: credentials.NoSecurity}, transport.IdentityOf(conn)}, nil
+	return conn, caller{
+		credentials.CommonAuthInfo{SecurityLevel: credentials.NoSecurity}, transport.IdentityOf(conn),
+	}, nil
 }
 
 // checkOptions returns the options of a server that runs the checks before each call.
@@ -48,13 +50,17 @@ func checkOptions(checks []Check) []grpc.ServerOption {
 	}
 	return []grpc.ServerOption{
 		grpc.Creds(certificateCredentials{insecure.NewCredentials()}),
-		grpc.UnaryInterceptor(func(ctx context.Context, q any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+		grpc.UnaryInterceptor(func(
+			ctx context.Context, q any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler,
+		) (any, error) {
 			if err := check(callerOf(ctx), info.FullMethod, q); err != nil {
 				return nil, err
 			}
 			return handle(ctx, q)
 		}),
-		grpc.StreamInterceptor(func(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+		grpc.StreamInterceptor(func(
+			service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler,
+		) error {
 			return handle(service, &checkedStream{ServerStream: stream, check: check, method: info.FullMethod})
 		}),
 	}

@@ -156,7 +156,8 @@ func startHeartbeats(ctx context.Context, conn *grpc.ClientConn, w *monitoredCon
 
 // receiveHeartbeats asks the server for heartbeats until ctx ends or the connection fails.
 func receiveHeartbeats(ctx context.Context, conn *grpc.ClientConn, w *monitoredConn) {
-	stream, err := conn.NewStream(ctx, &heartbeatService.Streams[0], "/"+heartbeatService.ServiceName+"/"+heartbeatService.Streams[0].StreamName, grpc.WaitForReady(true))
+	stream, err := conn.NewStream(ctx, &heartbeatService.Streams[0],
+		"/"+heartbeatService.ServiceName+"/"+heartbeatService.Streams[0].StreamName, grpc.WaitForReady(true))
 	if err == nil {
 		err = stream.SendMsg(emptyMessage{})
 	}

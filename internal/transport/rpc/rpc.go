@@ -47,8 +47,8 @@ func Dial(network transport.Network, address string) (*grpc.ClientConn, error) {
 	return DialWithSilence(network, address, 0)
 }
 
-// DialWithSilence is Dial for a server that may pause. The connection counts as lost after this time without data, but not
-// sooner than with Dial.
+// DialWithSilence is Dial for a server that may pause. The connection counts as lost after this time without data, but
+// not sooner than with Dial.
 func DialWithSilence(network transport.Network, address string, silence time.Duration) (*grpc.ClientConn, error) {
 	return dial(network, address, watch{silence: silence})
 }
@@ -86,10 +86,16 @@ func dial(network transport.Network, address string, how watch) (conn *grpc.Clie
 			return w, nil
 		}),
 		grpc.WithUnaryInterceptor(calls.interceptCall), grpc.WithStreamInterceptor(calls.interceptStream),
-		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxMessage), grpc.MaxCallSendMsgSize(maxMessage)),
+		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}), grpc.MaxCallRecvMsgSize(maxMessage),
+			grpc.MaxCallSendMsgSize(maxMessage)),
 		grpc.WithInitialWindowSize(streamWindow), grpc.WithInitialConnWindowSize(connWindow),
 		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.3, MaxDelay: 2 * time.Second},
+			Backoff: backoff.Config{
+				BaseDelay:  50 * time.Millisecond,
+				Multiplier: 1.6,
+				Jitter:     0.3,
+				MaxDelay:   2 * time.Second,
+			},
 			MinConnectTimeout: connectTimeout,
 		}),
 	)

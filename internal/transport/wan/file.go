@@ -17,8 +17,8 @@ import (
 
 const fileFormat = `want "rtt_ms:" followed by indented lines such as "us-east: { eu-west: 70, ap-south: 186 }"`
 
-// rttFile is the form of config/rtt.yaml. Its numbers stay YAML nodes, because the library reads 064 as octal and an empty
-// value as 0.
+// rttFile is the form of config/rtt.yaml. Its numbers stay YAML nodes, because the library reads 064 as octal and an
+// empty value as 0.
 type rttFile struct {
 	RTT       map[string]map[string]ast.Node `yaml:"rtt_ms"`
 	Bandwidth map[string]map[string]ast.Node `yaml:"bandwidth_kbit"`
@@ -124,7 +124,8 @@ func oneWayOf(n ast.Node) (time.Duration, error) {
 	token := n.GetToken()
 	milli, err := strconv.ParseFloat(token.Value, 64)
 	if limit := 2 * maxOneWay.Seconds() * 1000; err != nil || !(milli >= 0 && milli <= limit) { // NaN is neither
-		return 0, fmt.Errorf("line %d: %q: want milliseconds from 0 to %v, such as 70 or 12.5", token.Position.Line, token.Value, limit)
+		return 0, fmt.Errorf("line %d: %q: want milliseconds from 0 to %v, such as 70 or 12.5",
+			token.Position.Line, token.Value, limit)
 	}
 	return time.Duration(milli / 2 * float64(time.Millisecond)), nil
 }
@@ -143,8 +144,8 @@ func bandwidthOf(n ast.Node) (Bandwidth, error) {
 	return limit, nil
 }
 
-// normalizeSpaces replaces tabs, except in indentation, and no-break spaces with spaces. YAML allows the tabs and the library
-// does not; no-break spaces come with text from web pages.
+// normalizeSpaces replaces tabs, except in indentation, and no-break spaces with spaces. YAML allows the tabs and the
+// library does not; no-break spaces come with text from web pages.
 func normalizeSpaces(text []byte) []byte {
 	var b strings.Builder
 	spaces := strings.NewReplacer("\t", " ", "\u00a0", " ")

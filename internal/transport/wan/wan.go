@@ -45,7 +45,13 @@ func New(base transport.Network, table *Table, cfg Config) *WAN {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	w := &WAN{base: base, cfg: cfg, regions: table.regions, routes: make(map[routeKey]*route), regionByAddress: make(map[string]string)}
+	w := &WAN{
+		base:            base,
+		cfg:             cfg,
+		regions:         table.regions,
+		routes:          make(map[routeKey]*route),
+		regionByAddress: make(map[string]string),
+	}
 	for _, from := range table.regions {
 		for _, to := range table.regions {
 			w.routes[routeKey{from, to}] = newRoute(table.OneWay(from, to), table.Bandwidth(from, to))

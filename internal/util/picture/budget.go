@@ -18,8 +18,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A small file can describe an image that takes gigabytes or minutes to decode, and the decoders can't be interrupted or
-// limited. So their memory is computed from the headers first, and their input ends when the time is up.
+// A small file can describe an image that takes gigabytes or minutes to decode, and the decoders can't be interrupted
+// or limited. So their memory is computed from the headers first, and their input ends when the time is up.
 
 const (
 	// maxDecodeBytes bounds the memory for decoding an image, with the file itself.
@@ -91,10 +91,17 @@ func decodeCost(data []byte, format string, about image.Config) (memory int64, s
 	return 2*memory + 2*pixels, 0
 }
 
-// jpegCost returns the memory that decoding a JPEG takes for 64 pixels, and the number of scans. It finds segments as the
-// decoder does, which skips whatever is between them.
+// jpegCost returns the memory that decoding a JPEG takes for 64 pixels, and the number of scans. It finds segments as
+// the decoder does, which skips whatever is between them.
 func jpegCost(data []byte) (perBlock int64, scans int) {
-	const baseline, progressive, firstRestart, startOfImage, endOfImage, startOfScan = 0xc0, 0xc2, 0xd0, 0xd8, 0xd9, 0xda
+	const (
+		baseline     = 0xc0
+		progressive  = 0xc2
+		firstRestart = 0xd0
+		startOfImage = 0xd8
+		endOfImage   = 0xd9
+		startOfScan  = 0xda
+	)
 	for {
 		i := bytes.IndexByte(data, 0xff)
 		if i < 0 || len(data) < i+4 || data[i+1] == endOfImage {

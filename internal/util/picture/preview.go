@@ -35,7 +35,8 @@ func preview(picture image.Image, turn int) []byte {
 	small = orient(small, turn)
 	for quality := 60; quality > 0; quality -= 20 {
 		var out bytes.Buffer
-		if err := jpeg.Encode(&out, small, &jpeg.Options{Quality: quality}); err == nil && out.Len() <= event.MaxPreview {
+		err := jpeg.Encode(&out, small, &jpeg.Options{Quality: quality})
+		if err == nil && out.Len() <= event.MaxPreview {
 			return out.Bytes()
 		}
 	}

@@ -8,7 +8,8 @@ import (
 const (
 	// warnAfter is how long an operation must fail before that is a warning. Restarts and elections take less.
 	warnAfter = time.Minute
-	// lineInterval is the least time between two errors in the log. The text of some differs each time, such as by a port.
+	// lineInterval is the least time between two errors in the log. The text of some differs each time, such as by a
+	// port.
 	lineInterval = 30 * time.Second
 )
 

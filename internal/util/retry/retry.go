@@ -15,7 +15,9 @@ type Delays struct {
 
 // New returns delays that begin with first and double up to limit.
 func New(first, limit time.Duration) *Delays {
-	d := &Delays{backoff.ExponentialBackOff{InitialInterval: first, MaxInterval: limit, Multiplier: 2, RandomizationFactor: 0.3}}
+	d := &Delays{
+		backoff.ExponentialBackOff{InitialInterval: first, MaxInterval: limit, Multiplier: 2, RandomizationFactor: 0.3},
+	}
 	d.Reset()
 	return d
 }

@@ -16,8 +16,8 @@ type Config struct {
 	Address string
 	// Endpoint is the URL of the store. "" means https://s3.amazonaws.com.
 	Endpoint string
-	// CredentialsFile has the form of ~/.aws/credentials; the variable AWS_PROFILE names the profile. "" means the variables AWS_ACCESS_KEY_ID,
-	// AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
+	// CredentialsFile has the form of ~/.aws/credentials; the variable AWS_PROFILE names the profile. "" means the
+	// variables AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
 	CredentialsFile string
 	// IAMRole selects the credentials of the machine's or the pod's role in AWS instead.
 	IAMRole bool

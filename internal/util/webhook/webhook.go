@@ -33,9 +33,11 @@ func ParseKey(secret string) (Key, error) {
 	return Key{k}, err
 }
 
-// NewRequest returns a signed POST. Its ID depends on the body and on subject alone, so that receivers recognize a repeated
-// request. Subject distinguishes requests with equal bodies; it is "" if there are none.
-func (k Key) NewRequest(ctx context.Context, url, contentType string, body []byte, subject string) (*http.Request, error) {
+// NewRequest returns a signed POST. Its ID depends on the body and on subject alone, so that receivers recognize a
+// repeated request. Subject distinguishes requests with equal bodies; it is "" if there are none.
+func (k Key) NewRequest(
+	ctx context.Context, url, contentType string, body []byte, subject string,
+) (*http.Request, error) {
 	sum := sha256.Sum256(append(slices.Clip(body), subject...))
 	id, now := "msg_"+hex.EncodeToString(sum[:16]), time.Now()
 	signature, err := k.key.Sign(id, now, body)

@@ -7,11 +7,30 @@ import (
 // FromEvent converts an event to its stored form.
 func FromEvent(e *event.Event) *Event {
 	return &Event{
-		Conv: e.Conv[:], Origin: e.Origin, Seq: e.Seq, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N),
-		From: e.From, Key: e.Key, Kind: e.Kind, Text: e.Text, Data: e.Data, Files: FromFiles(e.Files),
-		RefOrigin: e.Ref.Origin, RefSeq: e.Ref.Seq, Members: FromMembers(e.Members), ContentHash: e.Said, Before: FromCursor(e.Before), Stored: e.Stored,
-		Mentions: e.Mentions, ThreadOrigin: e.Thread.Origin, ThreadSeq: e.Thread.Seq, Forwarded: e.Forwarded,
-		InThread: e.InThread, Basis: e.Basis, Imported: e.Imported,
+		Conv:         e.Conv[:],
+		Origin:       e.Origin,
+		Seq:          e.Seq,
+		Ts:           e.Stamp.Packed(),
+		N:            uint32(e.Stamp.N),
+		From:         e.From,
+		Key:          e.Key,
+		Kind:         e.Kind,
+		Text:         e.Text,
+		Data:         e.Data,
+		Files:        FromFiles(e.Files),
+		RefOrigin:    e.Ref.Origin,
+		RefSeq:       e.Ref.Seq,
+		Members:      FromMembers(e.Members),
+		ContentHash:  e.Said,
+		Before:       FromCursor(e.Before),
+		Stored:       e.Stored,
+		Mentions:     e.Mentions,
+		ThreadOrigin: e.Thread.Origin,
+		ThreadSeq:    e.Thread.Seq,
+		Forwarded:    e.Forwarded,
+		InThread:     e.InThread,
+		Basis:        e.Basis,
+		Imported:     e.Imported,
 	}
 }
 
@@ -23,11 +42,27 @@ func (x *Event) Event() (*event.Event, error) {
 		return nil, err
 	}
 	return &event.Event{
-		Conv: conv, Origin: x.GetOrigin(), Seq: x.GetSeq(), Stamp: ToStamp(x.GetTs(), x.GetN()),
-		From: x.GetFrom(), Key: x.GetKey(), Kind: x.GetKind(), Text: x.GetText(), Data: x.GetData(), Files: ToFiles(x.GetFiles()),
-		Ref: event.ID{Origin: x.GetRefOrigin(), Seq: x.GetRefSeq()}, Members: ToMembers(x.GetMembers()), Said: x.GetContentHash(), Before: ToCursor(x.GetBefore()), Stored: x.GetStored(),
-		Mentions: x.GetMentions(), Thread: event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()}, Forwarded: x.GetForwarded(),
-		InThread: x.GetInThread(), Basis: x.GetBasis(), Imported: x.GetImported(),
+		Conv:      conv,
+		Origin:    x.GetOrigin(),
+		Seq:       x.GetSeq(),
+		Stamp:     ToStamp(x.GetTs(), x.GetN()),
+		From:      x.GetFrom(),
+		Key:       x.GetKey(),
+		Kind:      x.GetKind(),
+		Text:      x.GetText(),
+		Data:      x.GetData(),
+		Files:     ToFiles(x.GetFiles()),
+		Ref:       event.ID{Origin: x.GetRefOrigin(), Seq: x.GetRefSeq()},
+		Members:   ToMembers(x.GetMembers()),
+		Said:      x.GetContentHash(),
+		Before:    ToCursor(x.GetBefore()),
+		Stored:    x.GetStored(),
+		Mentions:  x.GetMentions(),
+		Thread:    event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()},
+		Forwarded: x.GetForwarded(),
+		InThread:  x.GetInThread(),
+		Basis:     x.GetBasis(),
+		Imported:  x.GetImported(),
 	}, nil
 }
 
@@ -39,7 +74,13 @@ func FromFiles(files []event.File) []*File {
 	out := make([]*File, len(files))
 	for i, f := range files {
 		out[i] = &File{
-			Id: f.ID, Name: f.Name, Type: f.Type, Size: f.Size, Width: uint32(f.Width), Height: uint32(f.Height), Preview: f.Preview,
+			Id:      f.ID,
+			Name:    f.Name,
+			Type:    f.Type,
+			Size:    f.Size,
+			Width:   uint32(f.Width),
+			Height:  uint32(f.Height),
+			Preview: f.Preview,
 		}
 	}
 	return out
@@ -53,7 +94,13 @@ func ToFiles(files []*File) []event.File {
 	out := make([]event.File, len(files))
 	for i, f := range files {
 		out[i] = event.File{
-			ID: f.GetId(), Name: f.GetName(), Type: f.GetType(), Size: f.GetSize(), Width: int(f.GetWidth()), Height: int(f.GetHeight()), Preview: f.GetPreview(),
+			ID:      f.GetId(),
+			Name:    f.GetName(),
+			Type:    f.GetType(),
+			Size:    f.GetSize(),
+			Width:   int(f.GetWidth()),
+			Height:  int(f.GetHeight()),
+			Preview: f.GetPreview(),
 		}
 	}
 	return out

@@ -23,12 +23,15 @@ const (
 
 // Alias returns the alias of an origin in the minute of now. The minutes before and after have other aliases.
 func Alias(origin string, now time.Time) string {
-	return fmt.Sprintf("%s.%0*s%0*s", event.RegionOf(origin), bootstrapChars, bootstrapSuffix(origin), aliasChars, strconv.FormatInt(now.Unix()/60%aliases, 36))
+	return fmt.Sprintf("%s.%0*s%0*s",
+		event.RegionOf(origin), bootstrapChars, bootstrapSuffix(origin), aliasChars,
+		strconv.FormatInt(now.Unix()/60%aliases, 36))
 }
 
 // SameLog reports whether two origins name the same log. Each may be an alias.
 func SameLog(a, b string) bool {
-	return event.RegionOf(a) == event.RegionOf(b) && strings.TrimLeft(bootstrapSuffix(a), "0") == strings.TrimLeft(bootstrapSuffix(b), "0")
+	return event.RegionOf(a) == event.RegionOf(b) &&
+		strings.TrimLeft(bootstrapSuffix(a), "0") == strings.TrimLeft(bootstrapSuffix(b), "0")
 }
 
 // HasReached reports whether a position is at or after another one in the same log. No position reaches an empty one.

@@ -27,7 +27,8 @@ type Result struct {
 	Home string // of a RegisterUser or MoveUser: the user's home region
 
 	// Progress is the last row examined by a TrimContent, the last row removed by a Compact, or the number of events
-	// that a DropReplica, an EraseEvents or an index of earlier data has processed. For Joins it is the number of members.
+	// that a DropReplica, an EraseEvents or an index of earlier data has processed. For Joins it is the number of
+	// members.
 	Progress uint64
 }
 
@@ -186,7 +187,8 @@ func (t *txn) nextStamp(latest event.Stamp) event.Stamp {
 	if now.Compare(latest) > 0 {
 		return now
 	}
-	if t.version >= versionStampEpochs && latest.TS-now.TS > clockLeadIn(latest.Epoch) && latest.Epoch < event.MaxEpoch {
+	if t.version >= versionStampEpochs && latest.TS-now.TS > clockLeadIn(latest.Epoch) &&
+		latest.Epoch < event.MaxEpoch {
 		now.Epoch++
 		return now
 	}

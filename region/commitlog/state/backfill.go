@@ -44,7 +44,8 @@ func (t *txn) isReturningAuthor(c *conversation, old, membership *logpb.Membersh
 	if t.version >= versionStandby && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
 		return true // this region may be the standby, and must not depend on another one
 	}
-	return old != nil && (t.hasMovedHere(membership) || (needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0))
+	return old != nil && (t.hasMovedHere(membership) ||
+		(needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0))
 }
 
 // setHistoryStart sets the history start and writes the conversation at once. Readers of rows whose events are gone
@@ -74,7 +75,8 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if c == nil || logpb.ToCursor(x.GetHistoryStart()).String() != c.historyStart.String() || (len(x.GetEvents()) == 0 && x.GetMore()) {
+	if c == nil || logpb.ToCursor(x.GetHistoryStart()).String() != c.historyStart.String() ||
+		(len(x.GetEvents()) == 0 && x.GetMore()) {
 		return refuse(WrongPosition, "the history start of %s has changed", id), nil
 	}
 	events := make([]*event.Event, len(x.GetEvents()))
@@ -136,7 +138,8 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		err = event.CheckRegion(x.GetHistoryRegion())
 	}
 	if err != nil || x.GetHistoryRegion() == t.s.region {
-		return refuse(BadRequest, "drop replica of %x, history region %q: want a conversation and another region: %v", x.GetConv(), x.GetHistoryRegion(), err), nil
+		return refuse(BadRequest, "drop replica of %x, history region %q: want a conversation and another region: %v",
+			x.GetConv(), x.GetHistoryRegion(), err), nil
 	}
 	c, err := t.loadConversation(id)
 	if err != nil || c == nil {
@@ -147,7 +150,8 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	}
 	upto := append(event.Cursor{}, logpb.ToCursor(x.GetUpto())...)
 	if !upto.Covers(c.historyStart) {
-		return refuse(Conflict, "%s lacks events of %s that are read from %s", x.GetHistoryRegion(), id, c.historyRegion), nil
+		return refuse(Conflict, "%s lacks events of %s that are read from %s",
+			x.GetHistoryRegion(), id, c.historyRegion), nil
 	}
 	events, more, err := t.page(c, Query{Forward: true, Upto: upto, Limit: knob.DroppedEvents.Or(maxDropEvents)})
 	if err != nil {

@@ -13,9 +13,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A binding ties an account to one person at an OpenID provider. Every region stores all bindings, so they do not depend
-// on a user's home. Erasure keeps them: an erased account still has its name and its memberships, which must not pass to
-// the next person with that name. For that reason a binding holds only a hash of the person's ID.
+// A binding ties an account to one person at an OpenID provider. Every region stores all bindings, so they do not
+// depend on a user's home. Erasure keeps them: an erased account still has its name and its memberships, which must not
+// pass to the next person with that name. For that reason a binding holds only a hash of the person's ID.
 
 const (
 	// maxIssuer bounds the URL of an issuer, in bytes.
@@ -99,7 +99,8 @@ func (r Reader) Bindings(q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
 		}
 	}
 	if event.CheckUser(q.GetName()) == nil {
-		for _, table := range []byte{tableBinding, tableUserHome, tableProfile} { // profiles name users of other regions
+		for _, table := range []byte{tableBinding, tableUserHome, tableProfile} {
+			// Profiles name users of other regions.
 			found, err := r.spellings([]byte{table}, q.GetName())
 			if err != nil {
 				return nil, err
@@ -232,8 +233,8 @@ func changesHands(old, b *logpb.Binding) bool {
 }
 
 // addBinding stores a binding unless the stored one takes precedence, and writes a row for the destinations, or for all
-// regions if there are none. If the account passes to another person, it revokes the user's tokens: this region may have
-// signed in the previous person until now.
+// regions if there are none. If the account passes to another person, it revokes the user's tokens: this region may
+// have signed in the previous person until now.
 func (t *txn) addBinding(b *logpb.Binding, destinations ...string) error {
 	old, err := t.binding(b.GetUser())
 	if err != nil || CompareBindings(b, old) <= 0 {

@@ -93,7 +93,9 @@ func (t *txn) changeBookmarks(
 	var named []string
 	if x.Saved != nil {
 		named = append(named, savedField(b))
-		changed.Saved = slices.DeleteFunc(changed.Saved, func(other *logpb.Bookmark) bool { return proto.Equal(b, other) })
+		changed.Saved = slices.DeleteFunc(changed.Saved, func(other *logpb.Bookmark) bool {
+			return proto.Equal(b, other)
+		})
 	}
 	if x.GetSaved() {
 		changed.Saved = append(changed.Saved, b)

@@ -220,5 +220,6 @@ func compareBots(a, b *logpb.Bot) int {
 		}
 		return 0
 	}
-	return cmp.Or(cmp.Compare(a.GetTs(), b.GetTs()), cmp.Compare(removed(a), removed(b)), bytes.Compare(a.GetHash(), b.GetHash()))
+	return cmp.Or(cmp.Compare(a.GetTs(), b.GetTs()), cmp.Compare(removed(a), removed(b)),
+		bytes.Compare(a.GetHash(), b.GetHash()))
 }

@@ -97,7 +97,8 @@ func (t *txn) removeRows(upto uint64) error {
 // that says so.
 func (t *txn) lastRowOlderThan(age uint64) (row uint64, noteKey []byte, err error) {
 	it, err := t.b.NewIter(&pebble.IterOptions{
-		LowerBound: timeKey(tableAge, 0, ""), UpperBound: timeKey(tableAge, t.now-int64(min(age, uint64(max(0, t.now))))+1, ""),
+		LowerBound: timeKey(tableAge, 0, ""),
+		UpperBound: timeKey(tableAge, t.now-int64(min(age, uint64(max(0, t.now))))+1, ""),
 	})
 	if err != nil {
 		return 0, nil, fmt.Errorf("read ages: %w", err)
@@ -127,7 +128,8 @@ func (t *txn) lastRowOverSize(size uint64) (uint64, error) {
 // setReaderPosition records how far another region has replicated this log, and when it began to reconcile.
 func (t *txn) setReaderPosition(x *logpb.ReaderPosition) (Result, error) {
 	if err := event.CheckRegion(x.GetRegion()); err != nil || x.GetRow() > t.s.meta.GetRows() {
-		return refuse(BadRequest, "read position: region %q, row %d: want a region, and a row up to %d", x.GetRegion(), x.GetRow(), t.s.meta.GetRows()), nil
+		return refuse(BadRequest, "read position: region %q, row %d: want a region, and a row up to %d",
+			x.GetRegion(), x.GetRow(), t.s.meta.GetRows()), nil
 	}
 	p := &logpb.ReaderPosition{}
 	if _, err := t.get(readerKey(x.GetRegion()), p); err != nil {

@@ -139,7 +139,10 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 		return nil
 	}
 	// One iterator for all rooms: it only moves forward, which is much faster than a new search for each member.
-	it, err := s.r.NewIter(&pebble.IterOptions{LowerBound: membershipKey(rooms[0], ""), UpperBound: keyAfter(membershipKey(rooms[len(rooms)-1], ""))})
+	it, err := s.r.NewIter(&pebble.IterOptions{
+		LowerBound: membershipKey(rooms[0], ""),
+		UpperBound: keyAfter(membershipKey(rooms[len(rooms)-1], "")),
+	})
 	if err != nil {
 		return fmt.Errorf("read the members of %s: %w", rooms[0], err)
 	}
@@ -202,7 +205,9 @@ func (s *contactSearch) undecidedMembers(it *pebble.Iterator, room event.Conv) (
 
 // examineEvents decides from the latest events of a conversation which of its members know the user.
 func (s *contactSearch) examineEvents(c *conversation, members []*Contact) (err error) {
-	DecideContacts(s.user, members, c.kind == event.ConvRoom, len(c.historyStart) > 0, func(yield func(*event.Event) bool) {
+	DecideContacts(s.user, members, c.kind == event.ConvRoom, len(c.historyStart) > 0, func(yield func(
+		*event.Event,
+	) bool) {
 		err = s.eachEvent(c, Query{}, yield)
 	})
 	return err

@@ -26,7 +26,8 @@ type conversation struct {
 	lastListedAt      event.Place
 	needsBackfill     bool // events below the history start are to be copied here
 	dirty             bool // differs from the stored conversation
-	isDescribed       bool // a row has described all members and read marks to the region's own readers: see txn.describe
+	// A row has described all members and read marks to the region's own readers: see txn.describe.
+	isDescribed bool
 
 	expired       event.Cursor // retention is done with the events up to here: see expire.go
 	expiredBefore int64        // later than all of these events, in Unix milliseconds
@@ -62,14 +63,22 @@ func (r replica) isNeeded() bool { return r.members+r.moving > 0 }
 
 func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c := &conversation{
-		id: id, kind: x.GetKind(), name: x.GetName(), zone: x.GetZone(),
-		heads: logpb.ToCursor(x.GetHeads()), historyStart: logpb.ToCursor(x.GetHistoryStart()), historyRegion: x.GetHistoryRegion(),
+		id:                id,
+		kind:              x.GetKind(),
+		name:              x.GetName(),
+		zone:              x.GetZone(),
+		heads:             logpb.ToCursor(x.GetHeads()),
+		historyStart:      logpb.ToCursor(x.GetHistoryStart()),
+		historyRegion:     x.GetHistoryRegion(),
 		historyStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()),
 		gaps:              toGaps(x.GetGaps()),
 		needsBackfill:     x.GetNeedsBackfill(),
 		latestStamp:       logpb.ToStamp(x.GetTs(), x.GetN()),
 		lastListed:        event.ID{Origin: x.GetLast().GetOrigin(), Seq: x.GetLast().GetSeq()},
-		lastListedAt:      event.Place{Stamp: logpb.ToStamp(x.GetLast().GetTs(), x.GetLast().GetN()), Origin: x.GetLast().GetOrigin()},
+		lastListedAt: event.Place{
+			Stamp:  logpb.ToStamp(x.GetLast().GetTs(), x.GetLast().GetN()),
+			Origin: x.GetLast().GetOrigin(),
+		},
 	}
 	c.namedAt = event.Place{Stamp: logpb.ToStamp(x.GetNameTs(), x.GetNameN()), Origin: x.GetNameOrigin()}
 	c.successor, c.successorKnown, c.hasBlocks = x.GetSuccessor(), x.GetSuccessorKnown(), x.GetHasBlocks()
@@ -78,28 +87,58 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c.threadHeads, c.imported = logpb.ToCursor(x.GetThreadHeads()), x.GetImported()
 	c.horizon = x.GetHorizon()
 	for _, k := range x.GetReplicas() {
-		c.replicas = append(c.replicas, replica{region: k.GetRegion(), members: k.GetMembers(), moving: k.GetArriving(), unneededSince: k.GetUnneededSince()})
+		c.replicas = append(c.replicas, replica{
+			region:        k.GetRegion(),
+			members:       k.GetMembers(),
+			moving:        k.GetArriving(),
+			unneededSince: k.GetUnneededSince(),
+		})
 	}
 	return c
 }
 
 func (c *conversation) encode() *logpb.Conversation {
 	x := &logpb.Conversation{
-		Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), HistoryStart: logpb.FromCursor(c.historyStart), HistoryRegion: c.historyRegion,
-		HistoryStartTs: c.historyStartStamp.Packed(), HistoryStartN: uint32(c.historyStartStamp.N), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N),
-		Gaps: fromGaps(c.gaps), NeedsBackfill: c.needsBackfill, Zone: c.zone, Settings: c.settings,
-		NameTs: c.namedAt.Stamp.Packed(), NameN: uint32(c.namedAt.Stamp.N), NameOrigin: c.namedAt.Origin, Successor: c.successor, SuccessorKnown: c.successorKnown, HasBlocks: c.hasBlocks, Described: c.isDescribed, Topic: c.topic,
+		Kind:           c.kind,
+		Name:           c.name,
+		Heads:          logpb.FromCursor(c.heads),
+		HistoryStart:   logpb.FromCursor(c.historyStart),
+		HistoryRegion:  c.historyRegion,
+		HistoryStartTs: c.historyStartStamp.Packed(),
+		HistoryStartN:  uint32(c.historyStartStamp.N),
+		Ts:             c.latestStamp.Packed(),
+		N:              uint32(c.latestStamp.N),
+		Gaps:           fromGaps(c.gaps),
+		NeedsBackfill:  c.needsBackfill,
+		Zone:           c.zone,
+		Settings:       c.settings,
+		NameTs:         c.namedAt.Stamp.Packed(),
+		NameN:          uint32(c.namedAt.Stamp.N),
+		NameOrigin:     c.namedAt.Origin,
+		Successor:      c.successor,
+		SuccessorKnown: c.successorKnown,
+		HasBlocks:      c.hasBlocks,
+		Described:      c.isDescribed,
+		Topic:          c.topic,
 	}
 	x.Expired, x.ExpiredBefore = logpb.FromCursor(c.expired), c.expiredBefore
 	x.ThreadHeads, x.Imported = logpb.FromCursor(c.threadHeads), c.imported
 	x.Horizon = c.horizon
 	if !c.lastListed.IsZero() {
-		x.Last = &logpb.EventRef{Origin: c.lastListed.Origin, Seq: c.lastListed.Seq, Ts: c.lastListedAt.Stamp.Packed(), N: uint32(c.lastListedAt.Stamp.N)}
+		x.Last = &logpb.EventRef{
+			Origin: c.lastListed.Origin,
+			Seq:    c.lastListed.Seq,
+			Ts:     c.lastListedAt.Stamp.Packed(),
+			N:      uint32(c.lastListedAt.Stamp.N),
+		}
 	}
 	replicas := make([]logpb.Replica, len(c.replicas))
 	x.Replicas = make([]*logpb.Replica, len(replicas))
 	for i, r := range c.replicas {
-		replicas[i].Region, replicas[i].Members, replicas[i].Arriving, replicas[i].UnneededSince = r.region, r.members, r.moving, r.unneededSince
+		replicas[i].Region = r.region
+		replicas[i].Members = r.members
+		replicas[i].Arriving = r.moving
+		replicas[i].UnneededSince = r.unneededSince
 		x.Replicas[i] = &replicas[i]
 	}
 	return x

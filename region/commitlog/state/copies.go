@@ -36,7 +36,9 @@ func (r Reader) copiesOfID(conv event.Conv, id event.ID) ([]event.ID, error) {
 
 // latestEditOf returns the latest edit of any of an event's copies for which isCounted is true, or nil. It refers to
 // the first copy.
-func (r Reader) latestEditOf(conv event.Conv, copies []event.ID, isCounted func(*event.Event) bool) (latest *event.Event, err error) {
+func (r Reader) latestEditOf(
+	conv event.Conv, copies []event.ID, isCounted func(*event.Event) bool,
+) (latest *event.Event, err error) {
 	for _, target := range copies {
 		prefix := idKey(tableEdit, conv, target)
 		err := r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {

@@ -148,8 +148,8 @@ func (r Reader) Records(source []byte) (records []Record, err error) {
 	return records, err
 }
 
-// AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next is
-// nil at the end.
+// AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next
+// is nil at the end.
 func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err error) {
 	keys, size := 0, 0
 	tables := restoredTables()
@@ -221,7 +221,9 @@ func (r Reader) conversationRecords(conv event.Conv) (records []Record, err erro
 		record := Record{Key: readMarkKey(conv, m.GetUser())}
 		if !isDropped {
 			record.Item = &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{
-				Conv: conv[:], Kind: c.kind, ReadMarks: []*logpb.ReadMark{{User: m.GetUser(), DmSettings: m.GetDmSettings()}},
+				Conv:      conv[:],
+				Kind:      c.kind,
+				ReadMarks: []*logpb.ReadMark{{User: m.GetUser(), DmSettings: m.GetDmSettings()}},
 			}}
 		}
 		records = append(records, record)

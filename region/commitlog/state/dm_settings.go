@@ -85,7 +85,8 @@ func (t *txn) changeDMSettings(c *conversation, user, kind string) (Result, erro
 	case BlockUser, UnblockUser:
 		settings.Blocks, changed = kind == BlockUser, fieldBlocks
 	default:
-		return refuse(BadRequest, "kind: %q, want %s, %s, %s or %s", kind, LeaveDM, ReopenDM, BlockUser, UnblockUser), nil
+		return refuse(BadRequest, "kind: %q, want %s, %s, %s or %s",
+			kind, LeaveDM, ReopenDM, BlockUser, UnblockUser), nil
 	}
 	at := event.Stamp{TS: t.now}
 	if before := dmSettingsStamp(old); at.Compare(before) <= 0 {
@@ -118,9 +119,12 @@ const (
 
 // dmFields takes settings apart. The stamp of a field is their time, followed by the 16 bits of their counter.
 func dmFields(x *logpb.DMSettings) *fieldSet[logpb.DMSettings] {
-	s := newFieldSet[logpb.DMSettings](min(x.GetTs(), math.MaxInt64>>16)<<16|int64(x.GetN()&math.MaxUint16), x.GetStamps())
+	s := newFieldSet[logpb.DMSettings](min(x.GetTs(), math.MaxInt64>>16)<<16|int64(x.GetN()&math.MaxUint16),
+		x.GetStamps())
 	s.add(fieldBlocks, flagValue(x.GetBlocks()), func(to *logpb.DMSettings) { to.Blocks = true })
-	s.add(fieldLeft, messageValue(&logpb.DMSettings{Left: x.GetLeft()}), func(to *logpb.DMSettings) { to.Left = x.GetLeft() })
+	s.add(fieldLeft, messageValue(&logpb.DMSettings{Left: x.GetLeft()}), func(to *logpb.DMSettings) {
+		to.Left = x.GetLeft()
+	})
 	return s
 }
 

@@ -31,7 +31,11 @@ func confirmEmail(x *logpb.NotificationSettings, code string, now int64) Result 
 	case sent.GetExpires() <= now || sent.GetFailures() >= maxCodeFailures:
 		return refuse(BadRequest, "This code has expired. Request a new one.")
 	case sent.GetCode() != code:
-		x.EmailCode = &logpb.EmailCode{Code: sent.GetCode(), Expires: sent.GetExpires(), Failures: sent.GetFailures() + 1}
+		x.EmailCode = &logpb.EmailCode{
+			Code:     sent.GetCode(),
+			Expires:  sent.GetExpires(),
+			Failures: sent.GetFailures() + 1,
+		}
 		return refuse(BadRequest, "This code is incorrect. Enter the code from the latest email.")
 	}
 	x.EmailCode = nil
@@ -52,7 +56,8 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 		return Result{}, err
 	}
 	if count.GetCount() >= x.GetLimit() {
-		return refuse(Conflict, "%d codes were sent today, which is the limit. Try again tomorrow.", count.GetCount()), nil
+		return refuse(Conflict, "%d codes were sent today, which is the limit. Try again tomorrow.",
+			count.GetCount()), nil
 	}
 	return Result{}, t.put(key, &logpb.MailQuota{Count: count.GetCount() + 1})
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// eraseEvents deletes events of a user on their behalf, and messages that others have forwarded from them, also after they have left the conversation. Result.Progress
-// is the number of deletions written.
+// eraseEvents deletes events of a user on their behalf, and messages that others have forwarded from them, also after
+// they have left the conversation. Result.Progress is the number of deletions written.
 func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err == nil {
@@ -34,7 +34,12 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 	}
 	result := Result{}
 	for _, p := range x.GetEvents() {
-		e := &event.Event{Conv: id, From: x.GetUser(), Kind: event.KindDelete, Ref: event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()}}
+		e := &event.Event{
+			Conv: id,
+			From: x.GetUser(),
+			Kind: event.KindDelete,
+			Ref:  event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()},
+		}
 		sum := sha256.Sum256([]byte(e.Ref.String()))
 		e.Key = "erased-" + hex.EncodeToString(sum[:16]) // the same key in every region
 		target, err := t.Event(id, e.Ref)

@@ -9,7 +9,9 @@ const maxTarget = 63
 // than the present one, and is ignored.
 func (t *txn) setExportPosition(x *logpb.ExportPosition) (Result, error) {
 	if n := len(x.GetTarget()); n == 0 || n > maxTarget || x.GetRow() > t.s.meta.GetRows() {
-		return refuse(BadRequest, "position of export target %.70q, row %d: want a name of up to %d bytes, and a row up to %d", x.GetTarget(), x.GetRow(), maxTarget, t.s.meta.GetRows()), nil
+		return refuse(BadRequest,
+			"position of export target %.70q, row %d: want a name of up to %d bytes, and a row up to %d",
+			x.GetTarget(), x.GetRow(), maxTarget, t.s.meta.GetRows()), nil
 	}
 	p, err := t.ExportPosition(x.GetTarget())
 	if err != nil || x.GetRow() < p.GetRow() {

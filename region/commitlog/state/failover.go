@@ -13,7 +13,12 @@ func (t *txn) setFailover(x *logpb.Failover) (Result, error) {
 	if x.GetRemoved() {
 		return Result{}, t.delete(failoverKey(x.GetRegion()))
 	}
-	return Result{}, t.put(failoverKey(x.GetRegion()), &logpb.Failover{Region: x.GetRegion(), Active: x.GetActive(), Held: x.GetHeld(), Since: t.now})
+	return Result{}, t.put(failoverKey(x.GetRegion()), &logpb.Failover{
+		Region: x.GetRegion(),
+		Active: x.GetActive(),
+		Held:   x.GetHeld(),
+		Since:  t.now,
+	})
 }
 
 // Failovers returns the regions whose standby this region is, by name.

@@ -19,8 +19,8 @@ import (
 //
 //   - An erasure is a record with a new base and no fields.
 //   - A record of an earlier version has one stamp. That is its base, and the stamp of all its fields.
-//   - A record forgets its oldest tombstones by raising its base to their stamps. This never brings a value back. It can
-//     remove one that was set in another region before those removals, and has not arrived yet.
+//   - A record forgets its oldest tombstones by raising its base to their stamps. This never brings a value back. It
+//     can remove one that was set in another region before those removals, and has not arrived yet.
 
 // maxTombstones is how many removed fields a record remembers after a change.
 const maxTombstones = 256
@@ -122,7 +122,9 @@ func (s *fieldSet[R]) merge(other *fieldSet[R]) (hasChanged bool) {
 // update gives s the values of a changed record, and a stamp that must be above s.latest. The fields that differ get
 // that stamp. So do the named ones, which the user has chosen even though this region had those values already.
 func (s *fieldSet[R]) update(changed *fieldSet[R], stamp int64, named ...string) {
-	ids := slices.DeleteFunc(s.idsWith(changed), func(id uint64) bool { return s.get(id).value == changed.get(id).value })
+	ids := slices.DeleteFunc(s.idsWith(changed), func(id uint64) bool {
+		return s.get(id).value == changed.get(id).value
+	})
 	for _, name := range named {
 		ids = append(ids, fieldID(name))
 	}

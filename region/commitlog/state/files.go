@@ -187,7 +187,8 @@ func (r Reader) describeFileUse(use *logpb.FileUse, conv event.Conv, id event.ID
 
 // UsedFiles returns at most limit files that messages use, in the order of their IDs, after the ID after.
 func (r Reader) UsedFiles(after string, limit int) (files []string, err error) {
-	err = r.scan(append(append([]byte{tableFile}, after...), 1), []byte{tableFile + 1}, func(key, value []byte) (bool, error) {
+	err = r.scan(append(append([]byte{tableFile}, after...), 1), []byte{tableFile +
+		1}, func(key, value []byte) (bool, error) {
 		file, _, _ := bytes.Cut(key[1:], []byte{0})
 		if len(value) == 0 && string(file) != after {
 			after = string(file)

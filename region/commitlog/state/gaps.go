@@ -23,7 +23,9 @@ func (c *conversation) skipLost(p event.Pos) {
 		return
 	}
 	c.raiseHead(p.Origin, p.Seq)
-	i, found := slices.BinarySearchFunc(c.gaps, p.Origin, func(g gap, origin string) int { return cmp.Compare(g.origin, origin) })
+	i, found := slices.BinarySearchFunc(c.gaps, p.Origin, func(g gap, origin string) int {
+		return cmp.Compare(g.origin, origin)
+	})
 	if !found {
 		c.gaps = slices.Insert(c.gaps, i, gap{origin: p.Origin, after: head})
 	}
@@ -32,7 +34,9 @@ func (c *conversation) skipLost(p event.Pos) {
 
 // addGap records that events of an origin are lost, from after+1 up to upto.
 func (c *conversation) addGap(origin string, after, upto uint64) {
-	i, found := slices.BinarySearchFunc(c.gaps, origin, func(g gap, origin string) int { return cmp.Compare(g.origin, origin) })
+	i, found := slices.BinarySearchFunc(c.gaps, origin, func(g gap, origin string) int {
+		return cmp.Compare(g.origin, origin)
+	})
 	if !found {
 		c.gaps = slices.Insert(c.gaps, i, gap{origin: origin, after: after, upto: upto})
 	}
@@ -41,12 +45,16 @@ func (c *conversation) addGap(origin string, after, upto uint64) {
 
 // isInGap reports whether an event lies in a gap.
 func (c *conversation) isInGap(id event.ID) bool {
-	return slices.ContainsFunc(c.gaps, func(g gap) bool { return g.origin == id.Origin && g.after < id.Seq && id.Seq <= g.upto })
+	return slices.ContainsFunc(c.gaps, func(g gap) bool {
+		return g.origin == id.Origin && g.after < id.Seq && id.Seq <= g.upto
+	})
 }
 
 // shrinkGap removes an event that is present from the start of its gap. Events of a gap arrive in order.
 func (c *conversation) shrinkGap(id event.ID) {
-	c.gaps = slices.DeleteFunc(c.gaps, func(g gap) bool { return g.origin == id.Origin && g.after+1 == id.Seq && id.Seq == g.upto })
+	c.gaps = slices.DeleteFunc(c.gaps, func(g gap) bool {
+		return g.origin == id.Origin && g.after+1 == id.Seq && id.Seq == g.upto
+	})
 	for i, g := range c.gaps {
 		if g.origin == id.Origin && g.after+1 == id.Seq {
 			c.gaps[i].after++

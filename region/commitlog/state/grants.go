@@ -312,8 +312,9 @@ func (t *txn) writeEvictions() error {
 		c, by := pending[0].c, pending[0].by
 		var members []event.Member
 		limit := knob.EvictedMembers.Or(maxEvicted)
-		for ; len(pending) > 0 && pending[0].c == c && pending[0].by == by && len(members) < limit; pending = pending[1:] {
+		for len(pending) > 0 && pending[0].c == c && pending[0].by == by && len(members) < limit {
 			x := pending[0]
+			pending = pending[1:]
 			m, err := t.membership(c, x.user)
 			if err != nil {
 				return err

@@ -191,7 +191,8 @@ func (t *txn) importMembers(c *conversation, x *logpb.Import) (Result, error) {
 		return Result{}, err
 	}
 	messages := x.GetMessages()
-	if !isNew && len(x.GetMembers()) > 0 && len(messages) > 0 && messages[0].GetMessage().GetKey() > c.imported.GetKey() {
+	if !isNew && len(x.GetMembers()) > 0 && len(messages) > 0 &&
+		messages[0].GetMessage().GetKey() > c.imported.GetKey() {
 		if err := t.replaceImportedMembers(c, uniqueMembers(x.GetMembers())); err != nil {
 			return Result{}, err
 		}

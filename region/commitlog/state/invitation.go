@@ -117,7 +117,8 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 		}
 	}
 	if valid >= maxInvitations {
-		return refuse(Conflict, "This room has reached the limit of %d invite links. Revoke one first.", maxInvitations), nil
+		return refuse(Conflict, "This room has reached the limit of %d invite links. Revoke one first.",
+			maxInvitations), nil
 	}
 	return Result{}, t.addInvitation(&logpb.Invitation{
 		Conv: conv[:], Secret: x.GetSecret(), By: x.GetBy(), Uses: x.GetUses(), Expires: x.GetExpires(),
@@ -186,8 +187,8 @@ func (t *txn) joinTogether(x *logpb.Joins) (Result, error) {
 	return result, nil
 }
 
-// useInvitation adds users to the room. A user who is a member already does not count as a use. If too few uses are left,
-// the first users join, and the result is a refusal. If one of the users may not join, none does. A public room
+// useInvitation adds users to the room. A user who is a member already does not count as a use. If too few uses are
+// left, the first users join, and the result is a refusal. If one of the users may not join, none does. A public room
 // needs no secret.
 func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Member) (Result, error) {
 	if secret == "" {

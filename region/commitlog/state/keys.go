@@ -11,18 +11,19 @@ import (
 // in keys are Unix milliseconds. A test checks that no two tables use the same byte. The key of a table that belongs to
 // one feature is built in that feature's file.
 const (
-	tableMeta            = '!' // -> Meta
-	tableConv            = 'c' // conversation -> Conversation
-	tableEvent           = 'e' // conversation, origin, 0, seq -> Event
-	tableKey             = 'k' // hash of conversation, sender and idempotency key -> IdempotencyKey
-	tableLink            = 'l' // region -> LinkPosition
-	tableMembership      = 'm' // conversation, user -> Membership
-	tableUserHome        = 'p' // user -> UserHome
-	tableReadMark        = 'h' // conversation, user -> ReadMark
-	tableRow             = 'r' // number -> Row
-	tableJoined          = 'u' // user, 0, conversation -> nothing: the conversations of which a user is a member
-	tableEdit            = 'x' // conversation, target's origin, 0, target's seq, origin, 0, seq -> nothing
-	tablePendingDeletion = 'd' // conversation, origin, 0, seq -> nothing: a deletion arrived before the event that it deletes
+	tableMeta       = '!' // -> Meta
+	tableConv       = 'c' // conversation -> Conversation
+	tableEvent      = 'e' // conversation, origin, 0, seq -> Event
+	tableKey        = 'k' // hash of conversation, sender and idempotency key -> IdempotencyKey
+	tableLink       = 'l' // region -> LinkPosition
+	tableMembership = 'm' // conversation, user -> Membership
+	tableUserHome   = 'p' // user -> UserHome
+	tableReadMark   = 'h' // conversation, user -> ReadMark
+	tableRow        = 'r' // number -> Row
+	tableJoined     = 'u' // user, 0, conversation -> nothing: the conversations of which a user is a member
+	tableEdit       = 'x' // conversation, target's origin, 0, target's seq, origin, 0, seq -> nothing
+	// conversation, origin, 0, seq -> nothing: a deletion arrived before the event that it deletes
+	tablePendingDeletion = 'd'
 	// tableDeletion lists the deletions. It sorts after tableConv, in the order in which Reconcile reads them.
 	tableDeletion = 'f' // conversation, origin, 0, seq -> nothing, or the Event of keepStrayDeletion
 	tableBackfill = 'o' // conversation -> nothing: events below its history start are to be copied here
@@ -49,7 +50,8 @@ const (
 	tablePlacement = 'V' // -> Placement
 	tableKeysInUse = '0' // -> KeysInUse
 
-	tableDirectory   = '*' // scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position
+	// scope, folded name, 0, conversation -> folded topic; 'c', conversation -> the same position
+	tableDirectory   = '*'
 	tableDeletedRoom = '-' // conversation -> nothing: a deleted room that still has events
 	tableHiddenRoom  = '~' // conversation -> HiddenRoom: a room whose deletion is not final
 	tableNewcomer    = '+' // time, user -> Newcomer
@@ -91,7 +93,8 @@ const (
 
 	tableNotifications = 'S' // user -> NotificationSettings
 	tableNotice        = 'n' // user, 0, conversation or nothing -> Notice
-	tableNoticeDue     = 'D' // home, 0, whether it is held, time, user, 0, conversation or nothing -> nothing: when a notice is due
+	// home, 0, whether it is held, time, user, 0, conversation or nothing -> nothing: when a notice is due
+	tableNoticeDue = 'D'
 
 	tableAudit = '7' // time in Unix microseconds, ID -> AuditEntry
 	tableSeen  = '8' // user -> when they were last connected to this region
@@ -99,10 +102,13 @@ const (
 	tableRoaming   = '^' // user -> Roaming
 	tableExemption = '_' // user -> HomeExemption
 
-	tableMailCount = 'q' // day since 1970, hash of a user or an address -> how many e-mails the user, or the address, has caused
+	// day since 1970, hash of a user or an address -> how many e-mails the user, or the address, has caused
+	tableMailCount = 'q'
 
-	tableFile        = 'y' // file, 0, conversation, origin, 0, seq -> nothing, or deletedFile: the messages that use a file
-	tableRemovedFile = 'j' // conversation, origin, 0, seq, file -> nothing: as tableFile, of an event that was removed with its replica
+	// file, 0, conversation, origin, 0, seq -> nothing, or deletedFile: the messages that use a file
+	tableFile = 'y'
+	// conversation, origin, 0, seq, file -> nothing: as tableFile, of an event that was removed with its replica
+	tableRemovedFile = 'j'
 	tableDeletedFile = 'g' // file -> nothing: a message with it was deleted, and the store may still have it
 
 	tableMoving   = 'b' // user -> Moving: moves that have not ended

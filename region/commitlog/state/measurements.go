@@ -34,8 +34,10 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	}
 	reporter := x.GetBy()
 	if x.GetRows() {
-		if next := t.s.meta.GetMeasured(); (next != 0 && next != x.GetAfter()+1) || x.GetUpto() < x.GetAfter() || x.GetUpto() > t.s.meta.GetRows() {
-			return refuse(WrongPosition, "rows %d to %d: want them to start at row %d and to end by row %d", x.GetAfter(), x.GetUpto(), next, t.s.meta.GetRows()), nil
+		next := t.s.meta.GetMeasured()
+		if (next != 0 && next != x.GetAfter()+1) || x.GetUpto() < x.GetAfter() || x.GetUpto() > t.s.meta.GetRows() {
+			return refuse(WrongPosition, "rows %d to %d: want them to start at row %d and to end by row %d",
+				x.GetAfter(), x.GetUpto(), next, t.s.meta.GetRows()), nil
 		}
 		t.s.meta.Measured = x.GetUpto() + 1
 		reporter += strconv.FormatUint(x.GetUpto(), 10)
@@ -76,7 +78,9 @@ func (r Reader) Heartbeat() (*logpb.Heartbeat, error) {
 
 // Measurements calls minute for each stored minute in [from, upto), in order, and then incident for each incident that
 // overlaps that time. from and upto are minutes since 1970.
-func (r Reader) Measurements(from, upto int64, minute func(*logpb.Minute) error, incident func(*logpb.Incident) error) error {
+func (r Reader) Measurements(
+	from, upto int64, minute func(*logpb.Minute) error, incident func(*logpb.Incident) error,
+) error {
 	err := r.scan(minuteKey(max(0, from), ""), minuteKey(upto, ""), func(key, value []byte) (bool, error) {
 		m := &logpb.Minute{}
 		if err := m.UnmarshalVT(value); err != nil {
@@ -87,7 +91,8 @@ func (r Reader) Measurements(from, upto int64, minute func(*logpb.Minute) error,
 	if err != nil {
 		return err
 	}
-	return r.scan(incidentKey(0, ""), incidentKey(min(upto, math.MaxInt64/60_000)*60_000, ""), func(key, value []byte) (bool, error) {
+	end := incidentKey(min(upto, math.MaxInt64/60_000)*60_000, "")
+	return r.scan(incidentKey(0, ""), end, func(key, value []byte) (bool, error) {
 		i := &logpb.Incident{}
 		if err := i.UnmarshalVT(value); err != nil {
 			return false, fmt.Errorf("incident %x: %w", key, err)

@@ -170,7 +170,8 @@ func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) 
 	changed := e.Members
 	e.Text = memberNames(changed)
 	if len(e.Text) > event.MaxText {
-		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total", len(changed), event.MaxText), nil
+		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total",
+			len(changed), event.MaxText), nil
 	}
 	if e.Kind == event.KindJoin {
 		if r, err := t.checkJoin(c, e); err != nil || r.Refusal != nil {
@@ -302,7 +303,9 @@ func (t *txn) describeFormerReplica(c *conversation, info *ConversationInfo) err
 
 // laterMemberships returns the received memberships that replace stored ones, and those that they replace (nil for a
 // new member). It updates the homes in the returned ones to the latest that are known.
-func (t *txn) laterMemberships(c *conversation, received []*logpb.Membership) (later, replaced []*logpb.Membership, err error) {
+func (t *txn) laterMemberships(
+	c *conversation, received []*logpb.Membership,
+) (later, replaced []*logpb.Membership, err error) {
 	if err := t.loadMemberships(c, received); err != nil {
 		return nil, nil, err
 	}

@@ -43,7 +43,9 @@ func (r Reader) Messages(after []byte, limit int) (messages []*event.Event, next
 }
 
 // messagesWith is Messages for those that have a property.
-func (r Reader) messagesWith(after []byte, limit int, has func(*logpb.Event) bool) (messages []*event.Event, next []byte, err error) {
+func (r Reader) messagesWith(
+	after []byte, limit int, has func(*logpb.Event) bool,
+) (messages []*event.Event, next []byte, err error) {
 	examined := 0
 	err = r.scan(append([]byte{tableEvent}, after...), []byte{tableEvent + 1}, func(key, value []byte) (bool, error) {
 		if bytes.Equal(key[1:], after) {

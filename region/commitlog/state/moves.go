@@ -68,13 +68,23 @@ func (t *txn) updateHomes(memberships, replaced []*logpb.Membership) error {
 // withHome returns a membership with the home in u, unless the membership is from a later move.
 func (t *txn) withHome(membership *logpb.Membership, u *logpb.UserHome) *logpb.Membership {
 	m := membership.GetMember()
-	if u.GetMoves() == 0 || !isNewerHome(u, &logpb.UserHome{Home: m.GetHome(), NextHome: membership.GetNextHome(), Moves: membership.GetMoves()}) {
+	if u.GetMoves() == 0 ||
+		!isNewerHome(u, &logpb.UserHome{
+			Home:     m.GetHome(),
+			NextHome: membership.GetNextHome(),
+			Moves:    membership.GetMoves(),
+		}) {
 		return membership
 	}
 	return &logpb.Membership{
-		Member: &logpb.Member{User: m.GetUser(), Home: u.GetHome(), Role: m.GetRole()}, Left: membership.GetLeft(),
-		Ts: membership.GetTs(), N: membership.GetN(), Origin: membership.GetOrigin(), NextHome: u.GetNextHome(), Moves: u.GetMoves(),
-		Since: t.sinceOf(membership),
+		Member:   &logpb.Member{User: m.GetUser(), Home: u.GetHome(), Role: m.GetRole()},
+		Left:     membership.GetLeft(),
+		Ts:       membership.GetTs(),
+		N:        membership.GetN(),
+		Origin:   membership.GetOrigin(),
+		NextHome: u.GetNextHome(),
+		Moves:    u.GetMoves(),
+		Since:    t.sinceOf(membership),
 	}
 }
 
@@ -90,7 +100,8 @@ func (t *txn) moveUser(u *logpb.UserHome) (Result, error) {
 	}
 	isRepeated := u.GetMoves() == old.GetMoves() && u.GetHome() == old.GetHome() && u.GetNextHome() == old.GetNextHome()
 	if t.isShardOf(u.GetUser()) && !isRepeated && (old.GetHome() != t.s.region || u.GetMoves() != old.GetMoves()+1) {
-		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q", u.GetUser(), old.GetHome(), old.GetNextHome()), nil
+		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q",
+			u.GetUser(), old.GetHome(), old.GetNextHome()), nil
 	}
 	if isNewerHome(u, old) {
 		err = t.applyUserHome(u)
@@ -110,7 +121,8 @@ func (t *txn) prepareMove(x *logpb.PrepareMove) (Result, error) {
 		return Result{}, err
 	}
 	if isNewerHome(known, u) {
-		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q", u.GetUser(), known.GetHome(), known.GetNextHome()), nil
+		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q",
+			u.GetUser(), known.GetHome(), known.GetNextHome()), nil
 	}
 	for _, b := range x.GetConvs() {
 		id, err := event.ConvFromBytes(b)
@@ -145,7 +157,12 @@ func (t *txn) recordMove(x *logpb.Moving) (Result, error) {
 func (t *txn) recordLostMoves(memberships []*logpb.Membership) error {
 	for _, membership := range memberships {
 		user := membership.GetMember().GetUser()
-		prepared := &logpb.UserHome{User: user, Home: membership.GetMember().GetHome(), NextHome: membership.GetNextHome(), Moves: membership.GetMoves()}
+		prepared := &logpb.UserHome{
+			User:     user,
+			Home:     membership.GetMember().GetHome(),
+			NextHome: membership.GetNextHome(),
+			Moves:    membership.GetMoves(),
+		}
 		if prepared.GetMoves() == 0 {
 			continue
 		}
@@ -158,7 +175,8 @@ func (t *txn) recordLostMoves(memberships []*logpb.Membership) error {
 		if err != nil {
 			return err
 		}
-		if !isNewerHome(prepared, known) || (exists && (moving.GetPrepared() == nil || !isNewerHome(prepared, moving.GetPrepared()))) {
+		if !isNewerHome(prepared, known) ||
+			(exists && (moving.GetPrepared() == nil || !isNewerHome(prepared, moving.GetPrepared()))) {
 			continue
 		}
 		if err := t.put(movingKey(user), &logpb.Moving{User: user, Began: t.now, Prepared: prepared}); err != nil {
@@ -171,7 +189,8 @@ func (t *txn) recordLostMoves(memberships []*logpb.Membership) error {
 // forgetLostMove removes what recordLostMoves has recorded of a user, once u describes the same move or a later one.
 func (t *txn) forgetLostMove(u *logpb.UserHome) error {
 	moving := &logpb.Moving{}
-	if _, err := t.get(movingKey(u.GetUser()), moving); err != nil || moving.GetPrepared() == nil || isNewerHome(moving.GetPrepared(), u) {
+	_, err := t.get(movingKey(u.GetUser()), moving)
+	if err != nil || moving.GetPrepared() == nil || isNewerHome(moving.GetPrepared(), u) {
 		return err
 	}
 	return t.b.Delete(movingKey(u.GetUser()), nil)

@@ -12,8 +12,8 @@ import (
 )
 
 // The leader of a shard notifies users of messages in its conversations. It stores what it has done, and what it must
-// do later, as notices. The next leader continues from these, so that no user is notified twice. So does the region that
-// serves the user next: see replicate_notices.go.
+// do later, as notices. The next leader continues from these, so that no user is notified twice. So does the region
+// that serves the user next: see replicate_notices.go.
 
 func noticePrefix(user string) []byte { return append(append([]byte{tableNotice}, user...), 0) }
 
@@ -88,7 +88,9 @@ func (r Reader) LocalMembers(conv event.Conv) (members []*logpb.Membership, err 
 		return nil, err
 	}
 	deactivated, err := r.deactivatedAmong(users...)
-	return slices.DeleteFunc(members, func(m *logpb.Membership) bool { return deactivated[m.GetMember().GetUser()] }), err
+	return slices.DeleteFunc(members, func(m *logpb.Membership) bool {
+		return deactivated[m.GetMember().GetUser()]
+	}), err
 }
 
 // changeNotices changes the notices here and in the other regions that may serve their users.
@@ -108,7 +110,8 @@ func (t *txn) changeNotices(x *logpb.Notices) (Result, error) {
 
 func checkNotices(x *logpb.Notices) error {
 	for n := range eachNotice(x) {
-		if err := event.CheckUser(n.GetUser()); err != nil || (len(n.GetConv()) > 0 && len(n.GetConv()) != len(event.Conv{})) || n.GetDue() < 0 {
+		err := event.CheckUser(n.GetUser())
+		if err != nil || (len(n.GetConv()) > 0 && len(n.GetConv()) != len(event.Conv{})) || n.GetDue() < 0 {
 			return fmt.Errorf("notice of %.80q: want a user, a conversation or none, and a time from 0", n.GetUser())
 		}
 	}
@@ -179,8 +182,17 @@ func (t *txn) writeNotices(x *logpb.Notices, homes map[string]*logpb.UserHome, p
 // noticeOf returns the notice of one of the users in a command.
 func noticeOf(user string, n *logpb.Notice) *logpb.Notice {
 	return &logpb.Notice{
-		User: user, Conv: n.GetConv(), Notified: n.GetNotified(), Due: n.GetDue(), Devices: n.GetDevices(),
-		Attempts: n.GetAttempts(), Mailed: n.GetMailed(), Requested: n.GetRequested(), FirstDue: n.GetFirstDue(), Latest: n.GetLatest(), Held: n.GetHeld(),
+		User:      user,
+		Conv:      n.GetConv(),
+		Notified:  n.GetNotified(),
+		Due:       n.GetDue(),
+		Devices:   n.GetDevices(),
+		Attempts:  n.GetAttempts(),
+		Mailed:    n.GetMailed(),
+		Requested: n.GetRequested(),
+		FirstDue:  n.GetFirstDue(),
+		Latest:    n.GetLatest(),
+		Held:      n.GetHeld(),
 	}
 }
 
@@ -192,13 +204,18 @@ func (t *txn) removeNotice(n *logpb.Notice) error {
 		return err
 	}
 	if old.GetRequested() > 0 {
-		return t.putNotice(&logpb.Notice{User: n.GetUser(), Conv: n.GetConv(), Due: old.GetRequested(), Home: old.GetHome()})
+		return t.putNotice(&logpb.Notice{
+			User: n.GetUser(),
+			Conv: n.GetConv(),
+			Due:  old.GetRequested(),
+			Home: old.GetHome(),
+		})
 	}
 	return t.deleteNotice(n)
 }
 
-// putOwnNotice stores a notice of this region's leader. One that is held is dropped if the other region has notified the user
-// meanwhile.
+// putOwnNotice stores a notice of this region's leader. One that is held is dropped if the other region has notified
+// the user meanwhile.
 func (t *txn) putOwnNotice(n *logpb.Notice) error {
 	if n.GetHeld() {
 		old := &logpb.Notice{}

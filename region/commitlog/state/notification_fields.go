@@ -76,7 +76,9 @@ func notificationsOf(user string, s *settingsFields) *logpb.NotificationSettings
 }
 
 // stampNotifications returns the settings that a change has made of former ones, with the stamps of their fields.
-func stampNotifications(former *settingsFields, changed *logpb.NotificationSettings, x *logpb.NotificationChange) *logpb.NotificationSettings {
+func stampNotifications(
+	former *settingsFields, changed *logpb.NotificationSettings, x *logpb.NotificationChange,
+) *logpb.NotificationSettings {
 	conv, levelName := string(x.GetConv()), fieldLevel
 	if conv != "" {
 		levelName = fieldConvLevel + conv
@@ -154,7 +156,9 @@ func hasLostDelivery(x, later *logpb.NotificationSettings) bool {
 
 // storeAndSendNotifications is storeNotifications with a row: for clients, for the database, and for the other region
 // that may serve the user, unless the change is from there.
-func (t *txn) storeAndSendNotifications(x *logpb.NotificationSettings, former []*logpb.PushSubscription, from string) error {
+func (t *txn) storeAndSendNotifications(
+	x *logpb.NotificationSettings, former []*logpb.PushSubscription, from string,
+) error {
 	if err := t.storeNotifications(x, former); err != nil {
 		return err
 	}

@@ -18,7 +18,8 @@ import (
 const (
 	// MaxSubscriptions is how many browsers of a user are notified. A further one replaces the oldest.
 	MaxSubscriptions = 20
-	// maxConvsWithSetting is how many conversations of a user can have their own level, be favourites, or be marked as unread.
+	// maxConvsWithSetting is how many conversations of a user can have their own level, be favourites, or be marked as
+	// unread.
 	maxConvsWithSetting = 1000
 	// maxSubscription bounds the endpoint of a subscription and its keys, and maxNotificationText the other texts.
 	maxSubscription, maxNotificationText = 4096, 256
@@ -79,8 +80,10 @@ func checkNotificationChange(x *logpb.NotificationChange) error {
 		return err
 	}
 	switch {
-	case s != nil && (s.GetEndpoint() == "" || len(s.GetEndpoint())+len(s.GetP256Dh())+len(s.GetAuth()) > maxSubscription):
-		return fmt.Errorf("subscription of %d bytes: want an endpoint and keys up to %d", len(s.GetEndpoint())+len(s.GetP256Dh())+len(s.GetAuth()), maxSubscription)
+	case s != nil &&
+		(s.GetEndpoint() == "" || len(s.GetEndpoint())+len(s.GetP256Dh())+len(s.GetAuth()) > maxSubscription):
+		return fmt.Errorf("subscription of %d bytes: want an endpoint and keys up to %d",
+			len(s.GetEndpoint())+len(s.GetP256Dh())+len(s.GetAuth()), maxSubscription)
 	case !slices.Contains([]string{"", NotifyAll, NotifyMentions, NotifyNone, NotifyDefault}, x.GetLevel()):
 		return fmt.Errorf("level %.80q: want all, mentions, none or default", x.GetLevel())
 	case q.GetFrom() >= minutesOfDay || q.GetTo() >= minutesOfDay || len(q.GetZone()) > maxNotificationText:
@@ -111,7 +114,9 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	}
 	settings.User, settings.Ts = x.GetUser(), max(t.now, before+1)
 	if endpoint := cmp.Or(x.GetUnsubscribe(), x.GetSubscribe().GetEndpoint()); endpoint != "" {
-		settings.Subscriptions = slices.DeleteFunc(settings.GetSubscriptions(), func(s *logpb.PushSubscription) bool { return s.GetEndpoint() == endpoint })
+		settings.Subscriptions = slices.DeleteFunc(settings.GetSubscriptions(), func(s *logpb.PushSubscription) bool {
+			return s.GetEndpoint() == endpoint
+		})
 	}
 	if x.GetSubscribe() != nil {
 		settings.Subscriptions = append(settings.GetSubscriptions(), x.GetSubscribe())
@@ -191,7 +196,11 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.NotificationChange) *Refusal {
 	conv := x.GetConv()
 	if x.GetLevel() != "" {
-		lists := map[string]*[]byte{NotifyAll: &settings.All, NotifyMentions: &settings.Mentions, NotifyNone: &settings.None}
+		lists := map[string]*[]byte{
+			NotifyAll:      &settings.All,
+			NotifyMentions: &settings.Mentions,
+			NotifyNone:     &settings.None,
+		}
 		convsWithLevel := 0
 		for _, list := range lists {
 			setListed(list, conv, false)

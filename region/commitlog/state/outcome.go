@@ -40,7 +40,8 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 	if err != nil {
 		return r, err
 	}
-	if outcomes == nil || outcomes.GetCount() >= maxOutcomes || t.now < outcomes.GetSince()-outcomeGeneration || t.now > outcomes.GetSince()+outcomeGeneration {
+	if outcomes == nil || outcomes.GetCount() >= maxOutcomes || t.now < outcomes.GetSince()-outcomeGeneration ||
+		t.now > outcomes.GetSince()+outcomeGeneration {
 		outcomes = &logpb.Outcomes{Generation: outcomes.GetGeneration() + 1, Since: t.now}
 		if err := t.b.DeleteRange(outcomeKey(0, nil), outcomeKey(outcomes.GetGeneration()-1, nil), nil); err != nil {
 			return r, fmt.Errorf("remove old outcomes: %w", err)
@@ -53,7 +54,13 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 
 func toOutcome(r Result) *logpb.Outcome {
 	x := &logpb.Outcome{
-		Origin: r.ID.Origin, Seq: r.ID.Seq, Ts: r.Stamp.Packed(), N: uint32(r.Stamp.N), Dup: r.Dup, Home: r.Home, Progress: r.Progress,
+		Origin:   r.ID.Origin,
+		Seq:      r.ID.Seq,
+		Ts:       r.Stamp.Packed(),
+		N:        uint32(r.Stamp.N),
+		Dup:      r.Dup,
+		Home:     r.Home,
+		Progress: r.Progress,
 	}
 	if r.Refusal != nil {
 		code, message := r.Refusal.Encode()
@@ -64,7 +71,11 @@ func toOutcome(r Result) *logpb.Outcome {
 
 func fromOutcome(x *logpb.Outcome) Result {
 	r := Result{
-		ID: event.ID{Origin: x.GetOrigin(), Seq: x.GetSeq()}, Stamp: logpb.ToStamp(x.GetTs(), x.GetN()), Dup: x.GetDup(), Home: x.GetHome(), Progress: x.GetProgress(),
+		ID:       event.ID{Origin: x.GetOrigin(), Seq: x.GetSeq()},
+		Stamp:    logpb.ToStamp(x.GetTs(), x.GetN()),
+		Dup:      x.GetDup(),
+		Home:     x.GetHome(),
+		Progress: x.GetProgress(),
 	}
 	if x.GetCode() != "" {
 		r.Refusal = DecodeRefusal(Code(x.GetCode()), x.GetMessage())

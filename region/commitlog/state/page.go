@@ -188,7 +188,8 @@ func (s *stream) decode(valid bool) error {
 	}
 	var x logpb.Event
 	if err := x.UnmarshalVT(value); err != nil {
-		return fmt.Errorf("event %d of %s in %s: %w", binary.BigEndian.Uint64(s.it.Key()[len(s.it.Key())-8:]), s.origin, s.conv, err)
+		return fmt.Errorf("event %d of %s in %s: %w",
+			binary.BigEndian.Uint64(s.it.Key()[len(s.it.Key())-8:]), s.origin, s.conv, err)
 	}
 	s.head, err = x.Event()
 	return err

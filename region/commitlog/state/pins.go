@@ -70,8 +70,8 @@ func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, e
 	return t.writeServerEvent(c, &event.Event{From: m.GetBy(), Kind: event.KindPin, Text: id.String()})
 }
 
-// unpin ends the pins of a message and of its duplicates: regions may have pinned several before they knew that these are
-// the same.
+// unpin ends the pins of a message and of its duplicates: regions may have pinned several before they knew that these
+// are the same.
 func (t *txn) unpin(c *conversation, by string, id event.ID) (result Result, err error) {
 	pins, err := t.scanPins(tablePin, c.id)
 	if err != nil {
@@ -85,7 +85,11 @@ func (t *txn) unpin(c *conversation, by string, id event.ID) (result Result, err
 		if original != id {
 			continue
 		}
-		result, err = t.writeServerEvent(c, &event.Event{From: by, Kind: event.KindUnpin, Text: pinnedID(p.GetEvent()).String()})
+		result, err = t.writeServerEvent(c, &event.Event{
+			From: by,
+			Kind: event.KindUnpin,
+			Text: pinnedID(p.GetEvent()).String(),
+		})
 		if err != nil || result.Refusal != nil {
 			return result, err
 		}

@@ -5,8 +5,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// UnknownAuthor as the author of a forwarded message means that the session has not found the message with this text. The
-// log then refuses the event, unless it has accepted the same one before.
+// UnknownAuthor as the author of a forwarded message means that the session has not found the message with this text.
+// The log then refuses the event, unless it has accepted the same one before.
 const UnknownAuthor = "?"
 
 // postEvent writes a user's event. It looks up the idempotency key before it checks permissions: a user who repeats a
@@ -53,7 +53,8 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	if member == nil {
 		return refuseNotMember(conv), nil
 	}
-	if membership, err := t.membership(c, e.From); err != nil || (membership.GetMoves() > 0 && !needsReplicaIn(membership, t.s.region)) {
+	membership, err := t.membership(c, e.From)
+	if err != nil || (membership.GetMoves() > 0 && !needsReplicaIn(membership, t.s.region)) {
 		return refuse(Moved, "the home region of %s is %s", e.From, member.GetHome()), err
 	}
 	asMember := x.GetAsMember() && t.version >= VersionParticipants
@@ -79,7 +80,8 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		return Result{Refusal: refusal}, nil
 	}
 	if !e.Ref.IsZero() && t.version >= versionMessageFields {
-		if e.Thread, err = t.threadOf(conv, e.Ref, event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()}); err != nil {
+		e.Thread, err = t.threadOf(conv, e.Ref, event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()})
+		if err != nil {
 			return Result{}, err
 		}
 	}

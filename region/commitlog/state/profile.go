@@ -52,7 +52,8 @@ func checkProfile(x *logpb.Profile) error {
 		return fmt.Errorf("name of %d bytes: want UTF-8 up to %d", len(x.GetName()), event.MaxDisplayName)
 	case len(x.GetPicture()) > event.MaxPicture:
 		return fmt.Errorf("picture of %d bytes: want up to %d", len(x.GetPicture()), event.MaxPicture)
-	case len(x.GetWords()) > MaxProfileWords || slices.ContainsFunc(x.GetWords(), func(w string) bool { return w == "" || strings.ContainsRune(w, 0) }):
+	case len(x.GetWords()) > MaxProfileWords ||
+		slices.ContainsFunc(x.GetWords(), func(w string) bool { return w == "" || strings.ContainsRune(w, 0) }):
 		return fmt.Errorf("%d words: want up to %d, none of them empty", len(x.GetWords()), MaxProfileWords)
 	case x.GetTs() < 0:
 		return fmt.Errorf("ts %d: want Unix milliseconds", x.GetTs())
@@ -107,8 +108,8 @@ func (t *txn) addUserName(u *logpb.UserHome) error {
 	return t.addProfile(&logpb.Profile{User: u.GetUser(), Words: userNameWords(u.GetUser())})
 }
 
-// indexUserNames calls addUserName for the users whom the log knew before version 3, from a database key on. The result is
-// as for indexEarlier.
+// indexUserNames calls addUserName for the users whom the log knew before version 3, from a database key on. The result
+// is as for indexEarlier.
 func (t *txn) indexUserNames(from []byte) (Result, error) {
 	var users []*logpb.UserHome
 	err := t.scan(from, []byte{tableUserHome + 1}, func(key, value []byte) (bool, error) {
@@ -139,7 +140,12 @@ func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
 		return Result{}, err
 	}
 	return Result{}, t.addProfile(&logpb.Profile{
-		User: x.GetUser(), Name: x.GetName(), Picture: x.GetPicture(), PictureType: x.GetPictureType(), Words: x.GetWords(), Ts: max(t.now, old.GetTs()+1),
+		User:        x.GetUser(),
+		Name:        x.GetName(),
+		Picture:     x.GetPicture(),
+		PictureType: x.GetPictureType(),
+		Words:       x.GetWords(),
+		Ts:          max(t.now, old.GetTs()+1),
 	})
 }
 
@@ -152,7 +158,8 @@ func (t *txn) addProfile(x *logpb.Profile, destinations ...string) error {
 	x.PictureHash = pictureHash(x.GetPicture())
 	var old logpb.Profile
 	known, err := t.get(profileKey(x.GetUser()), &old)
-	isNewer := cmp.Or(cmp.Compare(x.GetTs(), old.GetTs()), cmp.Compare(x.GetName(), old.GetName()), bytes.Compare(x.GetPictureHash(), old.GetPictureHash())) > 0
+	isNewer := cmp.Or(cmp.Compare(x.GetTs(), old.GetTs()), cmp.Compare(x.GetName(), old.GetName()),
+		bytes.Compare(x.GetPictureHash(), old.GetPictureHash())) > 0
 	if err != nil || (known && !isNewer) {
 		return err
 	}
@@ -184,7 +191,14 @@ func (t *txn) storeProfile(x *logpb.Profile, formerWords []string, destinations 
 	if err != nil {
 		return err
 	}
-	stored := &logpb.Profile{User: x.GetUser(), Name: x.GetName(), PictureType: x.GetPictureType(), PictureHash: x.GetPictureHash(), Words: x.GetWords(), Ts: x.GetTs()}
+	stored := &logpb.Profile{
+		User:        x.GetUser(),
+		Name:        x.GetName(),
+		PictureType: x.GetPictureType(),
+		PictureHash: x.GetPictureHash(),
+		Words:       x.GetWords(),
+		Ts:          x.GetTs(),
+	}
 	if t.version >= versionFields {
 		stored.Stamps = x.GetStamps()
 		copyDetails(stored, x)

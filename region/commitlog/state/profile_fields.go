@@ -54,7 +54,9 @@ func pictureHash(picture []byte) []byte {
 
 // userNameWords returns the words of a user name.
 func userNameWords(user string) []string {
-	words := strings.FieldsFunc(strings.ToLower(user), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsNumber(c) })
+	words := strings.FieldsFunc(strings.ToLower(user), func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsNumber(c)
+	})
 	slices.Sort(words)
 	return slices.Compact(words)
 }
@@ -79,7 +81,12 @@ func (t *txn) changeProfile(change *logpb.ProfileChange) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	changed := &logpb.Profile{Name: x.GetName(), Words: x.GetWords(), Picture: x.GetPicture(), PictureType: x.GetPictureType()}
+	changed := &logpb.Profile{
+		Name:        x.GetName(),
+		Words:       x.GetWords(),
+		Picture:     x.GetPicture(),
+		PictureType: x.GetPictureType(),
+	}
 	if x.GetKeepsName() {
 		changed.Name = old.GetName()
 		if changed.GetName() != "" {

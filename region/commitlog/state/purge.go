@@ -10,9 +10,10 @@ import (
 	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
-// Deleted content stays in the files of Raft and Pebble until each voter purges them. The state makes that possible in two
-// ways. Meta.last_deletion tells a voter whether there is anything to purge. And content is stored in one place only: rows
-// refer to profiles, notification settings and topics, as they do to events, because a row may outlive a deletion by days.
+// Deleted content stays in the files of Raft and Pebble until each voter purges them. The state makes that possible in
+// two ways. Meta.last_deletion tells a voter whether there is anything to purge. And content is stored in one place
+// only: rows refer to profiles, notification settings and topics, as they do to events, because a row may outlive a
+// deletion by days.
 
 // Purge removes deleted and overwritten data from the files of the state. Any goroutine may call it.
 func (s *State) Purge(ctx context.Context) error { return lsm.Purge(ctx, s.db, s.fs, s.dir) }
@@ -24,7 +25,8 @@ func (t *txn) recordDeletion() {
 	}
 }
 
-// recordEarlierDeletions runs before each entry. Earlier versions did not record their deletions, so the upgrade counts as one.
+// recordEarlierDeletions runs before each entry. Earlier versions did not record their deletions, so the upgrade counts
+// as one.
 func (t *txn) recordEarlierDeletions() {
 	if meta := t.s.meta; t.version >= versionPurge && meta.GetVersion() < versionPurge && meta.GetRows() > 0 {
 		meta.LastRowWithContent = meta.GetRows()
@@ -62,8 +64,8 @@ func removeContent(x *logpb.Row, record ReplicatedRecord) {
 	}
 }
 
-// addContent is the inverse of removeContent. It adds the current content, which may be newer than the row. That is harmless:
-// profiles, settings and topics are merged to the same result everywhere, in whatever order they arrive.
+// addContent is the inverse of removeContent. It adds the current content, which may be newer than the row. That is
+// harmless: profiles, settings and topics are merged to the same result everywhere, in whatever order they arrive.
 func (r Reader) addContent(x *logpb.Row) error {
 	if x.GetUserHome() != nil {
 		k, record := carriedBy(x.GetUserHome(), Version)

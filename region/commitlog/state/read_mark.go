@@ -147,7 +147,9 @@ func (t *txn) raiseAndSendReadMark(c *conversation, user string, upto event.Curs
 	}
 	destinations := c.replicaRegions(t.s.region)
 	if len(except) > 0 {
-		destinations = slices.DeleteFunc(slices.Clone(destinations), func(region string) bool { return slices.Contains(except, region) })
+		destinations = slices.DeleteFunc(slices.Clone(destinations), func(region string) bool {
+			return slices.Contains(except, region)
+		})
 	}
 	m := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Members: uint32(c.memberCount())}
 	return t.addRow(&ReadMarksRaised{[]*logpb.ReadMark{m}}, destinations...)
@@ -273,11 +275,17 @@ func (r Reader) readMark(conv event.Conv, user string) (*logpb.ReadMark, error) 
 func (t *txn) sendReadMark(c *conversation, m *logpb.ReadMark, except []string, isPrivate bool) {
 	destinations := c.replicaRegions(t.s.region)
 	if len(except) > 0 {
-		destinations = slices.DeleteFunc(slices.Clone(destinations), func(region string) bool { return slices.Contains(except, region) })
+		destinations = slices.DeleteFunc(slices.Clone(destinations), func(region string) bool {
+			return slices.Contains(except, region)
+		})
 	}
 	t.queueReadMark(c.id, destinations, &logpb.ReadMark{
-		Conv: c.id[:], User: m.GetUser(), Upto: m.GetUpto(), Members: uint32(c.memberCount()), DmSettings: m.GetDmSettings(),
-		Private: isPrivate,
+		Conv:       c.id[:],
+		User:       m.GetUser(),
+		Upto:       m.GetUpto(),
+		Members:    uint32(c.memberCount()),
+		DmSettings: m.GetDmSettings(),
+		Private:    isPrivate,
 	})
 }
 

@@ -12,8 +12,9 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// Nearly every idempotency key is new. Pebble's tables have Bloom filters that show this quickly, but its memtables have
-// none, and a search for a random key in them misses the processor's cache at each step. recentKeys is that filter.
+// Nearly every idempotency key is new. Pebble's tables have Bloom filters that show this quickly, but its memtables
+// have none, and a search for a random key in them misses the processor's cache at each step. recentKeys is that
+// filter.
 //
 // It must have every key that a memtable may have. Otherwise a voter would accept a message again that others, which
 // flush at other times, recognize. These rules ensure that:
@@ -25,8 +26,8 @@ import (
 // The filter needs no deletions, because only its answer "certainly new" is used.
 
 const (
-	// generationKeys is how many keys a generation takes before the next one may begin. A memtable has fewer, unless its
-	// messages are tiny. More keys only make the filter answer "certainly new" less often.
+	// generationKeys is how many keys a generation takes before the next one may begin. A memtable has fewer, unless
+	// its messages are tiny. More keys only make the filter answer "certainly new" less often.
 	generationKeys = 1 << 15
 	// generationBits and bitsPerKey make that answer miss one new key in a hundred, when both generations are full.
 	generationBits = 1 << 19

@@ -185,8 +185,11 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 		return Result{Refusal: refusal}, err
 	}
 	t.inheritPositions(batch.GetReconciliation().GetPositions())
-	if err := t.forwardHeads(from, batch.GetItems()); err != nil || keepsPosition || !batch.GetReconciliation().GetDone() {
+	if err := t.forwardHeads(from, batch.GetItems()); err != nil {
 		return Result{}, err
+	}
+	if keepsPosition || !batch.GetReconciliation().GetDone() {
+		return Result{}, nil
 	}
 	if p.GetOrigin() != "" && p.GetOrigin() != batch.GetOrigin() &&
 		(t.version < versionRecovery || !SameLog(p.GetOrigin(), batch.GetOrigin())) {
@@ -247,7 +250,9 @@ func (t *txn) forwardHeads(from string, items []*logpb.ReplicationItem) error {
 
 // sendSnapshotToOthers sends a snapshot of c to all regions with a replica, except one.
 func (t *txn) sendSnapshotToOthers(c *conversation, except string) error {
-	return t.sendSnapshotTo(c, slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), func(region string) bool { return region == except }))
+	return t.sendSnapshotTo(c, slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), func(region string) bool {
+		return region == except
+	}))
 }
 
 // isReadable reports whether the log with this origin can be read on from p.
@@ -285,7 +290,8 @@ func (t *txn) reconcileWithAll() error {
 // mergeSnapshot applies a snapshot of a conversation that is known here: memberships, roles and read marks. Usually
 // they are known too, but the events that set them may be lost, or not fetched yet.
 func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.ConversationSnapshot) error {
-	if snapshot.GetComplete() && len(c.historyStart) > 0 && c.historyRegion != from && logpb.ToCursor(snapshot.GetHeads()).Covers(c.historyStart) {
+	if snapshot.GetComplete() && len(c.historyStart) > 0 && c.historyRegion != from &&
+		logpb.ToCursor(snapshot.GetHeads()).Covers(c.historyStart) {
 		c.historyRegion = from // the former history region may have lost some of the events
 		t.markDirty(c)
 	}
@@ -301,7 +307,9 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 			return err
 		}
 	}
-	if err := errors.Join(t.mergeAttributes(c, snapshot), t.mergeDecisions(c, snapshot.GetDecisions(), false)); err != nil {
+	attributesErr := t.mergeAttributes(c, snapshot)
+	decisionsErr := t.mergeDecisions(c, snapshot.GetDecisions(), false)
+	if err := errors.Join(attributesErr, decisionsErr); err != nil {
 		return err
 	}
 	t.lowerHorizon(c, snapshot)
@@ -328,7 +336,8 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 	}
 	except := from
 	if c.membersAt(from) == 0 {
-		except = "" // the sender lacks the events that were written here before this region knew of the sender's replica
+		// The sender lacks the events that were written here before this region knew of the sender's replica.
+		except = ""
 	}
 	for i, membership := range later {
 		// The join may follow, but it then changes nothing.

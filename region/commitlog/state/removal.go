@@ -67,8 +67,8 @@ func (r Reader) scanPage(tables, start []byte, add func(key, value []byte) error
 	return nil, nil
 }
 
-// ScanConversations calls visit for a page of all conversations, with the number of events in their gaps. The views have
-// only the fields that need no further reads. start and next are as in Reconcile.
+// ScanConversations calls visit for a page of all conversations, with the number of events in their gaps. The views
+// have only the fields that need no further reads. start and next are as in Reconcile.
 func (r Reader) ScanConversations(start []byte, visit func(v *View, lost uint64)) (next []byte, err error) {
 	return r.scanPage([]byte{tableConv}, start, func(key, value []byte) error {
 		var x logpb.Conversation
@@ -125,7 +125,10 @@ func (r Reader) ScanUsers(remaining []string, start []byte, visit func(ScannedUs
 			return err
 		}
 		found := ScannedUser{Home: &logpb.UserHome{
-			User: m.GetMember().GetUser(), Home: m.GetMember().GetHome(), NextHome: m.GetNextHome(), Moves: m.GetMoves(),
+			User:     m.GetMember().GetUser(),
+			Home:     m.GetMember().GetHome(),
+			NextHome: m.GetNextHome(),
+			Moves:    m.GetMoves(),
 		}}
 		if id := event.Conv(key[1:]); id.IsPinned() {
 			if pinned == nil || pinned.id != id {

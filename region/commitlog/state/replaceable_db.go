@@ -76,7 +76,10 @@ func (r Reader) pinned() (Reader, func() error) {
 	}
 	at := l.replacements.n.Load()
 	snap := l.NewSnapshot()
-	return Reader{r: &snapshotReader{Snapshot: snap, replacements: l.replacements, at: at}, region: r.region}, snap.Close
+	return Reader{
+		r:      &snapshotReader{Snapshot: snap, replacements: l.replacements, at: at},
+		region: r.region,
+	}, snap.Close
 }
 
 func get(r pebble.Reader, e *replaceCounter, at uint64, key []byte) ([]byte, io.Closer, error) {
@@ -92,7 +95,9 @@ func get(r pebble.Reader, e *replaceCounter, at uint64, key []byte) ([]byte, io.
 	return nil, nil, errors.Join(ErrReplaced, err)
 }
 
-func iterate(ctx context.Context, r pebble.Reader, e *replaceCounter, at uint64, o *pebble.IterOptions) (*pebble.Iterator, error) {
+func iterate(
+	ctx context.Context, r pebble.Reader, e *replaceCounter, at uint64, o *pebble.IterOptions,
+) (*pebble.Iterator, error) {
 	it, err := r.NewIterWithContext(ctx, o)
 	if err != nil || e.unchangedSince(at) {
 		return it, err

@@ -20,7 +20,7 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 		return t.restoreFromDatabase(batch)
 	}
 	from := event.RegionOf(batch.GetOrigin())
-	if err := event.CheckOrigin(batch.GetOrigin()); err != nil || from == t.s.region || batch.GetUpto() < batch.GetAfter() {
+	if event.CheckOrigin(batch.GetOrigin()) != nil || from == t.s.region || batch.GetUpto() < batch.GetAfter() {
 		return refuse(BadRequest, "replicated from %q, rows %d to %d: want another region's origin and ascending rows",
 			batch.GetOrigin(), batch.GetAfter(), batch.GetUpto()), nil
 	}
@@ -51,7 +51,12 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 
 // writeItems writes all items or none.
 func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*Refusal, error) {
-	p := itemPlan{t: t, from: from, reconciling: batch.GetReconciliation() != nil || batch.GetDatabase(), heads: make(map[event.Conv]event.Cursor)}
+	p := itemPlan{
+		t:           t,
+		from:        from,
+		reconciling: batch.GetReconciliation() != nil || batch.GetDatabase(),
+		heads:       make(map[event.Conv]event.Cursor),
+	}
 	p.keepsPosition = t.keepsPosition(batch)
 	if refusal, err := p.planItems(batch.GetItems()); refusal != nil || err != nil {
 		return refusal, err
@@ -72,11 +77,13 @@ func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*Refusal, 
 
 // itemPlan checks the items of a batch, and collects their changes. It leaves out what the state has already.
 type itemPlan struct {
-	t           *txn
-	from        string                      // the region from whose log the items were read
-	reconciling bool                        // the items are from a reconciliation: missing events are fetched afterwards
+	t    *txn
+	from string // the region from whose log the items were read
+	// The items are from a reconciliation: missing events are fetched afterwards.
+	reconciling bool
 	heads       map[event.Conv]event.Cursor // the heads of conversations after the planned changes
-	changes     []func() error              // one for each item that changes something; they run when all items are accepted
+	// One for each item that changes something; they run when all items are accepted.
+	changes []func() error
 
 	keepsPosition bool         // see txn.keepsPosition
 	deleted       []event.Conv // the rooms whose tombstones are planned
@@ -203,7 +210,9 @@ func (p *itemPlan) startsEmpty(snapshot *logpb.ConversationSnapshot) bool {
 
 // needsReplica reports whether a member in the snapshot needs a replica in region.
 func needsReplica(snapshot *logpb.ConversationSnapshot, region string) bool {
-	return slices.ContainsFunc(snapshot.GetMemberships(), func(membership *logpb.Membership) bool { return needsReplicaIn(membership, region) })
+	return slices.ContainsFunc(snapshot.GetMemberships(), func(membership *logpb.Membership) bool {
+		return needsReplicaIn(membership, region)
+	})
 }
 
 // checkSnapshot returns the ID of the snapshot's conversation, or an error if the snapshot is not valid.
@@ -216,7 +225,11 @@ func checkSnapshot(snapshot *logpb.ConversationSnapshot) (event.Conv, error) {
 		return id, err
 	}
 	for _, membership := range snapshot.GetMemberships() {
-		m := event.Member{User: membership.GetMember().GetUser(), Home: membership.GetMember().GetHome(), Role: membership.GetMember().GetRole()}
+		m := event.Member{
+			User: membership.GetMember().GetUser(),
+			Home: membership.GetMember().GetHome(),
+			Role: membership.GetMember().GetRole(),
+		}
 		if err := m.Check(); err != nil {
 			return id, fmt.Errorf("memberships: %w", err)
 		}
@@ -283,7 +296,8 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 	default:
 		if e.Kind == event.KindDelete {
 			// A region that no longer holds a replica receives deletions only.
-			if c, err := p.t.loadConversation(e.Conv); err != nil || p.reconciling || (c != nil && c.membersAt(p.t.s.region) == 0) {
+			c, err := p.t.loadConversation(e.Conv)
+			if err != nil || p.reconciling || (c != nil && c.membersAt(p.t.s.region) == 0) {
 				p.add(apply)
 				return nil, err
 			}
@@ -342,7 +356,11 @@ func (p *itemPlan) refuseMissing(conv event.Conv, want event.Cursor) (*Refusal, 
 	if err != nil {
 		return nil, err
 	}
-	r := &Refusal{Code: MissingEvents, Message: "events of " + conv.String() + " are missing in this region", Conv: conv}
+	r := &Refusal{
+		Code:    MissingEvents,
+		Message: "events of " + conv.String() + " are missing in this region",
+		Conv:    conv,
+	}
 	r.UnknownConversation = c == nil
 	if !r.UnknownConversation {
 		r.Have, r.Want = slices.Clone(c.heads), want
@@ -355,8 +373,13 @@ func (p *itemPlan) refuseMissing(conv event.Conv, want event.Cursor) (*Refusal, 
 // others may use it as their history region.
 func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.ConversationSnapshot, reconciling bool) error {
 	c := &conversation{
-		id: conv, kind: snapshot.GetKind(), name: snapshot.GetName(), zone: t.zoneOf(snapshot),
-		heads: logpb.ToCursor(snapshot.GetHeads()), historyStart: logpb.ToCursor(snapshot.GetHeads()), latestStamp: logpb.ToStamp(snapshot.GetTs(), snapshot.GetN()),
+		id:           conv,
+		kind:         snapshot.GetKind(),
+		name:         snapshot.GetName(),
+		zone:         t.zoneOf(snapshot),
+		heads:        logpb.ToCursor(snapshot.GetHeads()),
+		historyStart: logpb.ToCursor(snapshot.GetHeads()),
+		latestStamp:  logpb.ToStamp(snapshot.GetTs(), snapshot.GetN()),
 	}
 	if reconciling {
 		c.heads, c.historyStart = nil, nil

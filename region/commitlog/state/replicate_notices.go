@@ -22,7 +22,8 @@ func (t *txn) homesOf(x *logpb.Notices) (map[string]*logpb.UserHome, error) {
 			homes[user] = &logpb.UserHome{Home: t.s.region}
 		}
 	}
-	return homes, t.getForUsers([]byte{tableUserHome}, slices.Collect(maps.Keys(homes)), func(user string, value []byte) error {
+	names := slices.Collect(maps.Keys(homes))
+	return homes, t.getForUsers([]byte{tableUserHome}, names, func(user string, value []byte) error {
 		homes[user] = &logpb.UserHome{}
 		return homes[user].UnmarshalVT(value)
 	})
@@ -37,7 +38,9 @@ func mayServe(region string, u *logpb.UserHome) bool {
 func noticesIn(region string, x *logpb.Notices, homes map[string]*logpb.UserHome) *logpb.Notices {
 	selectFrom := func(all []*logpb.Notice) (selected []*logpb.Notice) {
 		for _, n := range all {
-			users := slices.DeleteFunc(append([]string{n.GetUser()}, n.GetOthers()...), func(user string) bool { return !mayServe(region, homes[user]) })
+			users := slices.DeleteFunc(append([]string{n.GetUser()}, n.GetOthers()...), func(user string) bool {
+				return !mayServe(region, homes[user])
+			})
 			if len(users) > 0 {
 				n = noticeOf(users[0], n)
 				n.Others = users[1:]
@@ -46,14 +49,22 @@ func noticesIn(region string, x *logpb.Notices, homes map[string]*logpb.UserHome
 		}
 		return selected
 	}
-	return &logpb.Notices{Put: selectFrom(x.GetPut()), Remove: selectFrom(x.GetRemove()), Add: selectFrom(x.GetAdd()), Mailed: selectFrom(x.GetMailed())}
+	return &logpb.Notices{
+		Put:    selectFrom(x.GetPut()),
+		Remove: selectFrom(x.GetRemove()),
+		Add:    selectFrom(x.GetAdd()),
+		Mailed: selectFrom(x.GetMailed()),
+	}
 }
 
-// sendNotices sends changes to the other regions that may serve their users. It leaves out notices that are held: the other
-// region has them, or learns of their messages from the region where these were written.
+// sendNotices sends changes to the other regions that may serve their users. It leaves out notices that are held: the
+// other region has them, or learns of their messages from the region where these were written.
 func (t *txn) sendNotices(x *logpb.Notices, homes map[string]*logpb.UserHome) error {
 	x = &logpb.Notices{
-		Put: slices.DeleteFunc(slices.Clone(x.GetPut()), (*logpb.Notice).GetHeld), Remove: x.GetRemove(), Add: x.GetAdd(), Mailed: x.GetMailed(),
+		Put:    slices.DeleteFunc(slices.Clone(x.GetPut()), (*logpb.Notice).GetHeld),
+		Remove: x.GetRemove(),
+		Add:    x.GetAdd(),
+		Mailed: x.GetMailed(),
 	}
 	regions := make(map[string]struct{})
 	for _, u := range homes {
@@ -77,7 +88,8 @@ func (t *txn) moveNotices(old, u *logpb.UserHome) error {
 		return err
 	}
 	formerHome := cmp.Or(old.GetHome(), t.s.region)
-	isSender := formerHome == t.s.region || (old.GetNextHome() == t.s.region && !mayServe(formerHome, u)) // the home region was lost
+	// The home region was lost.
+	isSender := formerHome == t.s.region || (old.GetNextHome() == t.s.region && !mayServe(formerHome, u))
 	for _, region := range []string{u.GetHome(), u.GetNextHome()} {
 		if isSender && region != "" && region != t.s.region && region != formerHome && region != old.GetNextHome() {
 			if err := t.addNoticesRow(&logpb.Notices{Put: notices}, region); err != nil {
@@ -124,7 +136,11 @@ func (t *txn) mergeNotice(n *logpb.Notice) error {
 	}
 	switch {
 	case n.GetDue() == 0 && old.GetDue() > 0 && !wasNotifiedOf(n, old.GetLatest()):
-		n.Due, n.Devices, n.Attempts, n.Latest, n.Held = old.GetDue(), old.GetDevices(), old.GetAttempts(), old.GetLatest(), old.GetHeld()
+		n.Due = old.GetDue()
+		n.Devices = old.GetDevices()
+		n.Attempts = old.GetAttempts()
+		n.Latest = old.GetLatest()
+		n.Held = old.GetHeld()
 	case n.GetDue() > 0 && old.GetDue() == 0 && wasNotifiedOf(old, n.GetLatest()) && !wasNotifiedOf(n, n.GetLatest()):
 		n.Due, n.Devices, n.Attempts, n.Held = 0, nil, 0, false
 	default:

@@ -76,7 +76,8 @@ func (t *txn) mergeRecordSet(x *logpb.RecordSet, from string, destinations ...st
 		return err
 	}
 	isGone := func(record *logpb.SignedRecord) bool {
-		return record.GetTs() <= set.GetReplaced() || (record.GetTs() <= set.GetErased() && !record.GetOutlastsErasure())
+		return record.GetTs() <= set.GetReplaced() ||
+			(record.GetTs() <= set.GetErased() && !record.GetOutlastsErasure())
 	}
 	isCleared := x.GetReplaced() > set.GetReplaced() || x.GetErased() > set.GetErased()
 	if isCleared {

@@ -8,9 +8,9 @@ import (
 )
 
 // A report comes with the text of its message, so that the author cannot delete the evidence. For an encrypted message,
-// that is what the reporter has decrypted. Only the reporter's region stores the text, and only in its log. It goes when
-// the report is closed, the message expires, or its author is erased. A decrypted text also goes
-// when the reporter is erased.
+// that is what the reporter has decrypted. Only the reporter's region stores the text, and only in its log. It goes
+// when the report is closed, the message expires, or its author is erased. A decrypted text also goes when the reporter
+// is erased.
 
 func hasReportedText(x *logpb.Report) bool { return x.GetHasText() || x.GetIsKept() }
 

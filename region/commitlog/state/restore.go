@@ -71,7 +71,8 @@ func (s *State) table(name string, it *pebble.Iterator) (more bool, err error) {
 		return false, err
 	}
 	const lowest = 6 // level
-	w := sstable.NewWriter(objstorageprovider.NewFileWritable(file), s.opts.MakeWriterOptions(lowest, s.db.TableFormat()))
+	w := sstable.NewWriter(objstorageprovider.NewFileWritable(file),
+		s.opts.MakeWriterOptions(lowest, s.db.TableFormat()))
 	defer func() { err = errors.Join(err, w.Close()) }() // syncs the file
 	more = true
 	for size := 0; more && size < tableBytes; more = it.Next() {
@@ -94,7 +95,10 @@ func (s *State) replace(tables []string) error {
 		return err
 	}
 	s.replacements.n.Add(1)
-	_, err := s.db.IngestAndExcise(context.Background(), tables, nil, nil, pebble.KeyRange{Start: []byte{0}, End: []byte{0xff}})
+	_, err := s.db.IngestAndExcise(context.Background(), tables, nil, nil, pebble.KeyRange{
+		Start: []byte{0},
+		End:   []byte{0xff},
+	})
 	s.replacements.n.Add(1)
 	if err == nil {
 		err = s.Flush() // a concurrent Purge may have written to the memtable

@@ -11,8 +11,8 @@ import (
 )
 
 // A log whose disks were replaced by an earlier copy has its old origin, and would issue the same event IDs and row
-// numbers again. Only a reader that has seen the lost rows can tell, and not by their number, because the log soon grows
-// past its old end.
+// numbers again. Only a reader that has seen the lost rows can tell, and not by their number, because the log soon
+// grows past its old end.
 //
 // So each leadership draws a random ID, its tenure, and the log records where each tenure began: 25 bytes for each
 // election, which are never removed. A reader's position names the tenure in which it has read. If the log lacks that

@@ -61,7 +61,8 @@ func (c *conversation) matchesScope(scope logpb.RoomsQuery_Scope) bool {
 		return c.kind == event.ConvRoom && !c.settings.IsDeleted()
 	}
 	isDefault := c.settings.IsDefault() && !c.settings.IsArchived()
-	return c.settings.IsPublic() && (scope == logpb.RoomsQuery_PUBLIC || (scope == logpb.RoomsQuery_DEFAULT && isDefault))
+	return c.settings.IsPublic() &&
+		(scope == logpb.RoomsQuery_PUBLIC || (scope == logpb.RoomsQuery_DEFAULT && isDefault))
 }
 
 // excludesArchived reports whether the entry's version keeps a room out of a scope because it is archived.

@@ -14,7 +14,8 @@ import (
 
 // isRoomChange reports whether an event changes a room in the current entry.
 func (t *txn) isRoomChange(e *event.Event) bool {
-	return t.version >= versionRoomChanges && e.IsRoomChange() && (e.Kind != event.KindSetting || t.version >= VersionRooms)
+	return t.version >= versionRoomChanges && e.IsRoomChange() &&
+		(e.Kind != event.KindSetting || t.version >= VersionRooms)
 }
 
 // configureRoom changes the settings or bans of a room, or deletes it, for an owner.

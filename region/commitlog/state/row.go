@@ -248,9 +248,18 @@ func (a *ConversationInfo) encode() *logpb.ConversationInfo {
 		return nil
 	}
 	return &logpb.ConversationInfo{
-		Kind: a.Kind, Name: a.Name, Topic: a.Topic, Head: logpb.FromCursor(a.Head), Members: uint32(a.Members),
-		Joined: a.Joined, Left: a.Left, DirectMembers: logpb.FromMembers(a.DirectMembers), ReadMarks: a.ReadMarks, Owners: a.Owners,
-		Zone: a.Zone, Settings: a.Settings,
+		Kind:          a.Kind,
+		Name:          a.Name,
+		Topic:         a.Topic,
+		Head:          logpb.FromCursor(a.Head),
+		Members:       uint32(a.Members),
+		Joined:        a.Joined,
+		Left:          a.Left,
+		DirectMembers: logpb.FromMembers(a.DirectMembers),
+		ReadMarks:     a.ReadMarks,
+		Owners:        a.Owners,
+		Zone:          a.Zone,
+		Settings:      a.Settings,
 	}
 }
 
@@ -259,9 +268,18 @@ func decodeInfo(a *logpb.ConversationInfo) *ConversationInfo {
 		return nil
 	}
 	return &ConversationInfo{
-		Kind: a.GetKind(), Name: a.GetName(), Topic: a.GetTopic(), Head: logpb.ToCursor(a.GetHead()), Members: int(a.GetMembers()),
-		Joined: a.GetJoined(), Left: a.GetLeft(), DirectMembers: logpb.ToMembers(a.GetDirectMembers()), ReadMarks: a.GetReadMarks(), Owners: a.GetOwners(),
-		Zone: a.GetZone(), Settings: a.GetSettings(),
+		Kind:          a.GetKind(),
+		Name:          a.GetName(),
+		Topic:         a.GetTopic(),
+		Head:          logpb.ToCursor(a.GetHead()),
+		Members:       int(a.GetMembers()),
+		Joined:        a.GetJoined(),
+		Left:          a.GetLeft(),
+		DirectMembers: logpb.ToMembers(a.GetDirectMembers()),
+		ReadMarks:     a.GetReadMarks(),
+		Owners:        a.GetOwners(),
+		Zone:          a.GetZone(),
+		Settings:      a.GetSettings(),
 	}
 }
 
@@ -326,7 +344,10 @@ func (r Reader) ChangedConversations(after uint64) (map[event.Conv]uint64, error
 		if err := x.UnmarshalVT(value); err != nil {
 			return false, fmt.Errorf("row %x: %w", key, err)
 		}
-		for _, conv := range [][]byte{x.GetConv(), x.GetSnapshot().GetConv(), x.GetReadMark().GetConv(), first(x.GetReadMarks()).GetConv()} {
+		named := [][]byte{
+			x.GetConv(), x.GetSnapshot().GetConv(), x.GetReadMark().GetConv(), first(x.GetReadMarks()).GetConv(),
+		}
+		for _, conv := range named {
 			if len(conv) > 0 {
 				changed[event.Conv(conv)] = n
 			}
@@ -356,7 +377,14 @@ func (r Reader) snapshotForDropped(conv event.Conv, id event.ID) (*logpb.Convers
 	if c == nil || (c.historyStart.Get(id.Origin) < id.Seq && !c.isInGap(id)) {
 		return nil, fmt.Errorf("event %s of %s is missing", id, conv)
 	}
-	return &logpb.ConversationSnapshot{Conv: conv[:], Kind: c.kind, Name: c.name, Zone: c.zone, Heads: logpb.FromCursor(event.Cursor{{Origin: id.Origin, Seq: id.Seq}}), Brief: true}, nil
+	return &logpb.ConversationSnapshot{
+		Conv:  conv[:],
+		Kind:  c.kind,
+		Name:  c.name,
+		Zone:  c.zone,
+		Heads: logpb.FromCursor(event.Cursor{{Origin: id.Origin, Seq: id.Seq}}),
+		Brief: true,
+	}, nil
 }
 
 // BytesAfter estimates the size of all rows after row, or after the last row that the database is known to have if

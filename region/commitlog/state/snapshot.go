@@ -120,8 +120,14 @@ func (c *conversation) isComplete() bool { return len(c.historyStart) == 0 && le
 // briefSnapshot returns the heads of c, for a region that knows the conversation and may lack events.
 func (c *conversation) briefSnapshot() *logpb.ConversationSnapshot {
 	return &logpb.ConversationSnapshot{
-		Conv: c.id[:], Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N), Brief: true,
-		Zone: c.zone,
+		Conv:  c.id[:],
+		Kind:  c.kind,
+		Name:  c.name,
+		Heads: logpb.FromCursor(c.heads),
+		Ts:    c.latestStamp.Packed(),
+		N:     uint32(c.latestStamp.N),
+		Brief: true,
+		Zone:  c.zone,
 	}
 }
 
@@ -139,8 +145,15 @@ func (r Reader) snapshotWithoutDecisions(c *conversation) (*logpb.ConversationSn
 		return c.tombstone(), nil
 	}
 	snapshot := &logpb.ConversationSnapshot{
-		Conv: c.id[:], Kind: c.kind, Name: c.name, Heads: logpb.FromCursor(c.heads), Ts: c.latestStamp.Packed(), N: uint32(c.latestStamp.N),
-		Gaps: fromGaps(c.gaps), Complete: c.isComplete(), Zone: c.zone,
+		Conv:     c.id[:],
+		Kind:     c.kind,
+		Name:     c.name,
+		Heads:    logpb.FromCursor(c.heads),
+		Ts:       c.latestStamp.Packed(),
+		N:        uint32(c.latestStamp.N),
+		Gaps:     fromGaps(c.gaps),
+		Complete: c.isComplete(),
+		Zone:     c.zone,
 	}
 	err := r.eachMembership(c.id, "", func(membership *logpb.Membership) bool {
 		snapshot.Memberships = append(snapshot.Memberships, membership)

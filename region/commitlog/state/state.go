@@ -125,7 +125,14 @@ func Open(cfg Config) (*State, error) {
 		return nil, fmt.Errorf("state in %s: %w", cfg.Dir, err)
 	}
 	s := &State{
-		db: db, opts: opts, fs: cfg.FS, dir: cfg.Dir, replacements: &replaceCounter{}, region: cfg.Region, log: cfg.Logger, convs: make(map[event.Conv]*conversation),
+		db:           db,
+		opts:         opts,
+		fs:           cfg.FS,
+		dir:          cfg.Dir,
+		replacements: &replaceCounter{},
+		region:       cfg.Region,
+		log:          cfg.Logger,
+		convs:        make(map[event.Conv]*conversation),
 	}
 	s.Reader = Reader{r: &liveReader{DB: db, replacements: s.replacements}, region: cfg.Region}
 	if s.meta, err = s.Meta(); err != nil {
@@ -184,7 +191,10 @@ func (s *State) Checkpoint(dir string) error {
 func (s *State) Snapshot() *Snapshot {
 	at := s.replacements.n.Load()
 	snap := s.db.NewSnapshot()
-	return &Snapshot{Reader: Reader{r: &snapshotReader{Snapshot: snap, replacements: s.replacements, at: at}, region: s.region}, snap: snap}
+	return &Snapshot{
+		Reader: Reader{r: &snapshotReader{Snapshot: snap, replacements: s.replacements, at: at}, region: s.region},
+		snap:   snap,
+	}
 }
 
 // Snapshot is the state between two entries.

@@ -6,7 +6,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// StorePosition is what the log knows of the rows in the database. TrimContent records it, so the database may have more.
+// StorePosition is what the log knows of the rows in the database. TrimContent records it, so the database may have
+// more.
 type StorePosition struct {
 	Row uint64 // the database has all rows up to this one
 	// UnstoredSince is a time, in Unix milliseconds, at which the log had later rows already. It is 0 if none is known.

@@ -16,8 +16,8 @@ func (t *txn) recordZone(zone *logpb.Zone) error {
 	return t.put(key, zone)
 }
 
-// StoredZones returns the different zones of the pinned rooms that the shard has, or has had. Rooms of the same zone allow
-// different regions if the zone was changed between their creation.
+// StoredZones returns the different zones of the pinned rooms that the shard has, or has had. Rooms of the same zone
+// allow different regions if the zone was changed between their creation.
 func (r Reader) StoredZones() (all []*logpb.Zone, err error) {
 	err = r.scan([]byte{tableStoredZone}, []byte{tableStoredZone + 1}, func(_, value []byte) (bool, error) {
 		zone := &logpb.Zone{}

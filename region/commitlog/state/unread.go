@@ -31,7 +31,9 @@ type Unread struct {
 }
 
 // countUnread counts the messages after a read mark. It returns nil if the mark covers the heads.
-func (r Reader) countUnread(c *conversation, user string, read event.Cursor, limit *countLimit) (unread *Unread, err error) {
+func (r Reader) countUnread(
+	c *conversation, user string, read event.Cursor, limit *countLimit,
+) (unread *Unread, err error) {
 	if read.Covers(c.heads) {
 		return nil, nil
 	}
@@ -57,7 +59,8 @@ func (r Reader) countUnread(c *conversation, user string, read event.Cursor, lim
 			unread.More, skipped = true, skipped.With(head.Origin, from-1)
 		}
 		end := eventKey(c.id, event.ID{Origin: head.Origin, Seq: head.Seq + 1})
-		for valid := it.SeekGE(eventKey(c.id, event.ID{Origin: head.Origin, Seq: from})); valid && bytes.Compare(it.Key(), end) < 0; valid = it.Next() {
+		start := eventKey(c.id, event.ID{Origin: head.Origin, Seq: from})
+		for valid := it.SeekGE(start); valid && bytes.Compare(it.Key(), end) < 0; valid = it.Next() {
 			if limit.bytes <= 0 {
 				unread.More = true
 				return unread, it.Error()
@@ -137,7 +140,8 @@ const (
 	fieldInThread, fieldImported = 17, 18
 )
 
-// add counts an encoded event if it is an unread message. Decoding all of the event would take most of the time of a sign-in.
+// add counts an encoded event if it is an unread message. Decoding all of the event would take most of the time of a
+// sign-in.
 func (u *Unread) add(encoded []byte, user string) error {
 	isMessage, isOwn, isMention, isEmptied, isStored := false, false, false, false, false
 	isInThread := false

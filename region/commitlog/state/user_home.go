@@ -83,7 +83,8 @@ func checkUserHome(u *logpb.UserHome) error {
 // isNewerHome reports whether a is later than b. If logs were lost, two records may have the same number of moves;
 // all regions then select the same one.
 func isNewerHome(a, b *logpb.UserHome) bool {
-	return cmp.Or(cmp.Compare(a.GetMoves(), b.GetMoves()), cmp.Compare(a.GetHome(), b.GetHome()), cmp.Compare(a.GetNextHome(), b.GetNextHome())) > 0
+	return cmp.Or(cmp.Compare(a.GetMoves(), b.GetMoves()), cmp.Compare(a.GetHome(), b.GetHome()),
+		cmp.Compare(a.GetNextHome(), b.GetNextHome())) > 0
 }
 
 // audienceOfHome returns everyone for the home of a user who has moved. A first home concerns only its own log.

@@ -183,8 +183,8 @@ const (
 
 // Version 7.
 const (
-	// versionKeepers is the first version that sends a former replica the events that it needs after a concurrent leave,
-	// or as the keeper of an empty room: see keepers.go.
+	// versionKeepers is the first version that sends a former replica the events that it needs after a concurrent
+	// leave, or as the keeper of an empty room: see keepers.go.
 	versionKeepers = 7
 	// versionInheritedPositions is the first version that takes over the positions of the region that it reconciles
 	// with: see read_positions.go.
@@ -202,7 +202,8 @@ const (
 	// versionSnapshotBackfill is the first version in which a member who arrives in a snapshot causes the same backfill
 	// as one who arrives by a join.
 	versionSnapshotBackfill = 7
-	// VersionParticipants is the first version in which an event's sender can lack the rights of the owner that they are.
+	// VersionParticipants is the first version in which an event's sender can lack the rights of the owner that they
+	// are.
 	VersionParticipants = 7
 	// versionLastMessage is the first version that doesn't trim a conversation's last message after a later event.
 	versionLastMessage = 7

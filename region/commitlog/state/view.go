@@ -166,9 +166,20 @@ func (r Reader) isMember(conv event.Conv, user string) (bool, error) {
 
 func (c *conversation) view(region string) *View {
 	return &View{
-		ID: c.id, Kind: c.kind, Name: c.name, Topic: c.topic.GetText(), MemberCount: c.memberCount(), Head: c.heads, HistoryStart: c.historyStart, HistoryRegion: c.historyRegion, HistoryStartStamp: c.historyStartStamp,
-		NeedsBackfill: c.needsBackfill, NeedsReplica: c.membersAt(region) > 0, Active: c.lastListedAt.Stamp, Zone: c.zone,
-		Settings: c.settings,
+		ID:                c.id,
+		Kind:              c.kind,
+		Name:              c.name,
+		Topic:             c.topic.GetText(),
+		MemberCount:       c.memberCount(),
+		Head:              c.heads,
+		HistoryStart:      c.historyStart,
+		HistoryRegion:     c.historyRegion,
+		HistoryStartStamp: c.historyStartStamp,
+		NeedsBackfill:     c.needsBackfill,
+		NeedsReplica:      c.membersAt(region) > 0,
+		Active:            c.lastListedAt.Stamp,
+		Zone:              c.zone,
+		Settings:          c.settings,
 	}
 }
 
@@ -287,7 +298,9 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 // and changed are the conversations that have changed since, as in ChangedConversations. It needs a few reads for each
 // changed conversation, however many conversations the user has. The homes of members and NeedsReplica may be those of
 // the earlier state, because they can change without a row of the conversation.
-func (r Reader) UpdateConversations(user string, views []*View, changed map[event.Conv]struct{}, maxComplete int) ([]*View, error) {
+func (r Reader) UpdateConversations(
+	user string, views []*View, changed map[event.Conv]struct{}, maxComplete int,
+) ([]*View, error) {
 	if len(changed) == 0 {
 		return views, nil
 	}
@@ -345,7 +358,11 @@ func (r Reader) Members(conv event.Conv, afterUser string, limit int) (members [
 		if more {
 			return false
 		}
-		members = append(members, event.Member{User: membership.GetMember().GetUser(), Home: membership.GetMember().GetHome(), Role: c.roleOf(membership)})
+		members = append(members, event.Member{
+			User: membership.GetMember().GetUser(),
+			Home: membership.GetMember().GetHome(),
+			Role: c.roleOf(membership),
+		})
 		return true
 	})
 	return members, more, err

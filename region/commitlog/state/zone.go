@@ -18,7 +18,8 @@ import (
 func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil || !id.IsPinned() || m.GetKind() != event.ConvRoom {
-		return refuse(BadRequest, "conv: %s %x: want a room with an ID from event.PinnedRoom", m.GetKind(), m.GetConv()), nil
+		return refuse(BadRequest, "conv: %s %x: want a room with an ID from event.PinnedRoom",
+			m.GetKind(), m.GetConv()), nil
 	}
 	if refusal := t.checkZone(id, m.GetZone()); refusal != nil {
 		return Result{Refusal: refusal}, nil
@@ -76,7 +77,8 @@ func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*Refusal, er
 
 // OutsideZone is the refusal for a new member whose home region may not store the room.
 func OutsideZone(m *logpb.Member, zone *logpb.Zone) *Refusal {
-	return refuse(Forbidden, "%s can't join this room. It's stored only in the %s zone, and their home region, %s, can't store it.",
+	return refuse(Forbidden,
+		"%s can't join this room. It's stored only in the %s zone, and their home region, %s, can't store it.",
 		m.GetUser(), zone.GetName(), m.GetHome()).Refusal
 }
 

@@ -68,7 +68,13 @@ func Watch(cfg Config) (*Disk, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
 	}
-	d := &Disk{cfg: cfg, reserve: cfg.Reserve, stop: make(chan struct{}), failing: make(map[any]error), broken: make(chan struct{})}
+	d := &Disk{
+		cfg:     cfg,
+		reserve: cfg.Reserve,
+		stop:    make(chan struct{}),
+		failing: make(map[any]error),
+		broken:  make(chan struct{}),
+	}
 	if err := d.check(); err != nil {
 		return nil, fmt.Errorf("disk for %s: %w", cfg.Dir, err)
 	}

@@ -1,12 +1,15 @@
 // Package lsm removes deleted and overwritten data from the files of a Pebble database.
 //
-// Pebble drops such data only when a compaction happens to merge it with its replacement. It also keeps keys in tombstones,
-// and in its manifest as the bounds of former tables. Keys can be content, such as the words in a search index.
+// Pebble drops such data only when a compaction happens to merge it with its replacement. It also keeps keys in
+// tombstones, and in its manifest as the bounds of former tables. Keys can be content, such as the words in a search
+// index.
 //
 // # Guarantees
 //
-//   - When Purge returns nil, no file of the database has a key or value that was deleted or overwritten before the call.
-//   - Reads and writes continue meanwhile. Purge compacts about 256 MiB at a time, and pauses for as long as each step took.
+//   - When Purge returns nil, no file of the database has a key or value that was deleted or overwritten before the
+//     call.
+//   - Reads and writes continue meanwhile. Purge compacts about 256 MiB at a time, and pauses for as long as each step
+//     took.
 //
 // # Left to others
 //

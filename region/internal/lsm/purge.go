@@ -21,15 +21,16 @@ const ManifestBytes = 1
 // unusedSuffix makes a key that the database does not have, so that deleting it changes only the files.
 const unusedSuffix = "\x00purge"
 
-// stepBytes is how much of the lowest level one compaction covers. That bounds the extra space, and how long Pebble's own
-// compactions wait. Each step also rewrites the highest level, up to 64 MiB, so much smaller steps would multiply the work.
+// stepBytes is how much of the lowest level one compaction covers. That bounds the extra space, and how long Pebble's
+// own compactions wait. Each step also rewrites the highest level, up to 64 MiB, so much smaller steps would multiply
+// the work.
 const stepBytes = 256 << 20
 
 // pollInterval is how often Purge checks whether readers have finished.
 const pollInterval = 10 * time.Millisecond
 
-// Purge removes what was deleted or overwritten before the call from the files of db, which are in dir. It waits for older
-// snapshots and iterators. The caller keeps db open until Purge returns.
+// Purge removes what was deleted or overwritten before the call from the files of db, which are in dir. It waits for
+// older snapshots and iterators. The caller keeps db open until Purge returns.
 func Purge(ctx context.Context, db *pebble.DB, fs vfs.FS, dir string) error {
 	return purge{db: db, fs: fs, dir: dir, stepBytes: stepBytes}.run(ctx)
 }
@@ -73,8 +74,8 @@ func (p purge) flush(ctx context.Context) error {
 	}
 }
 
-// settle flushes all writes and waits until no snapshot predates them, because compactions keep what a snapshot can see. It
-// returns the sequence number of the last write.
+// settle flushes all writes and waits until no snapshot predates them, because compactions keep what a snapshot can
+// see. It returns the sequence number of the last write.
 func (p purge) settle(ctx context.Context) (upto pebble.SeqNum, err error) {
 	if err := p.flush(ctx); err != nil {
 		return 0, err
@@ -96,7 +97,8 @@ func (p purge) settle(ctx context.Context) (upto pebble.SeqNum, err error) {
 	}
 }
 
-// compact compacts the keys from first to last, inclusive, down to the lowest level, and then pauses for as long as that took.
+// compact compacts the keys from first to last, inclusive, down to the lowest level, and then pauses for as long as
+// that took.
 func (p purge) compact(ctx context.Context, first, last []byte) error {
 	if bytes.Equal(first, last) { // Pebble refuses that
 		last = append(bytes.Clone(last), 0)
@@ -142,8 +144,9 @@ func (p purge) compactAll(ctx context.Context) error {
 	return p.compact(ctx, first, last)
 }
 
-// rewriteMoved rewrites the tables that still have obsolete data from writes up to a sequence number. Pebble moves a table
-// to the lowest level unchanged if nothing overlaps it, with its tombstones and the versions that snapshots once needed.
+// rewriteMoved rewrites the tables that still have obsolete data from writes up to a sequence number. Pebble moves a
+// table to the lowest level unchanged if nothing overlaps it, with its tombstones and the versions that snapshots once
+// needed.
 func (p purge) rewriteMoved(ctx context.Context, upto pebble.SeqNum) error {
 	levels, err := p.db.SSTables(pebble.WithProperties())
 	if err != nil {
@@ -188,8 +191,8 @@ func (p purge) rewrite(ctx context.Context, t pebble.SSTableInfo) error {
 	return err
 }
 
-// dropObsoleteFiles waits until Pebble has removed the replaced tables, which iterators may still use, and all manifests
-// that name them.
+// dropObsoleteFiles waits until Pebble has removed the replaced tables, which iterators may still use, and all
+// manifests that name them.
 func (p purge) dropObsoleteFiles(ctx context.Context) error {
 	earlier, err := p.fs.List(p.dir)
 	if err != nil {

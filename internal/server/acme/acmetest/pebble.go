@@ -61,7 +61,8 @@ func Start(t *testing.T, challengePort int) *Authority {
 		DisableKeepAlives: true,
 	}}
 	require.Eventually(t, func() bool {
-		return get(t, client, a.Directory) != nil && a.Roots.AppendCertsFromPEM(get(t, client, "https://"+management+"/roots/0"))
+		return get(t, client, a.Directory) != nil &&
+			a.Roots.AppendCertsFromPEM(get(t, client, "https://"+management+"/roots/0"))
 	}, time.Minute, 20*time.Millisecond, "Pebble starts")
 	return a
 }

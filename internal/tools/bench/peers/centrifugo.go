@@ -33,17 +33,19 @@ func (c centrifugo) run(ctx context.Context, l load) (f *figures, err error) {
 	engine := m{"type": "memory"}
 	if c.redis {
 		engine = m{"type": "redis", "redis": m{"address": "redis://" + local(ports[1])}}
-		if err := s.start(ctx, local(ports[1]), "redis-server", "--port", strconv.Itoa(ports[1]), "--bind", "127.0.0.1", "--save", "",
-			"--appendonly", "yes", "--appendfsync", "always", "--dir", s.dir); err != nil {
+		err := s.start(ctx, local(ports[1]), "redis-server", "--port", strconv.Itoa(ports[1]), "--bind", "127.0.0.1",
+			"--save", "", "--appendonly", "yes", "--appendfsync", "always", "--dir", s.dir)
+		if err != nil {
 			return nil, err
 		}
 	}
 	config, err := json.Marshal(m{
 		"http_server": m{"address": "127.0.0.1", "port": strconv.Itoa(ports[0])},
-		"client":      m{"insecure": true, "allowed_origins": []string{"*"}, "ping_interval": "24h"}, // the clients here do not answer pings
-		"engine":      engine,
-		"channel":     m{"without_namespace": m{"history_size": 1_000_000, "history_ttl": "1h"}},
-		"log":         m{"level": "warn"},
+		// The clients here do not answer pings.
+		"client":  m{"insecure": true, "allowed_origins": []string{"*"}, "ping_interval": "24h"},
+		"engine":  engine,
+		"channel": m{"without_namespace": m{"history_size": 1_000_000, "history_ttl": "1h"}},
+		"log":     m{"level": "warn"},
 	})
 	if err != nil {
 		return nil, err
@@ -71,7 +73,9 @@ type centrifugoConn struct {
 	sent    int
 }
 
-func (url centrifugoClients) Connect(ctx context.Context, _ int, _ string, receive func([]byte), failed func(error)) (bench.Conn, error) {
+func (url centrifugoClients) Connect(
+	ctx context.Context, _ int, _ string, receive func([]byte), failed func(error),
+) (bench.Conn, error) {
 	ws, response, err := websocket.DefaultDialer.DialContext(ctx, string(url), nil)
 	if response != nil && response.Body != nil {
 		_ = response.Body.Close()
@@ -121,7 +125,8 @@ func (centrifugoClients) CreateRoom(_ context.Context, members []bench.Conn) (st
 	room := fmt.Sprintf("room-%p", members[0])
 	for _, m := range members {
 		c := m.(*centrifugoConn)
-		if err := c.ws.WriteMessage(websocket.TextMessage, fmt.Appendf(nil, `{"id":2,"subscribe":{"channel":%q}}`, room)); err != nil {
+		err := c.ws.WriteMessage(websocket.TextMessage, fmt.Appendf(nil, `{"id":2,"subscribe":{"channel":%q}}`, room))
+		if err != nil {
 			return "", err
 		}
 		<-c.joined

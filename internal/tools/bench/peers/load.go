@@ -54,7 +54,8 @@ type parleySystem struct {
 
 func (p parleySystem) run(ctx context.Context, l load) (*figures, error) {
 	args := []string{
-		"bench", l.workload, "--json", "-", "--nodes", strconv.Itoa(p.nodes), "--search=" + strconv.FormatBool(p.search),
+		"bench", l.workload, "--json", "-", "--nodes", strconv.Itoa(p.nodes),
+		"--search=" + strconv.FormatBool(p.search),
 		"--connections", strconv.Itoa(l.connections), "--rate", fmt.Sprint(l.rate), "--duration", l.duration.String(),
 	}
 	if l.members > 0 {
@@ -85,11 +86,24 @@ func measure(ctx context.Context, l load, service bench.Service, s *servers) (*f
 	began := func() { before, beforeErr = s.usage() }
 	measured := func() { after, afterErr = s.usage() }
 	if l.members > 0 {
-		rooms := &bench.Rooms{Connections: l.connections, Members: l.members, Rate: l.rate, Duration: l.duration, Payload: payload, Began: began, Measured: measured}
+		rooms := &bench.Rooms{
+			Connections: l.connections,
+			Members:     l.members,
+			Rate:        l.rate,
+			Duration:    l.duration,
+			Payload:     payload,
+			Began:       began,
+			Measured:    measured,
+		}
 		result, err = rooms.Run(ctx, service)
 	} else {
 		began()
-		result, err = (&bench.Connections{Connections: l.connections, Rate: l.rate, Hold: l.duration, Measured: measured}).Run(ctx, service)
+		result, err = (&bench.Connections{
+			Connections: l.connections,
+			Rate:        l.rate,
+			Hold:        l.duration,
+			Measured:    measured,
+		}).Run(ctx, service)
 	}
 	if err := errors.Join(err, beforeErr, afterErr); err != nil {
 		return nil, err

@@ -97,10 +97,22 @@ func parseLoads(workloads, rates string, duration time.Duration) (loads []load, 
 				if err != nil || rate <= 0 {
 					return nil, fmt.Errorf("-rates: %q: want positive numbers", text)
 				}
-				loads = append(loads, load{workload: workload, connections: 200, members: 10, rate: rate, duration: duration})
+				loads = append(loads, load{
+					workload:    workload,
+					connections: 200,
+					members:     10,
+					rate:        rate,
+					duration:    duration,
+				})
 			}
 		case "fanout":
-			loads = append(loads, load{workload: workload, connections: 1000, members: 1000, rate: 10, duration: duration})
+			loads = append(loads, load{
+				workload:    workload,
+				connections: 1000,
+				members:     1000,
+				rate:        10,
+				duration:    duration,
+			})
 		case "idle":
 			loads = append(loads, load{workload: workload, connections: 9500, rate: 1000, duration: duration})
 		default:

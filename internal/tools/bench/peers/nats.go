@@ -71,7 +71,12 @@ func (n *natsClients) createStream(ctx context.Context) error {
 		return err
 	}
 	for { // until the servers have a leader
-		_, err := stream.AddStream(&nats.StreamConfig{Name: "rooms", Subjects: []string{"room.*"}, Replicas: 3, Storage: nats.FileStorage})
+		_, err := stream.AddStream(&nats.StreamConfig{
+			Name:     "rooms",
+			Subjects: []string{"room.*"},
+			Replicas: 3,
+			Storage:  nats.FileStorage,
+		})
 		if err == nil {
 			return nil
 		}
@@ -89,12 +94,17 @@ type natsConn struct {
 	receive func([]byte)
 }
 
-func (n *natsClients) Connect(_ context.Context, endpoint int, _ string, receive func([]byte), failed func(error)) (bench.Conn, error) {
-	conn, err := nats.Connect(n.urls[endpoint%len(n.urls)], nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { failed(err) }))
+func (n *natsClients) Connect(
+	_ context.Context, endpoint int, _ string, receive func([]byte), failed func(error),
+) (bench.Conn, error) {
+	conn, err := nats.Connect(n.urls[endpoint%len(n.urls)],
+		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { failed(err) }))
 	if err != nil {
 		return nil, err
 	}
-	stream, err := conn.JetStream(nats.PublishAsyncErrHandler(func(_ nats.JetStream, _ *nats.Msg, err error) { failed(err) }), nats.PublishAsyncMaxPending(1<<20))
+	stream, err := conn.JetStream(nats.PublishAsyncErrHandler(func(_ nats.JetStream, _ *nats.Msg, err error) {
+		failed(err)
+	}), nats.PublishAsyncMaxPending(1<<20))
 	return &natsConn{conn, stream, receive}, err
 }
 
@@ -103,7 +113,8 @@ func (n *natsClients) CreateRoom(_ context.Context, members []bench.Conn) (strin
 	room := fmt.Sprint("room.", n.rooms)
 	for _, m := range members {
 		c := m.(*natsConn)
-		if _, err := c.stream.Subscribe(room, func(m *nats.Msg) { c.receive(m.Data) }, nats.OrderedConsumer()); err != nil {
+		_, err := c.stream.Subscribe(room, func(m *nats.Msg) { c.receive(m.Data) }, nats.OrderedConsumer())
+		if err != nil {
 			return "", err
 		}
 	}

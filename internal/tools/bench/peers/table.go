@@ -27,7 +27,8 @@ func (t table) add(l load, systems []system, runs map[string][]*figures) {
 			fmt.Fprintf(t.w, "%v\t%s\tfailed\t\t\t\t\t\t\t\n", l, s.name)
 			continue
 		}
-		fmt.Fprintf(t.w, "%v\t%s\t%.2f ms\t%.2f ms\t%.1f µs\t%.0f MB\t", l, s.name, own.p50, own.p99, own.cpu, own.memory/1e6)
+		fmt.Fprintf(t.w, "%v\t%s\t%.2f ms\t%.2f ms\t%.1f µs\t%.0f MB\t",
+			l, s.name, own.p50, own.p99, own.cpu, own.memory/1e6)
 		base := summarize(runs["parley"])
 		if s.nodes == 3 {
 			base = summarize(runs["parley-3"])

@@ -79,7 +79,8 @@ func (r *Report) WriteTable(out io.Writer) error {
 		return err
 	}
 	if len(pairs) < len(r.Pairs) {
-		fmt.Fprintf(out, "\nThese are the slowest %d of %d pairs of regions. --json has all.\n", len(pairs), len(r.Pairs))
+		fmt.Fprintf(out, "\nThese are the slowest %d of %d pairs of regions. --json has all.\n",
+			len(pairs), len(r.Pairs))
 	}
 	if r.Event != nil {
 		fmt.Fprintf(out, "\nJoin events: %d\n", r.Event.JoinEvents)

@@ -60,7 +60,8 @@ func (p *processes) usage() (usage, error) {
 	return u, nil
 }
 
-// diskUsage returns the bytes that are allocated below a directory, as du counts them. That includes preallocated space.
+// diskUsage returns the bytes that are allocated below a directory, as du counts them. That includes preallocated
+// space.
 func diskUsage(dir string) (bytes int64) {
 	const blockSize = 512
 	counted := make(map[uint64]bool) // inodes: a snapshot has hard links to the state's files

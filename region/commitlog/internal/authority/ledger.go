@@ -35,7 +35,8 @@ type Change struct {
 type Ledger struct {
 	// HeedsGaps makes a decision concurrent with those that its basis lists as unseen. Set it before any other use.
 	HeedsGaps bool
-	// HeedsInheritance voids a change together with the restrictions that its basis lists as inherited. Set it likewise.
+	// HeedsInheritance voids a change together with the restrictions that its basis lists as inherited. Set it
+	// likewise.
 	HeedsInheritance bool
 	// SkipsSpareGrants keeps a change from waiting for grants of a right that its author holds anyway, if its basis
 	// says so. Set it likewise.

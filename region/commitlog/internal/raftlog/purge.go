@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// Purge removes the entries before the first one from the files of the log. DeleteRange removes only whole segments, and a
-// quiet log takes months to fill one. Purge copies the rest of the first segment and reopens the log; reads and writes wait
-// for that.
+// Purge removes the entries before the first one from the files of the log. DeleteRange removes only whole segments,
+// and a quiet log takes months to fill one. Purge copies the rest of the first segment and reopens the log; reads and
+// writes wait for that.
 func (l *ReopeningLog) Purge() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -33,8 +33,8 @@ func (l *ReopeningLog) Purge() error {
 	})
 }
 
-// rewriteHead replaces the first segment with a copy that lacks its deleted entries, if it has any. raft-wal removes the
-// file that the metadata does not name when it opens the log: the original, or the copy if a crash comes first.
+// rewriteHead replaces the first segment with a copy that lacks its deleted entries, if it has any. raft-wal removes
+// the file that the metadata does not name when it opens the log: the original, or the copy if a crash comes first.
 func (r *repairingMetaStore) rewriteHead(state types.PersistentState) (types.PersistentState, error) {
 	old := state.Segments[0]
 	if old.MinIndex <= old.BaseIndex {

@@ -54,7 +54,13 @@ func Open(dir string, cfg Config) (*wal.WAL, error) {
 	filer := segment.NewFiler(dir, cfg.VFS)
 	log, err := wal.Open(dir,
 		wal.WithSegmentFiler(filer),
-		wal.WithMetaStore(&repairingMetaStore{MetaStore: cfg.Meta, vfs: cfg.VFS, filer: filer, log: cfg.Logger, rewritesHead: cfg.rewritesHead}),
+		wal.WithMetaStore(&repairingMetaStore{
+			MetaStore:    cfg.Meta,
+			vfs:          cfg.VFS,
+			filer:        filer,
+			log:          cfg.Logger,
+			rewritesHead: cfg.rewritesHead,
+		}),
 		wal.WithSegmentSize(cfg.SegmentBytes),
 		wal.WithLogger(cfg.Logger))
 	if err != nil {
@@ -110,7 +116,9 @@ func (r *repairingMetaStore) Load(dir string) (types.PersistentState, error) {
 	return state, nil
 }
 
-func (r *repairingMetaStore) repair(dir string, state types.PersistentState, tail types.SegmentInfo) (types.PersistentState, error) {
+func (r *repairingMetaStore) repair(
+	dir string, state types.PersistentState, tail types.SegmentInfo,
+) (types.PersistentState, error) {
 	erased, err := cleanTail(r.vfs, dir, tail)
 	if errors.Is(err, os.ErrNotExist) {
 		return state, nil // raft-wal creates the file
