@@ -101,7 +101,7 @@ vet: ## run go vet
 
 # With -race it shares one build with the gate's tests.
 .PHONY: lint
-lint: $(GOLANGCI) ## run golangci-lint (the first run builds it)
+lint: $(GOLANGCI) ## run linecheck and golangci-lint (the first run builds it)
 	GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD) -race' .ci/lint $(GOLANGCI)
 
 ##@ Slow tests and measurements

@@ -26,9 +26,10 @@
 //	pushtest      a push service
 //	rabbitmqtest  RabbitMQ
 //
-// These select tests, and install what they need:
+// These select tests, install what they need, and check the code:
 //
 //	slowtest      marks the tests that make test leaves out
 //	programtest   lists the programs that tests need
 //	suite         the command behind the Makefile's targets
+//	linecheck     checks that each line does one thing, for make lint
 package test
