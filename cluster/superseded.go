@@ -129,14 +129,11 @@ func latestRecovery(bootstrappedAt int64, nodes []gossip.Node) (latest int64) {
 	return latest
 }
 
-// versionSides is the entry version of the first binaries that keep two logs apart.
-const versionSides = 6
-
 // checkOlderBinaries returns an error if a recovered log must not be announced, because it would supersede a log that
 // is serving, and an older binary would follow it regardless. It must be called before this node has a side.
 func (c *Cluster) checkOlderBinaries(id commitlog.LogID) error {
 	nodes := c.cfg.Members.Nodes()
-	older := slices.IndexFunc(nodes, func(n gossip.Node) bool { return n.MaxEntryVersion < versionSides })
+	older := slices.IndexFunc(nodes, func(n gossip.Node) bool { return n.MaxEntryVersion < state.VersionSides })
 	if !id.IsRecovered() || older < 0 || slices.ContainsFunc(nodes, storesLog(id.BootstrappedAt)) {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -147,7 +148,7 @@ func TestRecoveredLogIsNotAnnouncedToOlderBinariesThatServe(t *testing.T) {
 	recovered := r.all["a"].logID()
 	recovered.BootstrappedAt++
 	require.NoError(t, r.all["spare"].checkOlderBinaries(recovered))
-	require.NoError(t, r.found["spare"].UpdateSelf(func(n *gossip.Node) { n.MaxEntryVersion = versionSides - 1 }))
+	require.NoError(t, r.found["spare"].UpdateSelf(func(n *gossip.Node) { n.MaxEntryVersion = state.VersionSides - 1 }))
 	require.ErrorContains(t, r.all["spare"].checkOlderBinaries(recovered), "a is serving an earlier one")
 	r.stop("a")
 	require.NoError(t, r.all["spare"].checkOlderBinaries(recovered))

@@ -19,13 +19,6 @@ const (
 	minRequestBytes = 4 << 10
 )
 
-const (
-	// versionMeasurements is the first version of entries that can carry measurements of delivery times.
-	versionMeasurements = 2
-	// versionDatabaseBatches is the first version of entries that can hold a batch from the region's own database.
-	versionDatabaseBatches = 3
-)
-
 // ErrUnavailable means that the log could not be written, or that the outcome of a write is unknown. Callers repeat
 // the request with the same idempotency keys.
 var ErrUnavailable = errors.New("unavailable")
@@ -146,10 +139,10 @@ func (l *Leader) enqueue(ctx context.Context, r request) error {
 	if l.ctx.Err() != nil {
 		return &NotLeader{}
 	}
-	if r.command.GetMeasurements() != nil && l.shard.version() < versionMeasurements {
+	if r.command.GetMeasurements() != nil && l.shard.version() < state.VersionMeasurements {
 		return fmt.Errorf("%w: some voters run an older version that cannot store measurements", ErrUnavailable)
 	}
-	if r.replicated.GetDatabase() && l.shard.version() < versionDatabaseBatches {
+	if r.replicated.GetDatabase() && l.shard.version() < state.VersionDatabaseBatches {
 		return fmt.Errorf("%w: the commit log cannot be restored from the database until the upgrade is finalized: "+
 			"see parley admin finalize-upgrade", ErrUnavailable)
 	}

@@ -21,8 +21,6 @@ const (
 	skippedInterval = time.Minute
 	// decisionDelay is how long that takes after a decision that is not for the region. Later ones share the report.
 	decisionDelay = 50 * time.Millisecond
-	// versionLastRowFor is the entry version of the first binaries that have LeaderView.LastRowFor.
-	versionLastRowFor = 5
 	// MaxCompleteViews is the number of conversations in a UserConversations that have all fields.
 	MaxCompleteViews = 200
 )
@@ -123,7 +121,7 @@ func (f *Feed) Next(ctx context.Context) (Batch, error) {
 	if err == nil && f.region != "" && b.Upto > f.reported {
 		isDue := len(b.Rows) > 0 || f.shard.tail.lastFor(f.region) > f.reported
 		// Nodes of earlier versions tell other regions to wait for the very last row.
-		if isDue || time.Since(f.reportedAt) >= skippedInterval || f.shard.version() < versionLastRowFor {
+		if isDue || time.Since(f.reportedAt) >= skippedInterval || f.shard.version() < state.VersionLastRowFor {
 			f.reported, f.reportedAt = b.Upto, time.Now()
 		}
 		b.Upto = f.reported

@@ -129,7 +129,7 @@ func (l *Leader) encodeEntry(requests []request) ([]byte, error) {
 		Now:        now.UnixMilli(),
 		Replicated: requests[0].replicated,
 	}
-	if e.Version >= versionMeasurements {
+	if e.Version >= state.VersionMeasurements {
 		e.ReceivedAt = now.Add(requests[0].receivedAt.Sub(now)).UnixMicro() // whatever the wall clock showed
 	}
 	if e.Version >= state.VersionTenures {

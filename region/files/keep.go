@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
@@ -22,8 +23,6 @@ import (
 // give_up.go). So regions that disagree keep a file too often rather than lose it.
 
 const (
-	// versionHandover is the version of entries from which regions look for a file beyond the region in its ID.
-	versionHandover = 4
 	// keepTimeout is how long to wait for a keeper that fetches a file, so that a slow one doesn't hold up the others.
 	// The fetch continues (see awaitKeep), and the file stays unsettled until a later attempt finds it.
 	keepTimeout = time.Minute
@@ -111,7 +110,8 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 func (f *Files) canHandOver(ctx context.Context) bool {
 	r := f.region.Load()
 	bootstrap, err := r.Shards()[0].Bootstrap(ctx)
-	return err == nil && bootstrap.GetInUse() >= versionHandover && r.Peers.CheckVersions(versionHandover) == nil
+	return err == nil && bootstrap.GetInUse() >= state.VersionFileHandover &&
+		r.Peers.CheckVersions(state.VersionFileHandover) == nil
 }
 
 // removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. One that

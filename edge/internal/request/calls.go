@@ -151,7 +151,7 @@ func (n *Node) recordCall(ctx context.Context, user string, f *wire.ReportCall) 
 		n.Calls.WithLabelValues(f.State).Inc()
 	}
 	if f.State == wire.CallStarted && f.ReportsAnswer && !result.Dup &&
-		n.checkFinalized(ctx, user, versionAnswers, errNoCalls) == nil {
+		n.checkFinalized(ctx, user, state.VersionCallAnswers, errNoCalls) == nil {
 		n.awaitAnswer(user, *f)
 	}
 	return nil

@@ -16,8 +16,6 @@ import (
 // call has no end if that node stops too.
 
 const (
-	// versionAnswers is the version of entries whose nodes all accept the report of an answer.
-	versionAnswers = 5
 	// maxRingTime is how long any device of the callee may ring.
 	maxRingTime = 75 * time.Second
 	// maxRinging bounds the calls that a node waits for.

@@ -14,9 +14,6 @@ import (
 // An operator can deactivate a user. Every shard of every region has the account's record, and ends what the user has
 // set up in that shard: see grants.go. Reactivation lets the user sign in again, and restores none of it.
 
-// VersionAccounts is the first version of entries that can deactivate users.
-const VersionAccounts = versionGrants
-
 // everyToken as Revocation.upto covers all tokens, whenever they were issued.
 const everyToken = 1 << 40
 

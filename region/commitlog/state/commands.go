@@ -32,7 +32,7 @@ var commands = []command{
 	list(VersionRetention, (*logpb.Command).GetExpireEvents, (*txn).expireEvents),
 	signal(versionFirst, (*logpb.Command).GetUpgrade, (*txn).acceptUpgrade),
 	signal(versionFirst, (*logpb.Command).GetBacklogFull, (*txn).refuseForBacklog),
-	field(versionMeasurements, (*logpb.Command).GetMeasurements, (*txn).addMeasurements),
+	field(VersionMeasurements, (*logpb.Command).GetMeasurements, (*txn).addMeasurements),
 	field(versionAdministration, (*logpb.Command).GetAudit, (*txn).putAudit),
 	field(versionAdministration, (*logpb.Command).GetSeen, (*txn).setSeen),
 	field(VersionRoaming, (*logpb.Command).GetExpireRoaming, (*txn).expireRoaming),

@@ -49,7 +49,7 @@ type restoredTable struct {
 // restoredTables returns those tables in the order of their steps.
 func restoredTables() []restoredTable {
 	tables := []restoredTable{
-		{tableReadMark, 3, restoreBlocks},
+		{tableReadMark, versionDMSettings, restoreBlocks},
 		{tableConv, VersionRooms, restoreTombstones},
 		{tableThreadMark, VersionThreads, restoreThreadMarks},
 	}

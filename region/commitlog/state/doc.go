@@ -74,7 +74,7 @@
 //
 // Clients do all cryptography. The state keeps plain text out of encrypted conversations (end_to_end.go), and stores
 // the clients' signed records without verifying them. signed_records.go explains their quotas,
-// signed_records_reserve.go what protects a user whose quota a thief has filled, and replicate_record_sets.go which
+// signed_records_reserve.go what protects a user whose quota a thief has filled, and replicate_signed_records.go which
 // regions get them. The server checks signatures in one place only: package accounts does so to choose the records that
 // outlast an erasure.
 //

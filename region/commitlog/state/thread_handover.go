@@ -21,7 +21,7 @@ type handover struct {
 // or stops being their next home.
 func (t *txn) handsOver(old, membership *logpb.Membership) bool {
 	self := t.s.region
-	return t.version >= versionHandover && needsReplicaIn(old, self) &&
+	return t.version >= versionThreadHandover && needsReplicaIn(old, self) &&
 		(old.GetMember().GetHome() == self || !needsReplicaIn(membership, self))
 }
 
@@ -32,9 +32,9 @@ func (t *txn) handOver(h handover) error {
 	return t.sendThreadMarks(h.conv, h.membership.GetMember().GetUser(), isElsewhere)
 }
 
-// handOverToNewRegions is handOver before versionHandover. It leaves out the regions that the member had before.
+// handOverToNewRegions is handOver before versionThreadHandover. It leaves out the regions that the member had before.
 func (t *txn) handOverToNewRegions(c *conversation, old, membership *logpb.Membership) error {
-	if t.version < VersionThreads || t.version >= versionHandover || !needsReplicaIn(old, t.s.region) {
+	if t.version < VersionThreads || t.version >= versionThreadHandover || !needsReplicaIn(old, t.s.region) {
 		return nil
 	}
 	return t.sendThreadMarks(c, membership.GetMember().GetUser(), func(region string) bool {
@@ -45,7 +45,7 @@ func (t *txn) handOverToNewRegions(c *conversation, old, membership *logpb.Membe
 // handOverOnReturn sends the marks of a user who is a member again. Their regions may have changed meanwhile, so every
 // region sends what it has.
 func (t *txn) handOverOnReturn(c *conversation, old, membership *logpb.Membership) error {
-	if t.version < versionHandover || !old.GetLeft() {
+	if t.version < versionThreadHandover || !old.GetLeft() {
 		return nil
 	}
 	return t.handOver(handover{c, membership})
@@ -77,7 +77,7 @@ func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) erro
 // for ended, and would drop the mark. The heads make it fetch them first, including those from third regions.
 func (t *txn) announceReplies(c *conversation, root event.ID, to []string) error {
 	isAllOwn := len(c.heads) == 1 && event.RegionOf(c.heads[0].Origin) == t.s.region // those arrive in order
-	if t.version < versionHandover || len(to) == 0 || isAllOwn {
+	if t.version < versionThreadHandover || len(to) == 0 || isAllOwn {
 		return nil
 	}
 	th, err := t.findThread(c.id, root)

@@ -311,7 +311,7 @@ func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
 	if th.root != nil || hasExpired {
 		return true, nil
 	}
-	if t.version >= versionHandover && root.Seq <= c.historyStart.Get(root.Origin) {
+	if t.version >= versionThreadHandover && root.Seq <= c.historyStart.Get(root.Origin) {
 		return false, nil // its replies may be below the history start too
 	}
 	return t.isDeleted(c.id, root)
@@ -332,7 +332,7 @@ func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 	case err != nil:
 		return err
 	case isOver:
-	case t.version >= versionHandover && th.root != nil && th.root.IsDeleted():
+	case t.version >= versionThreadHandover && th.root != nil && th.root.IsDeleted():
 		change = t.repeatThreadMark
 	default:
 		return nil

@@ -11,9 +11,6 @@ import (
 // A topic is the only change of a room that can be deleted, which erasing its author does. The event loses its text
 // like a message, and so does the room if that is still its topic. An earlier topic never returns.
 
-// VersionEraseTopics is the first version of entries that can erase topics.
-const VersionEraseTopics = versionPurge
-
 // changeTopic sets or clears a room's topic.
 func (t *txn) changeTopic(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	if len(m.GetTopic()) > event.MaxTopic || !utf8.ValidString(m.GetTopic()) {

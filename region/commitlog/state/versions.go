@@ -11,12 +11,14 @@ const Version = 7
 const (
 	// versionFirst has conversations, members, messages, read marks and moves.
 	versionFirst = 1
-	// versionMeasurements is the first version that carries measurements of delivery times.
-	versionMeasurements = 2
+	// VersionMeasurements is the first version that carries measurements of delivery times.
+	VersionMeasurements = 2
 	// versionBots is the first version that has bots.
 	versionBots = 3
 	// versionCompaction is the first version that removes rows that their readers have passed.
 	versionCompaction = 3
+	// VersionDatabaseBatches is the first version that can hold a batch from the region's own database.
+	VersionDatabaseBatches = 3
 	// versionDMSettings is the first version that lets a user leave or block a direct conversation.
 	versionDMSettings = 3
 	// versionFiles is the first version that has files.
@@ -56,6 +58,8 @@ const (
 const (
 	// versionAcceptedBy is the first version that uses the node that accepted a command.
 	versionAcceptedBy = 4
+	// VersionAccounts is the first version that can deactivate users.
+	VersionAccounts = 4
 	// versionActivity is the first version that maintains the activity index.
 	versionActivity = 4
 	// versionAdministration is the first version with the audit log and the times when users were seen.
@@ -67,8 +71,12 @@ const (
 	VersionCalls = 4
 	// VersionEncryption is the first version with encryption, at rest and end to end.
 	VersionEncryption = 4
+	// VersionEraseTopics is the first version that can erase topics.
+	VersionEraseTopics = 4
 	// versionFields is the first version that merges records field by field.
 	versionFields = 4
+	// VersionFileHandover is the first version in which regions look for a file beyond the region in its ID.
+	VersionFileHandover = 4
 	// versionFormerReplicas is the first version that sends leaves to former replicas.
 	versionFormerReplicas = 4
 	// versionGrants is the first version that ends grants with the member who made them: see grants.go.
@@ -87,7 +95,7 @@ const (
 	versionMovedEdits = 4
 	// VersionPlacement is the first version that can hold a placement table.
 	VersionPlacement = 4
-	// versionPurge is the first version that records deletions, writes rows without content, and can erase topics.
+	// versionPurge is the first version that records deletions, and writes rows without content.
 	versionPurge = 4
 	// VersionRecords is the first version that has its records kept by the database. A binary that would leave erased
 	// ones there can't lead such a log.
@@ -112,12 +120,14 @@ const (
 const (
 	// VersionBookmarks is the first version with bookmarks.
 	VersionBookmarks = 5
+	// VersionCallAnswers is the first version whose binaries accept the report that a call was answered.
+	VersionCallAnswers = 5
 	// VersionDecisions is the first version in which restrictions win.
 	VersionDecisions = 5
 	// VersionEpochs is the first version in which anything but devices ends with an epoch.
 	VersionEpochs = 5
-	// versionHandover is the first version that hands thread marks over after the user's new regions.
-	versionHandover = 5
+	// versionThreadHandover is the first version that hands thread marks over after the user's new regions.
+	versionThreadHandover = 5
 	// versionHiddenRooms is the first version in which a deletion hides its room.
 	versionHiddenRooms = 5
 	// VersionImport is the first version with imported events.
@@ -131,6 +141,8 @@ const (
 	// versionKeptTexts is the first version in which a reported text outlasts the deletion of its message. Earlier
 	// ones have texts only of encrypted messages.
 	versionKeptTexts = 5
+	// VersionLastRowFor is the first version whose binaries have commitlog.LeaderView.LastRowFor.
+	VersionLastRowFor = 5
 	// versionMailRefunds is the first version that can take back the count of an e-mail.
 	versionMailRefunds = 5
 	// versionMembersPin is the first version in which not only the owners of a room can pin.
@@ -149,6 +161,8 @@ const (
 const (
 	// VersionTenures is the first version that notices when its disks were rolled back: see rollback.go.
 	VersionTenures = 6
+	// VersionSides is the first version whose binaries keep two logs of one region apart: see cluster/side.go.
+	VersionSides = 6
 	// VersionGroups is the first version that has groups: see groups.go.
 	VersionGroups = 6
 	// VersionRoaming is the first version that records where users connect, and who is exempt from moving there.
