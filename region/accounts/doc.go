@@ -75,8 +75,8 @@
 //
 // Package signup decides which regions a registration needs, and whether anything else creates users.
 //
-// Package state ends whatever depends on a revoked token, a deactivated account or an epoch, which each sign-out of all
-// devices ends. Package link carries the changes to the other regions. The callers of Logins hash passwords, verify
+// Package state ends whatever depends on a revoked token, a deactivated account or a generation, which each sign-out of
+// all devices ends. Package link carries the changes to the other regions. The callers of Logins hash passwords, verify
 // passkeys, sign tokens and limit attempts.
 //
 // # Ownership

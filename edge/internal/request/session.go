@@ -155,17 +155,17 @@ func (s *Session) warrant() (*logpb.Warrant, error) {
 	return &logpb.Warrant{TokenId: token.ID, Issued: token.Issued}, err
 }
 
-// grantWarrant is warrant for a bot or an invitation, which also ends with the user's epoch.
+// grantWarrant is warrant for a bot or an invitation, which also ends with the user's generation.
 func (s *Session) grantWarrant(ctx context.Context) (*logpb.Warrant, error) {
-	epoch, err := shard.Set(s.Region.Shards()).Epoch(ctx, s.User)
+	generation, err := shard.Set(s.Region.Shards()).Generation(ctx, s.User)
 	if err != nil {
 		return nil, err
 	}
-	// If that epoch has only just started, this node may not have heard yet that the token is revoked.
+	// If that generation has only just started, this node may not have heard yet that the token is revoked.
 	if err := s.Token.Recheck(ctx); err != nil {
 		return nil, err
 	}
 	w, err := s.warrant()
-	w.Epoch = epoch
+	w.Generation = generation
 	return w, err
 }

@@ -241,9 +241,9 @@ func TestNewTokenDoesNotUndoAnAdministratorsRevocationOfABot(t *testing.T) {
 func TestRevokingAFreeNameLeavesItFree(t *testing.T) {
 	run(t, twoRegions, func(t *testing.T, w *world) {
 		w.aa.revoke("ann")
-		epoch, err := shard.Set(w.aa.Shards()).Epoch(w.ctx, "ann")
+		generation, err := shard.Set(w.aa.Shards()).Generation(w.ctx, "ann")
 		require.NoError(t, err)
-		require.Zero(t, epoch.GetSignOuts())
+		require.Zero(t, generation.GetSignOuts())
 		w.aa.signUp("ann", proceed)
 	})
 }

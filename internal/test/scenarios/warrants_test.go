@@ -254,7 +254,7 @@ func (s *site) undone() (entries []string) {
 	return entries
 }
 
-// bb is cut off when it demotes ann and revokes one of her tokens, which starts no epoch. Only warrants end her grants.
+// bb is cut off when it demotes ann and revokes one of her tokens, which starts no generation. Only warrants end her grants.
 func TestVoidGrantsEndAndAreAuditedOnce(t *testing.T) {
 	recoverFrom := func(w *world, backup string) {
 		w.aa.destroy()

@@ -670,9 +670,9 @@ type Warrant struct {
 	Origin string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"` // of the log that has written the grant; set by the state
 	Basis  *Basis                 `protobuf:"bytes,2,opt,name=basis,proto3" json:"basis,omitempty"`   // set by the state
 	// Unless the basis is an administrator's, the grant rests on the token of the request.
-	TokenId       string       `protobuf:"bytes,3,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`
-	Issued        int64        `protobuf:"varint,4,opt,name=issued,proto3" json:"issued,omitempty"` // Unix seconds
-	Epoch         *AccessEpoch `protobuf:"bytes,2530,opt,name=epoch,proto3" json:"epoch,omitempty"` // of the token's user or, for a bot's token, of its creator
+	TokenId       string      `protobuf:"bytes,3,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`
+	Issued        int64       `protobuf:"varint,4,opt,name=issued,proto3" json:"issued,omitempty"`           // Unix seconds
+	Generation    *Generation `protobuf:"bytes,2530,opt,name=generation,proto3" json:"generation,omitempty"` // of the token's user or, for a bot's token, of its creator
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -735,15 +735,15 @@ func (x *Warrant) GetIssued() int64 {
 	return 0
 }
 
-func (x *Warrant) GetEpoch() *AccessEpoch {
+func (x *Warrant) GetGeneration() *Generation {
 	if x != nil {
-		return x.Epoch
+		return x.Generation
 	}
 	return nil
 }
 
-// AccessEpoch is the time between two sign-outs of all of a user's devices. See state/epochs.go.
-type AccessEpoch struct {
+// Generation is the time between two sign-outs of all of a user's devices. See state/generations.go.
+type Generation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Claim         []byte                 `protobuf:"bytes,1,opt,name=claim,proto3" json:"claim,omitempty"`                        // as in Login
 	Erased        int64                  `protobuf:"varint,2,opt,name=erased,proto3" json:"erased,omitempty"`                     // likewise
@@ -752,20 +752,20 @@ type AccessEpoch struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *AccessEpoch) Reset() {
-	*x = AccessEpoch{}
+func (x *Generation) Reset() {
+	*x = Generation{}
 	mi := &file_region_commitlog_logpb_decision_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *AccessEpoch) String() string {
+func (x *Generation) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*AccessEpoch) ProtoMessage() {}
+func (*Generation) ProtoMessage() {}
 
-func (x *AccessEpoch) ProtoReflect() protoreflect.Message {
+func (x *Generation) ProtoReflect() protoreflect.Message {
 	mi := &file_region_commitlog_logpb_decision_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -777,26 +777,26 @@ func (x *AccessEpoch) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use AccessEpoch.ProtoReflect.Descriptor instead.
-func (*AccessEpoch) Descriptor() ([]byte, []int) {
+// Deprecated: Use Generation.ProtoReflect.Descriptor instead.
+func (*Generation) Descriptor() ([]byte, []int) {
 	return file_region_commitlog_logpb_decision_proto_rawDescGZIP(), []int{7}
 }
 
-func (x *AccessEpoch) GetClaim() []byte {
+func (x *Generation) GetClaim() []byte {
 	if x != nil {
 		return x.Claim
 	}
 	return nil
 }
 
-func (x *AccessEpoch) GetErased() int64 {
+func (x *Generation) GetErased() int64 {
 	if x != nil {
 		return x.Erased
 	}
 	return 0
 }
 
-func (x *AccessEpoch) GetSignOuts() int64 {
+func (x *Generation) GetSignOuts() int64 {
 	if x != nil {
 		return x.SignOuts
 	}
@@ -858,14 +858,17 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\bwas_held\x18\x04 \x01(\bR\awasHeld\x12\x17\n" +
 	"\ais_void\x18\x05 \x01(\bR\x06isVoid\x12\x1d\n" +
 	"\n" +
-	"stays_void\x18\x06 \x01(\bR\tstaysVoid\"\xb3\x01\n" +
+	"stays_void\x18\x06 \x01(\bR\tstaysVoid\"\xbc\x01\n" +
 	"\aWarrant\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12*\n" +
 	"\x05basis\x18\x02 \x01(\v2\x14.parley.log.v1.BasisR\x05basis\x12\x19\n" +
 	"\btoken_id\x18\x03 \x01(\tR\atokenId\x12\x16\n" +
-	"\x06issued\x18\x04 \x01(\x03R\x06issued\x121\n" +
-	"\x05epoch\x18\xe2\x13 \x01(\v2\x1a.parley.log.v1.AccessEpochR\x05epoch\"X\n" +
-	"\vAccessEpoch\x12\x14\n" +
+	"\x06issued\x18\x04 \x01(\x03R\x06issued\x12:\n" +
+	"\n" +
+	"generation\x18\xe2\x13 \x01(\v2\x19.parley.log.v1.GenerationR\n" +
+	"generation\"W\n" +
+	"\n" +
+	"Generation\x12\x14\n" +
 	"\x05claim\x18\x01 \x01(\fR\x05claim\x12\x16\n" +
 	"\x06erased\x18\x02 \x01(\x03R\x06erased\x12\x1b\n" +
 	"\tsign_outs\x18\x03 \x01(\x03R\bsignOuts*\xe5\x01\n" +
@@ -908,7 +911,7 @@ var file_region_commitlog_logpb_decision_proto_goTypes = []any{
 	(*Inheritance)(nil), // 6: parley.log.v1.Inheritance
 	(*RightChange)(nil), // 7: parley.log.v1.RightChange
 	(*Warrant)(nil),     // 8: parley.log.v1.Warrant
-	(*AccessEpoch)(nil), // 9: parley.log.v1.AccessEpoch
+	(*Generation)(nil),  // 9: parley.log.v1.Generation
 	(*Pos)(nil),         // 10: parley.log.v1.Pos
 	(*Place)(nil),       // 11: parley.log.v1.Place
 }
@@ -930,7 +933,7 @@ var file_region_commitlog_logpb_decision_proto_depIdxs = []int32{
 	7,  // 14: parley.log.v1.Inheritance.taken:type_name -> parley.log.v1.RightChange
 	0,  // 15: parley.log.v1.RightChange.right:type_name -> parley.log.v1.Right
 	5,  // 16: parley.log.v1.Warrant.basis:type_name -> parley.log.v1.Basis
-	9,  // 17: parley.log.v1.Warrant.epoch:type_name -> parley.log.v1.AccessEpoch
+	9,  // 17: parley.log.v1.Warrant.generation:type_name -> parley.log.v1.Generation
 	18, // [18:18] is the sub-list for method output_type
 	18, // [18:18] is the sub-list for method input_type
 	18, // [18:18] is the sub-list for extension type_name

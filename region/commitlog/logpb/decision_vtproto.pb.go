@@ -601,8 +601,8 @@ func (m *Warrant) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
-	if m.Epoch != nil {
-		size, err := m.Epoch.MarshalToSizedBufferVT(dAtA[:i])
+	if m.Generation != nil {
+		size, err := m.Generation.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
 			return 0, err
 		}
@@ -647,7 +647,7 @@ func (m *Warrant) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	return len(dAtA) - i, nil
 }
 
-func (m *AccessEpoch) MarshalVT() (dAtA []byte, err error) {
+func (m *Generation) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
 	}
@@ -660,12 +660,12 @@ func (m *AccessEpoch) MarshalVT() (dAtA []byte, err error) {
 	return dAtA[:n], nil
 }
 
-func (m *AccessEpoch) MarshalToVT(dAtA []byte) (int, error) {
+func (m *Generation) MarshalToVT(dAtA []byte) (int, error) {
 	size := m.SizeVT()
 	return m.MarshalToSizedBufferVT(dAtA[:size])
 }
 
-func (m *AccessEpoch) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+func (m *Generation) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m == nil {
 		return 0, nil
 	}
@@ -925,15 +925,15 @@ func (m *Warrant) SizeVT() (n int) {
 	if m.Issued != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Issued))
 	}
-	if m.Epoch != nil {
-		l = m.Epoch.SizeVT()
+	if m.Generation != nil {
+		l = m.Generation.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
 }
 
-func (m *AccessEpoch) SizeVT() (n int) {
+func (m *Generation) SizeVT() (n int) {
 	if m == nil {
 		return 0
 	}
@@ -2383,7 +2383,7 @@ func (m *Warrant) UnmarshalVT(dAtA []byte) error {
 			}
 		case 2530:
 			if wireType != 2 {
-				return fmt.Errorf("proto: wrong wireType = %d for field Epoch", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field Generation", wireType)
 			}
 			var msglen int
 			for shift := uint(0); ; shift += 7 {
@@ -2410,10 +2410,10 @@ func (m *Warrant) UnmarshalVT(dAtA []byte) error {
 			if postIndex > l {
 				return io.ErrUnexpectedEOF
 			}
-			if m.Epoch == nil {
-				m.Epoch = &AccessEpoch{}
+			if m.Generation == nil {
+				m.Generation = &Generation{}
 			}
-			if err := m.Epoch.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+			if err := m.Generation.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex
@@ -2439,7 +2439,7 @@ func (m *Warrant) UnmarshalVT(dAtA []byte) error {
 	}
 	return nil
 }
-func (m *AccessEpoch) UnmarshalVT(dAtA []byte) error {
+func (m *Generation) UnmarshalVT(dAtA []byte) error {
 	l := len(dAtA)
 	iNdEx := 0
 	for iNdEx < l {
@@ -2462,10 +2462,10 @@ func (m *AccessEpoch) UnmarshalVT(dAtA []byte) error {
 		fieldNum := int32(wire >> 3)
 		wireType := int(wire & 0x7)
 		if wireType == 4 {
-			return fmt.Errorf("proto: AccessEpoch: wiretype end group for non-group")
+			return fmt.Errorf("proto: Generation: wiretype end group for non-group")
 		}
 		if fieldNum <= 0 {
-			return fmt.Errorf("proto: AccessEpoch: illegal tag %d (wire type %d)", fieldNum, wire)
+			return fmt.Errorf("proto: Generation: illegal tag %d (wire type %d)", fieldNum, wire)
 		}
 		switch fieldNum {
 		case 1:

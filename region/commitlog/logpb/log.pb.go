@@ -2925,7 +2925,7 @@ type Bot struct {
 	Ts            int64                  `protobuf:"varint,561,opt,name=ts,proto3" json:"ts,omitempty"`                 // the latest record counts; set by the state
 	Generation    int64                  `protobuf:"varint,820,opt,name=generation,proto3" json:"generation,omitempty"` // Account.deactivated of its creator when it was created: a later one ends it; set by the state
 	Warrant       *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`       // from version 5 on
-	Suspended     bool                   `protobuf:"varint,2530,opt,name=suspended,proto3" json:"suspended,omitempty"`  // its token has ended with an epoch of its creator; set by the state, from version 5 on
+	Suspended     bool                   `protobuf:"varint,2530,opt,name=suspended,proto3" json:"suspended,omitempty"`  // its token has ended with a generation of its creator; set by the state, from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4765,26 +4765,26 @@ func (x *ProfileChange) GetHidesTime() bool {
 // NotificationSettings are a user's settings for conversations, and say when and how the user is notified without an active client. The
 // regions that may serve the user have them.
 type NotificationSettings struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Subscriptions  []*PushSubscription    `protobuf:"bytes,2,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"` // the oldest first
-	Level          string                 `protobuf:"bytes,3,opt,name=level,proto3" json:"level,omitempty"`                 // of conversations without their own; empty for all in direct ones and mentions in rooms
-	All            []byte                 `protobuf:"bytes,4,opt,name=all,proto3" json:"all,omitempty"`                     // the conversations with their own level, 16 bytes each
-	Mentions       []byte                 `protobuf:"bytes,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
-	None           []byte                 `protobuf:"bytes,6,opt,name=none,proto3" json:"none,omitempty"`
-	Quiet          *QuietHours            `protobuf:"bytes,7,opt,name=quiet,proto3" json:"quiet,omitempty"`
-	Email          string                 `protobuf:"bytes,8,opt,name=email,proto3" json:"email,omitempty"`
-	Ts             int64                  `protobuf:"varint,9,opt,name=ts,proto3" json:"ts,omitempty"`                                 // of the latest change; set by the state
-	EmailCode      *EmailCode             `protobuf:"bytes,650,opt,name=email_code,json=emailCode,proto3" json:"email_code,omitempty"` // until the address is confirmed
-	Favourites     []byte                 `protobuf:"bytes,800,opt,name=favourites,proto3" json:"favourites,omitempty"`                // conversations, as in all
-	MarkedUnread   []byte                 `protobuf:"bytes,801,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
-	EmailIssued    int64                  `protobuf:"varint,820,opt,name=email_issued,json=emailIssued,proto3" json:"email_issued,omitempty"`          // when the token was issued with which email was set, Unix seconds; from version 4 on
-	Stamps         *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                        // set by the state, from version 4 on
-	UnsubscribeKey string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"` // in the links of digests, until another address is set; from version 4 on
-	EmailEpoch     *AccessEpoch           `protobuf:"bytes,2530,opt,name=email_epoch,json=emailEpoch,proto3" json:"email_epoch,omitempty"`             // in which email was set; set by the state, from version 5 on
-	Bookmarks      *Bookmarks             `protobuf:"bytes,2610,opt,name=bookmarks,proto3" json:"bookmarks,omitempty"`                                 // from version 5 on
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	User            string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Subscriptions   []*PushSubscription    `protobuf:"bytes,2,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"` // the oldest first
+	Level           string                 `protobuf:"bytes,3,opt,name=level,proto3" json:"level,omitempty"`                 // of conversations without their own; empty for all in direct ones and mentions in rooms
+	All             []byte                 `protobuf:"bytes,4,opt,name=all,proto3" json:"all,omitempty"`                     // the conversations with their own level, 16 bytes each
+	Mentions        []byte                 `protobuf:"bytes,5,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	None            []byte                 `protobuf:"bytes,6,opt,name=none,proto3" json:"none,omitempty"`
+	Quiet           *QuietHours            `protobuf:"bytes,7,opt,name=quiet,proto3" json:"quiet,omitempty"`
+	Email           string                 `protobuf:"bytes,8,opt,name=email,proto3" json:"email,omitempty"`
+	Ts              int64                  `protobuf:"varint,9,opt,name=ts,proto3" json:"ts,omitempty"`                                 // of the latest change; set by the state
+	EmailCode       *EmailCode             `protobuf:"bytes,650,opt,name=email_code,json=emailCode,proto3" json:"email_code,omitempty"` // until the address is confirmed
+	Favourites      []byte                 `protobuf:"bytes,800,opt,name=favourites,proto3" json:"favourites,omitempty"`                // conversations, as in all
+	MarkedUnread    []byte                 `protobuf:"bytes,801,opt,name=marked_unread,json=markedUnread,proto3" json:"marked_unread,omitempty"`
+	EmailIssued     int64                  `protobuf:"varint,820,opt,name=email_issued,json=emailIssued,proto3" json:"email_issued,omitempty"`             // when the token was issued with which email was set, Unix seconds; from version 4 on
+	Stamps          *FieldStamps           `protobuf:"bytes,970,opt,name=stamps,proto3" json:"stamps,omitempty"`                                           // set by the state, from version 4 on
+	UnsubscribeKey  string                 `protobuf:"bytes,1240,opt,name=unsubscribe_key,json=unsubscribeKey,proto3" json:"unsubscribe_key,omitempty"`    // in the links of digests, until another address is set; from version 4 on
+	EmailGeneration *Generation            `protobuf:"bytes,2530,opt,name=email_generation,json=emailGeneration,proto3" json:"email_generation,omitempty"` // in which email was set; set by the state, from version 5 on
+	Bookmarks       *Bookmarks             `protobuf:"bytes,2610,opt,name=bookmarks,proto3" json:"bookmarks,omitempty"`                                    // from version 5 on
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *NotificationSettings) Reset() {
@@ -4922,9 +4922,9 @@ func (x *NotificationSettings) GetUnsubscribeKey() string {
 	return ""
 }
 
-func (x *NotificationSettings) GetEmailEpoch() *AccessEpoch {
+func (x *NotificationSettings) GetEmailGeneration() *Generation {
 	if x != nil {
-		return x.EmailEpoch
+		return x.EmailGeneration
 	}
 	return nil
 }
@@ -8034,7 +8034,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"hides_time\x18\x04 \x01(\bH\x01R\thidesTime\x88\x01\x01B\f\n" +
 	"\n" +
 	"_time_zoneB\r\n" +
-	"\v_hides_time\"\x9b\x05\n" +
+	"\v_hides_time\"\xa4\x05\n" +
 	"\x14NotificationSettings\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12E\n" +
 	"\rsubscriptions\x18\x02 \x03(\v2\x1f.parley.log.v1.PushSubscriptionR\rsubscriptions\x12\x14\n" +
@@ -8053,9 +8053,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rmarked_unread\x18\xa1\x06 \x01(\fR\fmarkedUnread\x12\"\n" +
 	"\femail_issued\x18\xb4\x06 \x01(\x03R\vemailIssued\x123\n" +
 	"\x06stamps\x18\xca\a \x01(\v2\x1a.parley.log.v1.FieldStampsR\x06stamps\x12(\n" +
-	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\x12<\n" +
-	"\vemail_epoch\x18\xe2\x13 \x01(\v2\x1a.parley.log.v1.AccessEpochR\n" +
-	"emailEpoch\x127\n" +
+	"\x0funsubscribe_key\x18\xd8\t \x01(\tR\x0eunsubscribeKey\x12E\n" +
+	"\x10email_generation\x18\xe2\x13 \x01(\v2\x19.parley.log.v1.GenerationR\x0femailGeneration\x127\n" +
 	"\tbookmarks\x18\xb2\x14 \x01(\v2\x18.parley.log.v1.BookmarksR\tbookmarks\"\xb8\x01\n" +
 	"\tBookmarks\x12-\n" +
 	"\x05saved\x18\x01 \x03(\v2\x17.parley.log.v1.BookmarkR\x05saved\x128\n" +
@@ -8446,7 +8445,7 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Placement)(nil),            // 102: parley.log.v1.Placement
 	(*Warrant)(nil),              // 103: parley.log.v1.Warrant
 	(*Trail)(nil),                // 104: parley.log.v1.Trail
-	(*AccessEpoch)(nil),          // 105: parley.log.v1.AccessEpoch
+	(*Generation)(nil),           // 105: parley.log.v1.Generation
 	(*DeliveryTrace)(nil),        // 106: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
@@ -8594,7 +8593,7 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	52,  // 141: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
 	49,  // 142: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
 	81,  // 143: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	105, // 144: parley.log.v1.NotificationSettings.email_epoch:type_name -> parley.log.v1.AccessEpoch
+	105, // 144: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
 	47,  // 145: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
 	48,  // 146: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
 	48,  // 147: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark

@@ -5002,8 +5002,8 @@ func (m *NotificationSettings) MarshalToSizedBufferVT(dAtA []byte) (int, error) 
 		i--
 		dAtA[i] = 0x92
 	}
-	if m.EmailEpoch != nil {
-		size, err := m.EmailEpoch.MarshalToSizedBufferVT(dAtA[:i])
+	if m.EmailGeneration != nil {
+		size, err := m.EmailGeneration.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
 			return 0, err
 		}
@@ -9811,8 +9811,8 @@ func (m *NotificationSettings) SizeVT() (n int) {
 	if l > 0 {
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
-	if m.EmailEpoch != nil {
-		l = m.EmailEpoch.SizeVT()
+	if m.EmailGeneration != nil {
+		l = m.EmailGeneration.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	if m.Bookmarks != nil {
@@ -24646,7 +24646,7 @@ func (m *NotificationSettings) UnmarshalVT(dAtA []byte) error {
 			iNdEx = postIndex
 		case 2530:
 			if wireType != 2 {
-				return fmt.Errorf("proto: wrong wireType = %d for field EmailEpoch", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field EmailGeneration", wireType)
 			}
 			var msglen int
 			for shift := uint(0); ; shift += 7 {
@@ -24673,10 +24673,10 @@ func (m *NotificationSettings) UnmarshalVT(dAtA []byte) error {
 			if postIndex > l {
 				return io.ErrUnexpectedEOF
 			}
-			if m.EmailEpoch == nil {
-				m.EmailEpoch = &AccessEpoch{}
+			if m.EmailGeneration == nil {
+				m.EmailGeneration = &Generation{}
 			}
-			if err := m.EmailEpoch.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+			if err := m.EmailGeneration.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

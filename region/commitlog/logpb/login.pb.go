@@ -135,18 +135,18 @@ func (x *Login) GetHome() string {
 
 // LoginField is a credential, a link, a device or a role: see state/login_fields.go. The latest stamp counts.
 type LoginField struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Name    string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Stamp   int64                  `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"` // set by the state
-	Removed bool                   `protobuf:"varint,3,opt,name=removed,proto3" json:"removed,omitempty"`
-	Expires int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"` // when it is dropped, Unix milliseconds; 0 for never
-	Created int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"` // Unix milliseconds
-	Data    []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`        // a password's hash, a passkey, or the SHA-256 of a link's secret
-	Label   string                 `protobuf:"bytes,7,opt,name=label,proto3" json:"label,omitempty"`      // of a passkey or a device; of a setup link, the user who is redeeming it
-	Address string                 `protobuf:"bytes,8,opt,name=address,proto3" json:"address,omitempty"`  // an e-mail address, or the network address of a device
-	Count   uint32                 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`     // a passkey's signature counter
-	Epoch   int64                  `protobuf:"varint,10,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of a device: the latest sign-out of all devices before it; set by the state
-	Id      []byte                 `protobuf:"bytes,11,opt,name=id,proto3" json:"id,omitempty"`           // of a passkey
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Name       string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Stamp      int64                  `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"` // set by the state
+	Removed    bool                   `protobuf:"varint,3,opt,name=removed,proto3" json:"removed,omitempty"`
+	Expires    int64                  `protobuf:"varint,4,opt,name=expires,proto3" json:"expires,omitempty"`        // when it is dropped, Unix milliseconds; 0 for never
+	Created    int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"`        // Unix milliseconds
+	Data       []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`               // a password's hash, a passkey, or the SHA-256 of a link's secret
+	Label      string                 `protobuf:"bytes,7,opt,name=label,proto3" json:"label,omitempty"`             // of a passkey or a device; of a setup link, the user who is redeeming it
+	Address    string                 `protobuf:"bytes,8,opt,name=address,proto3" json:"address,omitempty"`         // an e-mail address, or the network address of a device
+	Count      uint32                 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`            // a passkey's signature counter
+	Generation int64                  `protobuf:"varint,10,opt,name=generation,proto3" json:"generation,omitempty"` // of a device: the latest sign-out of all devices before it; set by the state
+	Id         []byte                 `protobuf:"bytes,11,opt,name=id,proto3" json:"id,omitempty"`                  // of a passkey
 	// What a device rests on: see state/sign_outs.go. Set by the state, from version 5 on.
 	Approvers []string `protobuf:"bytes,2350,rep,name=approvers,proto3" json:"approvers,omitempty"`                      // the device that approved it, after that device's own approvers
 	SignOuts  *int64   `protobuf:"varint,2351,opt,name=sign_outs,json=signOuts,proto3,oneof" json:"sign_outs,omitempty"` // also of a link: the sum of each log's latest sign-out of all devices before it
@@ -251,9 +251,9 @@ func (x *LoginField) GetCount() uint32 {
 	return 0
 }
 
-func (x *LoginField) GetEpoch() int64 {
+func (x *LoginField) GetGeneration() int64 {
 	if x != nil {
-		return x.Epoch
+		return x.Generation
 	}
 	return 0
 }
@@ -824,7 +824,7 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x06erased\x18\x06 \x01(\x03R\x06erased\x121\n" +
 	"\x06fields\x18\a \x03(\v2\x19.parley.log.v1.LoginFieldR\x06fields\x12 \n" +
 	"\vdeactivated\x18\b \x01(\bR\vdeactivated\x12\x12\n" +
-	"\x04home\x18\t \x01(\tR\x04home\"\xd7\x03\n" +
+	"\x04home\x18\t \x01(\tR\x04home\"\xe1\x03\n" +
 	"\n" +
 	"LoginField\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
@@ -835,9 +835,11 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x04data\x18\x06 \x01(\fR\x04data\x12\x14\n" +
 	"\x05label\x18\a \x01(\tR\x05label\x12\x18\n" +
 	"\aaddress\x18\b \x01(\tR\aaddress\x12\x14\n" +
-	"\x05count\x18\t \x01(\rR\x05count\x12\x14\n" +
-	"\x05epoch\x18\n" +
-	" \x01(\x03R\x05epoch\x12\x0e\n" +
+	"\x05count\x18\t \x01(\rR\x05count\x12\x1e\n" +
+	"\n" +
+	"generation\x18\n" +
+	" \x01(\x03R\n" +
+	"generation\x12\x0e\n" +
 	"\x02id\x18\v \x01(\fR\x02id\x12\x1d\n" +
 	"\tapprovers\x18\xae\x12 \x03(\tR\tapprovers\x12!\n" +
 	"\tsign_outs\x18\xaf\x12 \x01(\x03H\x00R\bsignOuts\x88\x01\x01\x12'\n" +

@@ -81,7 +81,7 @@ func TestRebindingSignsOutOnce(t *testing.T) {
 	rs.replicateAll(true)
 
 	require.Empty(t, aa.bind("ann", "2"))
-	aa.addBotInEpoch("ann:new")
+	aa.addBotInGeneration("ann:new")
 	rs.replicateAll(true)
 	for _, s := range rs.sites {
 		require.Equal(t, []string{"ann:new"}, s.activeBots(), s.region)

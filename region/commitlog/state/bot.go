@@ -17,8 +17,8 @@ import (
 // Every region stores all bots, so that each can check their tokens. A removed bot is kept with its hash: no region
 // then accepts its token because of an older record, and its name can be told from that of a person.
 //
-// A bot is suspended when its creator's epoch ends. Its token is then invalid, but it keeps its name, its scope and its
-// rooms, and the creator can give it a new token.
+// A bot is suspended when its creator's generation ends. Its token is then invalid, but it keeps its name, its scope
+// and its rooms, and the creator can give it a new token.
 
 const (
 	// maxBots is how many bots a user may have.
@@ -186,18 +186,19 @@ func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 	if isVoid {
 		return t.removeVoidBot(b)
 	}
-	if isPast, err := t.hasEpochEnded(BotCreator(b.GetUser()), b.GetWarrant().GetEpoch()); err != nil {
+	if isPast, err := t.hasGenerationEnded(BotCreator(b.GetUser()), b.GetWarrant().GetGeneration()); err != nil {
 		return err
 	} else if isPast && isActive(b) {
 		return t.suspendBot(b)
 	}
-	if b.GetSuspended() && t.version >= VersionEpochs { // ends its sessions; not stored, since the bot stands for it
+	if b.GetSuspended() && t.version >= VersionGenerations {
+		// Ends its sessions; not stored, since the bot stands for it.
 		err = t.addRow(&RecordChanged{BotTokenRevocation(b)}, t.s.region)
 	}
 	return errors.Join(err, t.put(botKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))
 }
 
-// suspendBot suspends a bot whose epoch has ended. All regions write the same record.
+// suspendBot suspends a bot whose generation has ended. All regions write the same record.
 func (t *txn) suspendBot(b *logpb.Bot) error {
 	b = proto.CloneOf(b)
 	b.Suspended, b.Ts = true, b.GetTs()+1

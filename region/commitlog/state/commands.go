@@ -55,7 +55,7 @@ var commands = []command{
 	field(versionCompaction, (*logpb.Command).GetExportPosition, (*txn).setExportPosition),
 	field(VersionRevocations, (*logpb.Command).GetRevokeTokens, (*txn).revoke),
 	field(versionBots, (*logpb.Command).GetPutBot, (*txn).putBot),
-	field(VersionEpochs, (*logpb.Command).GetRenewBot, (*txn).renewBot),
+	field(VersionGenerations, (*logpb.Command).GetRenewBot, (*txn).renewBot),
 	field(VersionAccounts, (*logpb.Command).GetPutAccount, (*txn).putAccount),
 	list(versionFiles, (*logpb.Command).GetRemovedFiles, (*txn).forgetFiles),
 	signal(versionUpgrades, (*logpb.Command).GetIndexThreads, (*txn).indexEarlier),

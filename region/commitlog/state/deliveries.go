@@ -10,8 +10,8 @@ import (
 
 // Pushes and digests carry messages to where no token is checked. So each push subscription, and the address for
 // digests, records the token that set it up, and ends when that token is revoked. Each region with a copy of the
-// settings applies this itself, whether the revocation or the settings arrive first. They also end with an epoch: see
-// epochs.go.
+// settings applies this itself, whether the revocation or the settings arrive first. They also end with a generation:
+// see generations.go.
 
 // tokenUsePrefix returns the beginning of a token's keys in tableTokenUse.
 func tokenUsePrefix(tokenID string) []byte {
@@ -49,14 +49,14 @@ func (t *txn) removeRevoked(x *logpb.NotificationSettings, revocation *logpb.Rev
 // removeEmail removes the address for digests from settings.
 func (t *txn) removeEmail(x *logpb.NotificationSettings) {
 	x.Email, x.EmailCode, x.EmailIssued = "", nil, 0
-	if t.version >= VersionEpochs {
-		x.EmailEpoch = nil
+	if t.version >= VersionGenerations {
+		x.EmailGeneration = nil
 	}
 }
 
-// applyRevocations removes from new settings what has ended with the stored revocations, or with an epoch.
+// applyRevocations removes from new settings what has ended with the stored revocations, or with a generation.
 func (t *txn) applyRevocations(x *logpb.NotificationSettings) error {
-	if hasEnded, err := t.hasEpochEnded(x.GetUser(), x.GetEmailEpoch()); err != nil {
+	if hasEnded, err := t.hasGenerationEnded(x.GetUser(), x.GetEmailGeneration()); err != nil {
 		return err
 	} else if hasEnded {
 		t.removeEmail(x)

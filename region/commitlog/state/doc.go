@@ -62,8 +62,8 @@
 //
 //   - Revoking a token ends the sessions, push subscriptions and digest address that were set up with the token
 //     (deliveries.go).
-//   - Signing out all of a user's devices starts a new epoch. That ends the devices, one-time links, bots' tokens,
-//     invitations, push subscriptions and digest address of earlier epochs (epochs.go, sign_outs.go).
+//   - Signing out all of a user's devices starts a new generation. That ends the devices, one-time links, bots' tokens,
+//     invitations, push subscriptions and digest address of earlier generations (generations.go, sign_outs.go).
 //   - Deactivating an account ends its tokens, bots, invitations and one-time links, even if the deactivation is void
 //     (account.go).
 //   - Leaving a room ends the member's invitations to that room, even if the leave is void (invitation.go).

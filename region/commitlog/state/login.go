@@ -239,7 +239,7 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 		err = errors.Join(err, t.enforceClaim(l.GetUser()))
 	}
 	err = errors.Join(err, t.put(loginKey(l.GetUser()), l), t.addRow(&RecordChanged{l}, destinations...))
-	err = errors.Join(err, t.endEpoch(old, l))
+	err = errors.Join(err, t.endGeneration(old, l))
 	return errors.Join(err, t.restoreRole(account)) // a void demotion removes the field after its decision
 }
 

@@ -35,7 +35,7 @@ const (
 	// FieldImporting is set until an import has finished creating the user.
 	FieldImporting = "importing"
 
-	fieldSignOut = "sign-out" // its stamp ends the devices of earlier epochs
+	fieldSignOut = "sign-out" // its stamp ends the devices of earlier generations
 )
 
 const (
@@ -115,8 +115,8 @@ func trackLinks(l *logpb.Login, stamp int64, account *logpb.Account, w *logpb.Wa
 	}
 }
 
-// deviceEpoch returns the epoch that the devices of a login must have.
-func deviceEpoch(l *logpb.Login) int64 {
+// deviceGeneration returns the generation that the devices of a login must have.
+func deviceGeneration(l *logpb.Login) int64 {
 	return max(l.GetErased(), LoginField(l, fieldSignOut).GetStamp())
 }
 
@@ -131,9 +131,9 @@ func applyLoginChange(l *logpb.Login, c *logpb.LoginChange, stamp int64) {
 	for _, f := range c.GetSet() {
 		changed[f.GetName()] = proto.CloneOf(f)
 	}
-	epoch := deviceEpoch(l)
+	generation := deviceGeneration(l)
 	if c.GetSignsOut() {
-		epoch, changed[fieldSignOut] = stamp, &logpb.LoginField{Name: fieldSignOut}
+		generation, changed[fieldSignOut] = stamp, &logpb.LoginField{Name: fieldSignOut}
 		if kept := LoginField(l, c.GetKeepsDevice()); IsDeviceID(kept.GetName()) {
 			changed[kept.GetName()] = proto.CloneOf(kept)
 		}
@@ -141,7 +141,7 @@ func applyLoginChange(l *logpb.Login, c *logpb.LoginChange, stamp int64) {
 	for name, f := range changed {
 		f.Stamp = stamp
 		if IsDeviceID(name) {
-			f.Epoch = epoch
+			f.Generation = generation
 		}
 		l.Fields = append(l.Fields, f)
 	}
@@ -207,7 +207,7 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 		}
 		ofToken, readErr := r.Revocation(&logpb.Revocation{TokenId: name})
 		err = errors.Join(err, readErr)
-		return ofToken != nil || f.GetEpoch() < deviceEpoch(l) || f.GetCreated()/1000 <= ofUser.GetUpto()
+		return ofToken != nil || f.GetGeneration() < deviceGeneration(l) || f.GetCreated()/1000 <= ofUser.GetUpto()
 	})
 
 	devices := LoginFields(l, FieldDevice)

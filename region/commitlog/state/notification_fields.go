@@ -34,14 +34,14 @@ func notificationFields(x *logpb.NotificationSettings) *settingsFields {
 	s.add(fieldEmailKey, key, func(to *settings) { to.UnsubscribeKey = key })
 	if x.GetEmail() != "" {
 		email := &settings{
-			Email:       x.GetEmail(),
-			EmailCode:   x.GetEmailCode(),
-			EmailIssued: emailIssued(x),
-			EmailEpoch:  x.GetEmailEpoch(),
+			Email:           x.GetEmail(),
+			EmailCode:       x.GetEmailCode(),
+			EmailIssued:     emailIssued(x),
+			EmailGeneration: x.GetEmailGeneration(),
 		}
 		s.add(fieldEmail, messageValue(email), func(to *settings) {
 			to.Email, to.EmailCode, to.EmailIssued = email.GetEmail(), email.GetEmailCode(), email.GetEmailIssued()
-			to.EmailEpoch = email.GetEmailEpoch()
+			to.EmailGeneration = email.GetEmailGeneration()
 		})
 	}
 	for _, subscription := range x.GetSubscriptions() {
@@ -116,9 +116,9 @@ func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) err
 	if err != nil {
 		return err
 	}
-	if t.version < VersionEpochs { // released binaries drop the field
+	if t.version < VersionGenerations { // released binaries drop the field
 		x = proto.CloneOf(x)
-		x.EmailEpoch, old.EmailEpoch = nil, nil
+		x.EmailGeneration, old.EmailGeneration = nil, nil
 	}
 	s, hasChanged := notificationFields(x), true
 	if isKnown {

@@ -146,9 +146,9 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 		if x.GetEmail() != "" { // whoever reads the former address has no say over this one
 			settings.UnsubscribeKey = ""
 		}
-		if t.version >= VersionEpochs {
+		if t.version >= VersionGenerations {
 			var err error
-			if settings.EmailEpoch, err = t.epoch(x.GetUser()); err != nil {
+			if settings.EmailGeneration, err = t.generation(x.GetUser()); err != nil {
 				return Result{}, err
 			}
 		}

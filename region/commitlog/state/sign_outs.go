@@ -20,8 +20,8 @@ import (
 //
 // A sign-out of all devices, which is part of a new password and of every revocation of the user, leaves its stamp in a
 // field of the log that wrote it. These stamps only grow, so a device that records a lower sum than its login has was
-// added by a region that had missed one. LoginField.epoch, which earlier versions go by, has only the latest of them.
-// One-time links end in the same way as devices, and epochs.go has what else does.
+// added by a region that had missed one. LoginField.generation, which earlier versions go by, has only the latest of
+// them. One-time links end in the same way as devices, and generations.go has what else does.
 
 const (
 	// maxApprovers bounds a device's chain of approvers.
@@ -86,7 +86,8 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 	return Result{}, nil
 }
 
-// signOutAll starts a new epoch for a person whose tokens this region revokes, if this is their shard. It accepts "".
+// signOutAll starts a new generation for a person whose tokens this region revokes, if this is their shard. It accepts
+// "".
 func (t *txn) signOutAll(user string) error {
 	if t.version < versionSignOuts || user == "" || IsBot(user) || !t.isShardOf(user) {
 		return nil
@@ -221,7 +222,7 @@ func (t *txn) endVoidDevices(l *logpb.Login) error {
 		x := DeviceRevocation(f.GetName(), f.GetExpires())
 		x.Rows = cause.GetRows()
 		for _, signOut := range LoginFields(l, fieldSignOutIn) {
-			if signOut.GetStamp() > f.GetEpoch() {
+			if signOut.GetStamp() > f.GetGeneration() {
 				x.Rows = lowestRows(x.GetRows(), signOut.GetRows())
 			}
 		}

@@ -124,8 +124,8 @@ const (
 	VersionCallAnswers = 5
 	// VersionDecisions is the first version in which restrictions win.
 	VersionDecisions = 5
-	// VersionEpochs is the first version in which anything but devices ends with an epoch.
-	VersionEpochs = 5
+	// VersionGenerations is the first version in which anything but devices ends with a generation.
+	VersionGenerations = 5
 	// versionThreadHandover is the first version that hands thread marks over after the user's new regions.
 	versionThreadHandover = 5
 	// versionHiddenRooms is the first version in which a deletion hides its room.

@@ -134,14 +134,14 @@ func endedLink(f *logpb.LoginField) *logpb.LoginField {
 	return &logpb.LoginField{Name: f.GetName(), Stamp: f.GetStamp(), Expires: f.GetExpires(), Removed: true}
 }
 
-// tokenWarrant completes the warrant in a user's command, which names only the token and epoch, for the next row.
+// tokenWarrant completes the warrant in a user's command, which names only the token and generation, for the next row.
 func (t *txn) tokenWarrant(user string, w *logpb.Warrant) *logpb.Warrant {
 	if w == nil || t.version < VersionDecisions {
 		return nil
 	}
 	basis := &logpb.Basis{User: user, Row: t.s.meta.GetRows() + 1, SinceTs: t.now}
 	return &logpb.Warrant{
-		Origin: t.origin(), Basis: basis, TokenId: w.GetTokenId(), Issued: w.GetIssued(), Epoch: w.GetEpoch(),
+		Origin: t.origin(), Basis: basis, TokenId: w.GetTokenId(), Issued: w.GetIssued(), Generation: w.GetGeneration(),
 	}
 }
 

@@ -124,7 +124,7 @@ func (in *Invitations) changeOwnInvitation(
 		if err := in.zones.CheckJoin(ctx, id.conv, x.GetJoins()); err != nil {
 			return err
 		}
-		if err := in.checkEpoch(ctx, id); err != nil {
+		if err := in.checkGeneration(ctx, id); err != nil {
 			return err
 		}
 	}

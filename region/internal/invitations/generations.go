@@ -11,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// An invitation ends with the epoch in which it was created: see state/epochs.go. The room's shard doesn't know its
-// creator's epoch, so the region that has the invitation withdraws it when it is next listed or used.
+// An invitation ends with the generation in which it was created: see state/generations.go. The room's shard doesn't
+// know its creator's generation, so the region that has the invitation withdraws it when it is next listed or used.
 
 // Own returns the invitations to a room that this region stores.
 func (in *Invitations) Own(ctx context.Context, conv event.Conv) ([]*logpb.Invitation, error) {
@@ -23,26 +23,26 @@ func (in *Invitations) Own(ctx context.Context, conv event.Conv) ([]*logpb.Invit
 	return in.withdrawPast(ctx, conv, all...)
 }
 
-// withdrawPast withdraws those of a room's invitations whose epoch has ended, and returns the others. An invitation may
-// be nil. It reads each creator's epoch once.
+// withdrawPast withdraws those of a room's invitations whose generation has ended, and returns the others. An
+// invitation may be nil. It reads each creator's generation once.
 func (in *Invitations) withdrawPast(
 	ctx context.Context, conv event.Conv, all ...*logpb.Invitation,
 ) (rest []*logpb.Invitation, _ error) {
-	sh, epochs := in.shards.Of(conv), make(map[string]*logpb.AccessEpoch)
+	sh, generations := in.shards.Of(conv), make(map[string]*logpb.Generation)
 	bootstrap := sync.OnceValues(func() (*logpb.Bootstrap, error) { return sh.Bootstrap(ctx) })
 	hasEnded := func(x *logpb.Invitation) (_ bool, err error) {
 		if !isOpen(x) || x.GetMovedTo() != "" {
 			return false, nil
 		}
 		if x.GetWarrant() == nil { // it may be later than the last sign-out
-			if b, err := bootstrap(); err != nil || b.GetInUse() < state.VersionEpochs {
+			if b, err := bootstrap(); err != nil || b.GetInUse() < state.VersionGenerations {
 				return false, err
 			}
 		}
-		if epochs[x.GetBy()] == nil {
-			epochs[x.GetBy()], err = in.shards.Epoch(ctx, x.GetBy())
+		if generations[x.GetBy()] == nil {
+			generations[x.GetBy()], err = in.shards.Generation(ctx, x.GetBy())
 		}
-		return err == nil && state.IsPastEpoch(x.GetWarrant().GetEpoch(), epochs[x.GetBy()]), err
+		return err == nil && state.IsPastGeneration(x.GetWarrant().GetGeneration(), generations[x.GetBy()]), err
 	}
 	for _, x := range all {
 		isPast, err := hasEnded(x)
@@ -70,8 +70,9 @@ func withdraw(ctx context.Context, sh shard.Shard, x *logpb.Invitation) error {
 	return err
 }
 
-// checkEpoch precedes a join by an invitation of this region, and makes it fail if the invitation's epoch has ended.
-func (in *Invitations) checkEpoch(ctx context.Context, id invitationID) error {
+// checkGeneration precedes a join by an invitation of this region, and makes it fail if the invitation's generation has
+// ended.
+func (in *Invitations) checkGeneration(ctx context.Context, id invitationID) error {
 	if id.secret == "" { // a public room
 		return nil
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// addBotInEpoch creates a bot of ann, with the epoch that the region knows.
-func (s *testRegion) addBotInEpoch(user string) {
+// addBotInGeneration creates a bot of ann, with the generation that the region knows.
+func (s *testRegion) addBotInGeneration(user string) {
 	c := newBot(user)
-	c.PutBot.Warrant = &logpb.Warrant{Issued: 1 << 32, Epoch: EpochOf(s.ann())}
+	c.PutBot.Warrant = &logpb.Warrant{Issued: 1 << 32, Generation: GenerationOf(s.ann())}
 	s.do(c)
 }
 
@@ -34,19 +34,19 @@ func TestNewPasswordEndsBotsAndDigestsThatItsRegionHadNotSeen(t *testing.T) {
 		bots  []string
 		email string
 	}{
-		4:             {[]string{"ann:cut-off", "ann:known", "ann:later", "ann:released"}, "intruder@example.net"},
-		VersionEpochs: {[]string{"ann:later"}, ""},
+		4:                  {[]string{"ann:cut-off", "ann:known", "ann:later", "ann:released"}, "intruder@example.net"},
+		VersionGenerations: {[]string{"ann:later"}, ""},
 	} {
 		rs, aa, bb := regionsWithPhone(t, version)
 		aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "aa"}})
 		aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "ann", Home: "aa", NextHome: "bb", Moves: 1}})
 		aa.do(newBot("ann:released"))
-		aa.addBotInEpoch("ann:known")
+		aa.addBotInGeneration("ann:known")
 		rs.replicateAll(true)
 
 		aa.changeAnn(&logpb.LoginChange{Set: password("new"), SignsOut: true})
-		aa.addBotInEpoch("ann:later")
-		bb.addBotInEpoch("ann:cut-off")
+		aa.addBotInGeneration("ann:later")
+		bb.addBotInGeneration("ann:cut-off")
 		bb.do(&logpb.Command{
 			ChangeNotifications: &logpb.NotificationChange{User: "ann", Email: new("intruder@example.net")},
 		})
@@ -59,18 +59,18 @@ func TestNewPasswordEndsBotsAndDigestsThatItsRegionHadNotSeen(t *testing.T) {
 		atStandby, err := bb.Notifications([]string{"ann"})
 		require.NoError(t, err)
 		require.Equal(t, want.email, atHome[0].GetEmail())
-		require.True(t, proto.Equal(atHome[0].GetEmailEpoch(), atStandby[0].GetEmailEpoch()))
+		require.True(t, proto.Equal(atHome[0].GetEmailGeneration(), atStandby[0].GetEmailGeneration()))
 		require.Equal(t, want.email, atStandby[0].GetEmail())
 	}
 }
 
 func TestStaleCopyOfAnErasedLoginEndsNothing(t *testing.T) {
-	_, aa, _ := regionsWithPhone(t, VersionEpochs)
+	_, aa, _ := regionsWithPhone(t, VersionGenerations)
 	aa.changeAnn(&logpb.LoginChange{SignsOut: true})
 	stale := aa.ann()
 	aa.changeAnn(&logpb.LoginChange{Erases: true})
 	aa.addDevice("later")
-	aa.addBotInEpoch("ann:later")
+	aa.addBotInGeneration("ann:later")
 	aa.do(&logpb.Command{MergeLogin: stale})
 	require.NotNil(t, LoginField(aa.ann(), FieldDevice+"later"))
 	require.Equal(t, []string{"ann:later"}, aa.activeBots())

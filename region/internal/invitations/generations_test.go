@@ -27,7 +27,7 @@ func (s *limitedShard) Query(ctx context.Context, q shard.Query) error {
 	return s.Client.Query(ctx, q)
 }
 
-func TestListReadsEachCreatorsEpochOnceOrFails(t *testing.T) {
+func TestListReadsEachCreatorsGenerationOnceOrFails(t *testing.T) {
 	t.Parallel()
 	sh, room := regiontest.Open(t, 1, nil)[0], event.NewRoom()
 	_, err := sh.Execute(t.Context(), &logpb.Command{CreateConversation: &logpb.ConversationChange{
@@ -45,7 +45,7 @@ func TestListReadsEachCreatorsEpochOnceOrFails(t *testing.T) {
 	own := func(queries int) ([]*logpb.Invitation, error) {
 		return New("aa", shard.Set{{Client: &limitedShard{sh, queries}}}, nil, nil, nil).Own(t.Context(), room)
 	}
-	all, err := own(3) // the invitations, the entry version and the epoch
+	all, err := own(3) // the invitations, the entry version and the generation
 	require.NoError(t, err)
 	require.Len(t, all, 3)
 	_, err = own(1)
