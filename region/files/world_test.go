@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -119,7 +120,7 @@ func (w *world) setHomes(home, next string, told ...string) {
 	if w.moves++; len(told) == 0 {
 		told = slices.Collect(maps.Keys(w.sites))
 	}
-	w.deliver(told, &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "ann", Home: home, NextHome: next, Moves: w.moves}})
+	w.deliver(told, state.RecordItem(&logpb.UserHome{User: "ann", Home: home, NextHome: next, Moves: w.moves}))
 	for _, name := range told {
 		w.sites[name].homesChanged.Store(true)
 	}

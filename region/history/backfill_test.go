@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/job"
@@ -52,7 +53,7 @@ func TestBackfillAsksAllRegions(t *testing.T) {
 	}
 	take(&logpb.ReplicationBatch{Reconciliation: &logpb.Reconciliation{Done: true}})
 	take(&logpb.ReplicationBatch{Upto: 1, Items: []*logpb.ReplicationItem{{
-		UserHome: &logpb.UserHome{User: "ann", Home: "aa", Moves: 2},
+		Envelope: state.RecordItem(&logpb.UserHome{User: "ann", Home: "aa", Moves: 2}).GetEnvelope(),
 	}, {Snapshot: &logpb.ConversationSnapshot{
 		Conv: room[:], Kind: event.ConvRoom, Heads: []*logpb.Pos{{Origin: "bb.1", Seq: 1}}, Ts: 1,
 		Memberships: []*logpb.Membership{{

@@ -83,7 +83,7 @@ func TestMoveContinuesAfterChangesThatDoNotOpposeIt(t *testing.T) {
 	t.Parallel()
 	lateRecord := func(h homeOfAnn) {
 		item := &logpb.ReplicationItem{
-			UserHome: &logpb.UserHome{User: "ann", Home: "aa", Moves: 1}, Destinations: []string{"aa"},
+			Envelope: state.RecordItem(&logpb.UserHome{User: "ann", Home: "aa", Moves: 1}).GetEnvelope(), Destinations: []string{"aa"},
 		}
 		h.replicate(&logpb.ReplicationBatch{After: 1, Upto: 2, Items: []*logpb.ReplicationItem{item}})
 	}

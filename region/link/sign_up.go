@@ -83,6 +83,6 @@ func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 
 // takesNoName reports whether an item has none of the records that keep a name from being registered.
 func takesNoName(item *logpb.ReplicationItem) bool {
-	u := item.GetUserHome()
+	u := item.GetEnvelope()
 	return u.GetLogin() == nil && u.GetProfile() == nil && u.GetBinding() == nil && u.GetAccount() == nil
 }

@@ -60,7 +60,7 @@ func (s *Service) itemsFor(
 func (s *Service) itemFor(
 	ctx context.Context, to requester, item *logpb.ReplicationItem,
 ) (*logpb.ReplicationItem, error) {
-	if item.GetUserHome() != nil {
+	if item.GetEnvelope() != nil {
 		return state.FilterRecord(item, func(room event.Conv, zone *logpb.Zone) (bool, error) {
 			if zone != nil {
 				return zones.MayStore(to.GetRegion(), to.GetZones(), zone), nil
@@ -98,7 +98,7 @@ func (r *reader) haveZonesChanged() bool {
 // after Raft has written it to disk.
 func (r *reader) checkZone(item *logpb.ReplicationItem) error {
 	isAllowed, _ := r.mayStore(state.ConvOf(item, state.Version), item.GetSnapshot().GetZone())
-	if item.GetUserHome() != nil {
+	if item.GetEnvelope() != nil {
 		part, _ := state.FilterRecord(item, r.mayStore)
 		isAllowed = part == item
 	}

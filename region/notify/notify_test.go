@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -170,7 +171,7 @@ func TestFirstLeaderNotifiesOfLateMessagesBeforeManyRows(t *testing.T) {
 	}
 	batch := &logpb.ReplicationBatch{Origin: origin, Upto: 1, Items: []*logpb.ReplicationItem{{Event: logpb.FromEvent(late)}}}
 	for i := range moreRows {
-		batch.Items = append(batch.Items, &logpb.ReplicationItem{UserHome: &logpb.UserHome{User: "user" + strconv.Itoa(i), Home: "bb", Moves: 1}})
+		batch.Items = append(batch.Items, state.RecordItem(&logpb.UserHome{User: "user" + strconv.Itoa(i), Home: "bb", Moves: 1}))
 	}
 	r.replicate(conv, batch)
 	last, err := r.ShardOf(conv).LastRow(t.Context())

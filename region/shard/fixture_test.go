@@ -147,7 +147,7 @@ func (f *fixture) addReplica() {
 	moved := &logpb.UserHome{User: "eve", Home: "aa", Moves: 2}
 	for _, batch := range []*logpb.ReplicationBatch{
 		{Origin: "bb.1", Reconciliation: &logpb.Reconciliation{Done: true}},
-		{Origin: "bb.1", Upto: 1, Items: []*logpb.ReplicationItem{{UserHome: moved}, {Snapshot: snapshot}}},
+		{Origin: "bb.1", Upto: 1, Items: []*logpb.ReplicationItem{state.RecordItem(moved), {Snapshot: snapshot}}},
 	} {
 		result, err := f.shard.Replicate(f.t.Context(), batch)
 		require.NoError(f.t, err)

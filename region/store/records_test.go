@@ -256,7 +256,7 @@ func testEarlierRecords(t *testing.T, url string) {
 	require.NoError(t, st.Close())
 	us.requireBlocked("ben")
 	for _, item := range revocations {
-		found, err := us.Shards()[0].Revocation(ctx, item.GetUserHome().GetRevocation())
+		found, err := us.Shards()[0].Revocation(ctx, item.GetEnvelope().GetRevocation())
 		require.NoError(t, err)
 		require.NotNil(t, found)
 	}

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58, 0}
 }
 
 type Event struct {
@@ -4301,28 +4301,13 @@ func (x *ImportEnd) GetDefault() bool {
 
 // UserHome is the home region of a user.
 type UserHome struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	User     string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Home     string                 `protobuf:"bytes,2,opt,name=home,proto3" json:"home,omitempty"`
-	NextHome string                 `protobuf:"bytes,3,opt,name=next_home,json=nextHome,proto3" json:"next_home,omitempty"` // the region to which the user is moving; it has replicas of their conversations
-	Moves    uint32                 `protobuf:"varint,4,opt,name=moves,proto3" json:"moves,omitempty"`                      // rises with each change: the latest counts
-	Existing bool                   `protobuf:"varint,1400,opt,name=existing,proto3" json:"existing,omitempty"`             // with register_user: the user is not new, and joins no default rooms
-	Trail    *Trail                 `protobuf:"bytes,3800,opt,name=trail,proto3" json:"trail,omitempty"`                    // with the switch of an automatic move: for the new home's Roaming, and not stored with the rest
-	// With a revocation, user is a reserved name. Programs without revocations treat such a row as that of a user who never signs in, and
-	// forward it unchanged.
-	Revocation    *Revocation           `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
-	Profile       *Profile              `protobuf:"bytes,380,opt,name=profile,proto3" json:"profile,omitempty"`                       // likewise
-	Binding       *Binding              `protobuf:"bytes,870,opt,name=binding,proto3" json:"binding,omitempty"`                       // likewise
-	Login         *Login                `protobuf:"bytes,1300,opt,name=login,proto3" json:"login,omitempty"`                          // likewise
-	Notifications *NotificationSettings `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"`           // likewise
-	Bot           *Bot                  `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`                               // likewise
-	Audit         *AuditEntry           `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`                          // likewise
-	Retention     *Retention            `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`                  // likewise
-	Report        *Report               `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`                        // likewise
-	RecordSet     *RecordSet            `protobuf:"bytes,2000,opt,name=record_set,json=recordSet,proto3" json:"record_set,omitempty"` // likewise
-	Account       *Account              `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`                       // likewise
-	Notices       *Notices              `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`                       // likewise
-	Exemption     *HomeExemption        `protobuf:"bytes,3400,opt,name=exemption,proto3" json:"exemption,omitempty"`                  // likewise
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Home          string                 `protobuf:"bytes,2,opt,name=home,proto3" json:"home,omitempty"`
+	NextHome      string                 `protobuf:"bytes,3,opt,name=next_home,json=nextHome,proto3" json:"next_home,omitempty"` // the region to which the user is moving; it has replicas of their conversations
+	Moves         uint32                 `protobuf:"varint,4,opt,name=moves,proto3" json:"moves,omitempty"`                      // rises with each change: the latest counts
+	Existing      bool                   `protobuf:"varint,1400,opt,name=existing,proto3" json:"existing,omitempty"`             // with register_user: the user is not new, and joins no default rooms
+	Trail         *Trail                 `protobuf:"bytes,3800,opt,name=trail,proto3" json:"trail,omitempty"`                    // with the switch of an automatic move: for the new home's Roaming, and not stored with the rest
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4399,91 +4384,161 @@ func (x *UserHome) GetTrail() *Trail {
 	return nil
 }
 
-func (x *UserHome) GetRevocation() *Revocation {
+// Envelope carries one replicated record in a row or over a link. state/record_kinds.go declares the kinds.
+//
+// A home has no field here: its envelope has the same bytes as the UserHome itself. The two messages must therefore
+// never give one field number two meanings. For all other kinds, user and home are reserved names. A binary that
+// doesn't know a kind reads the envelope as the home of a user who never signs in, and forwards it unchanged.
+type Envelope struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Home          string                 `protobuf:"bytes,2,opt,name=home,proto3" json:"home,omitempty"`
+	Revocation    *Revocation            `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
+	Profile       *Profile               `protobuf:"bytes,380,opt,name=profile,proto3" json:"profile,omitempty"`
+	Binding       *Binding               `protobuf:"bytes,870,opt,name=binding,proto3" json:"binding,omitempty"`
+	Login         *Login                 `protobuf:"bytes,1300,opt,name=login,proto3" json:"login,omitempty"`
+	Notifications *NotificationSettings  `protobuf:"bytes,520,opt,name=notifications,proto3" json:"notifications,omitempty"`
+	Bot           *Bot                   `protobuf:"bytes,560,opt,name=bot,proto3" json:"bot,omitempty"`
+	Audit         *AuditEntry            `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`
+	Retention     *Retention             `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
+	Report        *Report                `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`
+	RecordSet     *RecordSet             `protobuf:"bytes,2000,opt,name=record_set,json=recordSet,proto3" json:"record_set,omitempty"`
+	Account       *Account               `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
+	Notices       *Notices               `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`
+	Exemption     *HomeExemption         `protobuf:"bytes,3400,opt,name=exemption,proto3" json:"exemption,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Envelope) Reset() {
+	*x = Envelope{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Envelope) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Envelope) ProtoMessage() {}
+
+func (x *Envelope) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
+func (*Envelope) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *Envelope) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Envelope) GetHome() string {
+	if x != nil {
+		return x.Home
+	}
+	return ""
+}
+
+func (x *Envelope) GetRevocation() *Revocation {
 	if x != nil {
 		return x.Revocation
 	}
 	return nil
 }
 
-func (x *UserHome) GetProfile() *Profile {
+func (x *Envelope) GetProfile() *Profile {
 	if x != nil {
 		return x.Profile
 	}
 	return nil
 }
 
-func (x *UserHome) GetBinding() *Binding {
+func (x *Envelope) GetBinding() *Binding {
 	if x != nil {
 		return x.Binding
 	}
 	return nil
 }
 
-func (x *UserHome) GetLogin() *Login {
+func (x *Envelope) GetLogin() *Login {
 	if x != nil {
 		return x.Login
 	}
 	return nil
 }
 
-func (x *UserHome) GetNotifications() *NotificationSettings {
+func (x *Envelope) GetNotifications() *NotificationSettings {
 	if x != nil {
 		return x.Notifications
 	}
 	return nil
 }
 
-func (x *UserHome) GetBot() *Bot {
+func (x *Envelope) GetBot() *Bot {
 	if x != nil {
 		return x.Bot
 	}
 	return nil
 }
 
-func (x *UserHome) GetAudit() *AuditEntry {
+func (x *Envelope) GetAudit() *AuditEntry {
 	if x != nil {
 		return x.Audit
 	}
 	return nil
 }
 
-func (x *UserHome) GetRetention() *Retention {
+func (x *Envelope) GetRetention() *Retention {
 	if x != nil {
 		return x.Retention
 	}
 	return nil
 }
 
-func (x *UserHome) GetReport() *Report {
+func (x *Envelope) GetReport() *Report {
 	if x != nil {
 		return x.Report
 	}
 	return nil
 }
 
-func (x *UserHome) GetRecordSet() *RecordSet {
+func (x *Envelope) GetRecordSet() *RecordSet {
 	if x != nil {
 		return x.RecordSet
 	}
 	return nil
 }
 
-func (x *UserHome) GetAccount() *Account {
+func (x *Envelope) GetAccount() *Account {
 	if x != nil {
 		return x.Account
 	}
 	return nil
 }
 
-func (x *UserHome) GetNotices() *Notices {
+func (x *Envelope) GetNotices() *Notices {
 	if x != nil {
 		return x.Notices
 	}
 	return nil
 }
 
-func (x *UserHome) GetExemption() *HomeExemption {
+func (x *Envelope) GetExemption() *HomeExemption {
 	if x != nil {
 		return x.Exemption
 	}
@@ -4514,7 +4569,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4526,7 +4581,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4539,7 +4594,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Profile) GetUser() string {
@@ -4651,7 +4706,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4663,7 +4718,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4676,7 +4731,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4706,7 +4761,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4718,7 +4773,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4731,7 +4786,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -4789,7 +4844,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4801,7 +4856,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4814,7 +4869,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -4949,7 +5004,7 @@ type Bookmarks struct {
 
 func (x *Bookmarks) Reset() {
 	*x = Bookmarks{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4961,7 +5016,7 @@ func (x *Bookmarks) String() string {
 func (*Bookmarks) ProtoMessage() {}
 
 func (x *Bookmarks) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4974,7 +5029,7 @@ func (x *Bookmarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
 func (*Bookmarks) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Bookmarks) GetSaved() []*Bookmark {
@@ -5015,7 +5070,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5027,7 +5082,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5040,7 +5095,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Bookmark) GetConv() []byte {
@@ -5069,7 +5124,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5081,7 +5136,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5094,7 +5149,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -5130,7 +5185,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5142,7 +5197,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5155,7 +5210,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -5194,7 +5249,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5206,7 +5261,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5219,7 +5274,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5276,7 +5331,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5288,7 +5343,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5301,7 +5356,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -5350,7 +5405,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5362,7 +5417,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5375,7 +5430,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -5514,7 +5569,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5526,7 +5581,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5539,7 +5594,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Notice) GetUser() string {
@@ -5646,7 +5701,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5658,7 +5713,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5671,7 +5726,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -5722,7 +5777,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5734,7 +5789,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5747,7 +5802,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5840,7 +5895,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5852,7 +5907,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5865,7 +5920,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -5908,7 +5963,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5920,7 +5975,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5933,7 +5988,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -5970,7 +6025,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5982,7 +6037,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5995,7 +6050,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -6044,7 +6099,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6056,7 +6111,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6069,7 +6124,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -6148,7 +6203,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6160,7 +6215,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6173,7 +6228,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -6213,14 +6268,14 @@ type ReplicationItem struct {
 	Reconcile     bool                   `protobuf:"varint,5,opt,name=reconcile,proto3" json:"reconcile,omitempty"`              // see Row
 	ReadMark      *ReadMark              `protobuf:"bytes,6,opt,name=read_mark,json=readMark,proto3" json:"read_mark,omitempty"` // with destinations, as an event
 	Trace         *DeliveryTrace         `protobuf:"bytes,30,opt,name=trace,proto3" json:"trace,omitempty"`                      // only of an event that was read from the log, not of one that was fetched
-	UserHome      *UserHome              `protobuf:"bytes,7,opt,name=user_home,json=userHome,proto3" json:"user_home,omitempty"`
+	Envelope      *Envelope              `protobuf:"bytes,7,opt,name=envelope,proto3" json:"envelope,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6232,7 +6287,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6245,7 +6300,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -6297,9 +6352,9 @@ func (x *ReplicationItem) GetTrace() *DeliveryTrace {
 	return nil
 }
 
-func (x *ReplicationItem) GetUserHome() *UserHome {
+func (x *ReplicationItem) GetEnvelope() *Envelope {
 	if x != nil {
-		return x.UserHome
+		return x.Envelope
 	}
 	return nil
 }
@@ -6315,7 +6370,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6327,7 +6382,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6340,7 +6395,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -6393,7 +6448,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6405,7 +6460,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6418,7 +6473,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Conversation) GetKind() string {
@@ -6627,7 +6682,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6639,7 +6694,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6652,7 +6707,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -6675,7 +6730,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6687,7 +6742,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6700,7 +6755,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -6744,7 +6799,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6756,7 +6811,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6769,7 +6824,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Replica) GetRegion() string {
@@ -6816,7 +6871,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6828,7 +6883,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6841,7 +6896,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -6928,7 +6983,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6940,7 +6995,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6953,7 +7008,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -7161,7 +7216,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7173,7 +7228,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7186,7 +7241,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -7252,7 +7307,7 @@ type Row struct {
 	Reconcile      bool                   `protobuf:"varint,9,opt,name=reconcile,proto3" json:"reconcile,omitempty"`                                  // instead of an event: another log has ended, of which this region may have read more than others
 	ReadMark       *ReadMark              `protobuf:"bytes,10,opt,name=read_mark,json=readMark,proto3" json:"read_mark,omitempty"`                    // instead of an event
 	Trace          *DeliveryTrace         `protobuf:"bytes,30,opt,name=trace,proto3" json:"trace,omitempty"`                                          // of an event, if it was measured
-	UserHome       *UserHome              `protobuf:"bytes,11,opt,name=user_home,json=userHome,proto3" json:"user_home,omitempty"`                    // instead of an event: the home of a user. Other regions receive those of users who have moved
+	Envelope       *Envelope              `protobuf:"bytes,11,opt,name=envelope,proto3" json:"envelope,omitempty"`                                    // instead of an event: a replicated record
 	ReplicaDropped bool                   `protobuf:"varint,12,opt,name=replica_dropped,json=replicaDropped,proto3" json:"replica_dropped,omitempty"` // with conv: the replica was removed
 	Bytes          uint64                 `protobuf:"varint,13,opt,name=bytes,proto3" json:"bytes,omitempty"`                                         // approximate size of all rows up to this one
 	ReadMarks      []*ReadMark            `protobuf:"bytes,50,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`                 // instead of read_mark: marks of several users in one conversation
@@ -7263,7 +7318,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7275,7 +7330,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7288,7 +7343,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Row) GetConv() []byte {
@@ -7368,9 +7423,9 @@ func (x *Row) GetTrace() *DeliveryTrace {
 	return nil
 }
 
-func (x *Row) GetUserHome() *UserHome {
+func (x *Row) GetEnvelope() *Envelope {
 	if x != nil {
-		return x.UserHome
+		return x.Envelope
 	}
 	return nil
 }
@@ -7424,7 +7479,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7436,7 +7491,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7449,7 +7504,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -7979,7 +8034,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tImportEnd\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +
-	"\adefault\x18\x03 \x01(\bR\adefault\"\xe8\x06\n" +
+	"\adefault\x18\x03 \x01(\bR\adefault\"\x95\x02\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -7987,7 +8042,12 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05moves\x18\x04 \x01(\rR\x05moves\x12\x1b\n" +
 	"\bexisting\x18\xf8\n" +
 	" \x01(\bR\bexisting\x12+\n" +
-	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trail\x129\n" +
+	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trailJ\x04\bZ\x10[J\x06\b\xfc\x02\x10\xfd\x02J\x06\b\x88\x04\x10\x89\x04J\x06\b\xb0\x04\x10\xb1\x04J\x06\b\xee\x05\x10\xef\x05J\x06\b\xb4\x06\x10\xb5\x06J\x06\b\xe6\x06\x10\xe7\x06J\x06\b\x94\n" +
+	"\x10\x95\n" +
+	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1a\"\x87\x06\n" +
+	"\bEnvelope\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
+	"\x04home\x18\x02 \x01(\tR\x04home\x129\n" +
 	"\n" +
 	"revocation\x18Z \x01(\v2\x19.parley.log.v1.RevocationR\n" +
 	"revocation\x121\n" +
@@ -8004,7 +8064,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"record_set\x18\xd0\x0f \x01(\v2\x18.parley.log.v1.RecordSetR\trecordSet\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12;\n" +
-	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemption\"\xcc\x03\n" +
+	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemptionJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
+	"\x10\xf9\n" +
+	"J\x06\b\xd8\x1d\x10\xd9\x1d\"\xcc\x03\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
@@ -8176,7 +8238,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12&\n" +
 	"\x0ekeeps_position\x18\xb6\a \x01(\bR\rkeepsPosition\x121\n" +
-	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"\x8f\x03\n" +
+	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"\x8e\x03\n" +
 	"\x0fReplicationItem\x12*\n" +
 	"\x05event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\x05event\x12?\n" +
 	"\bsnapshot\x18\x02 \x01(\v2#.parley.log.v1.ConversationSnapshotR\bsnapshot\x12\"\n" +
@@ -8184,8 +8246,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04lost\x18\x04 \x01(\v2\x19.parley.log.v1.LostEventsR\x04lost\x12\x1c\n" +
 	"\treconcile\x18\x05 \x01(\bR\treconcile\x124\n" +
 	"\tread_mark\x18\x06 \x01(\v2\x17.parley.log.v1.ReadMarkR\breadMark\x122\n" +
-	"\x05trace\x18\x1e \x01(\v2\x1c.parley.log.v1.DeliveryTraceR\x05trace\x124\n" +
-	"\tuser_home\x18\a \x01(\v2\x17.parley.log.v1.UserHomeR\buserHome\"J\n" +
+	"\x05trace\x18\x1e \x01(\v2\x1c.parley.log.v1.DeliveryTraceR\x05trace\x123\n" +
+	"\benvelope\x18\a \x01(\v2\x17.parley.log.v1.EnvelopeR\benvelope\"J\n" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
@@ -8281,7 +8343,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
 	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x12:\n" +
 	"\tsuspended\x18\xe5\x19 \x01(\v2\x1b.parley.log.v1.LinkPositionR\tsuspended\x125\n" +
-	"\x06former\x18\xe6\x19 \x01(\v2\x1c.parley.log.v1.PositionCheckR\x06former\"\xf9\x04\n" +
+	"\x06former\x18\xe6\x19 \x01(\v2\x1c.parley.log.v1.PositionCheckR\x06former\"\xf8\x04\n" +
 	"\x03Row\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -8295,8 +8357,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\treconcile\x18\t \x01(\bR\treconcile\x124\n" +
 	"\tread_mark\x18\n" +
 	" \x01(\v2\x17.parley.log.v1.ReadMarkR\breadMark\x122\n" +
-	"\x05trace\x18\x1e \x01(\v2\x1c.parley.log.v1.DeliveryTraceR\x05trace\x124\n" +
-	"\tuser_home\x18\v \x01(\v2\x17.parley.log.v1.UserHomeR\buserHome\x12'\n" +
+	"\x05trace\x18\x1e \x01(\v2\x1c.parley.log.v1.DeliveryTraceR\x05trace\x123\n" +
+	"\benvelope\x18\v \x01(\v2\x17.parley.log.v1.EnvelopeR\benvelope\x12'\n" +
 	"\x0freplica_dropped\x18\f \x01(\bR\x0ereplicaDropped\x12\x14\n" +
 	"\x05bytes\x18\r \x01(\x04R\x05bytes\x126\n" +
 	"\n" +
@@ -8338,7 +8400,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -8383,118 +8445,119 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*ImportedMessage)(nil),      // 40: parley.log.v1.ImportedMessage
 	(*ImportEnd)(nil),            // 41: parley.log.v1.ImportEnd
 	(*UserHome)(nil),             // 42: parley.log.v1.UserHome
-	(*Profile)(nil),              // 43: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 44: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 45: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 46: parley.log.v1.NotificationSettings
-	(*Bookmarks)(nil),            // 47: parley.log.v1.Bookmarks
-	(*Bookmark)(nil),             // 48: parley.log.v1.Bookmark
-	(*EmailCode)(nil),            // 49: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 50: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 51: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 52: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 53: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 54: parley.log.v1.Notice
-	(*Notices)(nil),              // 55: parley.log.v1.Notices
-	(*Invitation)(nil),           // 56: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 57: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 58: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 59: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 60: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 61: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 62: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 63: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 64: parley.log.v1.Conversation
-	(*Thread)(nil),               // 65: parley.log.v1.Thread
-	(*EventRef)(nil),             // 66: parley.log.v1.EventRef
-	(*Replica)(nil),              // 67: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 68: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 69: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 70: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 71: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 72: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 73: parley.log.v1.Pos
-	(*Place)(nil),                // 74: parley.log.v1.Place
-	(*Ban)(nil),                  // 75: parley.log.v1.Ban
-	(*Decision)(nil),             // 76: parley.log.v1.Decision
-	(*Horizon)(nil),              // 77: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 78: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 79: parley.log.v1.Zone
-	(*Imported)(nil),             // 80: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 81: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 82: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 83: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 84: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 85: parley.log.v1.Report
-	(*AddRecords)(nil),           // 86: parley.log.v1.AddRecords
-	(*RecordSet)(nil),            // 87: parley.log.v1.RecordSet
-	(*Retention)(nil),            // 88: parley.log.v1.Retention
-	(*Measurements)(nil),         // 89: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 90: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 91: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 92: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 93: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 94: parley.log.v1.Binding
-	(*Reservation)(nil),          // 95: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 96: parley.log.v1.LoginChange
-	(*Login)(nil),                // 97: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 98: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 99: parley.log.v1.Newcomers
-	(*Account)(nil),              // 100: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 101: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 102: parley.log.v1.Placement
-	(*Warrant)(nil),              // 103: parley.log.v1.Warrant
-	(*Trail)(nil),                // 104: parley.log.v1.Trail
-	(*Generation)(nil),           // 105: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 106: parley.log.v1.DeliveryTrace
+	(*Envelope)(nil),             // 43: parley.log.v1.Envelope
+	(*Profile)(nil),              // 44: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 45: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 46: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 47: parley.log.v1.NotificationSettings
+	(*Bookmarks)(nil),            // 48: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 49: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 50: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 51: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 52: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 53: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 54: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 55: parley.log.v1.Notice
+	(*Notices)(nil),              // 56: parley.log.v1.Notices
+	(*Invitation)(nil),           // 57: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 58: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 59: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 60: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 61: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 62: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 63: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 64: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 65: parley.log.v1.Conversation
+	(*Thread)(nil),               // 66: parley.log.v1.Thread
+	(*EventRef)(nil),             // 67: parley.log.v1.EventRef
+	(*Replica)(nil),              // 68: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 69: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 70: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 71: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 72: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 73: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 74: parley.log.v1.Pos
+	(*Place)(nil),                // 75: parley.log.v1.Place
+	(*Ban)(nil),                  // 76: parley.log.v1.Ban
+	(*Decision)(nil),             // 77: parley.log.v1.Decision
+	(*Horizon)(nil),              // 78: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 79: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 80: parley.log.v1.Zone
+	(*Imported)(nil),             // 81: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 82: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 83: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 84: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 85: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 86: parley.log.v1.Report
+	(*AddRecords)(nil),           // 87: parley.log.v1.AddRecords
+	(*RecordSet)(nil),            // 88: parley.log.v1.RecordSet
+	(*Retention)(nil),            // 89: parley.log.v1.Retention
+	(*Measurements)(nil),         // 90: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 91: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 92: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 93: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 94: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 95: parley.log.v1.Binding
+	(*Reservation)(nil),          // 96: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 97: parley.log.v1.LoginChange
+	(*Login)(nil),                // 98: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 99: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 100: parley.log.v1.Newcomers
+	(*Account)(nil),              // 101: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 102: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 103: parley.log.v1.Placement
+	(*Warrant)(nil),              // 104: parley.log.v1.Warrant
+	(*Trail)(nil),                // 105: parley.log.v1.Trail
+	(*Generation)(nil),           // 106: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 107: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	73,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	74,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	3,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	5,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	74,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	75,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	6,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	73,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	74,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	11,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	12,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	10,  // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	75,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	76,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	77,  // 12: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	76,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	77,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	78,  // 12: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	9,   // 13: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	8,   // 14: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	78,  // 15: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 16: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	80,  // 17: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	73,  // 18: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	74,  // 19: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	73,  // 20: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	79,  // 15: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	80,  // 16: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	81,  // 17: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	74,  // 18: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	75,  // 19: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	74,  // 20: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	18,  // 21: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	13,  // 22: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	73,  // 23: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	73,  // 24: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	73,  // 25: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	73,  // 26: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	73,  // 27: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	73,  // 28: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	74,  // 23: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	74,  // 24: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	74,  // 25: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	74,  // 26: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	74,  // 27: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	74,  // 28: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	17,  // 29: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	17,  // 30: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	73,  // 31: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	73,  // 32: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	73,  // 33: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	81,  // 34: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	74,  // 31: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	74,  // 32: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	74,  // 33: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	82,  // 34: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	20,  // 35: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	21,  // 36: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	60,  // 37: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	61,  // 37: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	31,  // 38: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	82,  // 39: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	83,  // 40: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	83,  // 39: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	84,  // 40: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	2,   // 41: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
 	38,  // 42: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
 	38,  // 43: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
 	39,  // 44: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	84,  // 45: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	85,  // 45: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
 	38,  // 46: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
 	38,  // 47: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
 	42,  // 48: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
@@ -8504,162 +8567,162 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	35,  // 52: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	36,  // 53: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	34,  // 54: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	85,  // 55: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	86,  // 56: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	87,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
-	85,  // 58: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	86,  // 55: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	87,  // 56: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	88,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
+	86,  // 58: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	38,  // 59: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	88,  // 60: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	89,  // 61: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	90,  // 62: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	91,  // 63: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	92,  // 64: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	93,  // 65: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	89,  // 60: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	90,  // 61: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	91,  // 62: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	92,  // 63: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	93,  // 64: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	94,  // 65: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	22,  // 66: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	94,  // 67: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	94,  // 68: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	95,  // 69: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	95,  // 70: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	96,  // 71: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	97,  // 72: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	95,  // 67: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	95,  // 68: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	96,  // 69: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	96,  // 70: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	97,  // 71: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	98,  // 72: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	12,  // 73: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	14,  // 74: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
 	38,  // 75: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	38,  // 76: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	38,  // 77: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	98,  // 78: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	58,  // 79: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	99,  // 80: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	99,  // 78: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	59,  // 79: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	100, // 80: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	27,  // 81: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	32,  // 82: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	28,  // 83: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	29,  // 84: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	30,  // 85: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	100, // 86: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	101, // 86: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	24,  // 87: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	24,  // 88: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
 	33,  // 89: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	43,  // 90: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	45,  // 91: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	59,  // 92: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	53,  // 93: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	55,  // 94: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	44,  // 90: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	46,  // 91: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	60,  // 92: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	54,  // 93: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	56,  // 94: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
 	42,  // 95: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	31,  // 96: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	57,  // 97: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	50,  // 98: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	58,  // 99: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	82,  // 100: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	101, // 101: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	102, // 102: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	58,  // 97: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	51,  // 98: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	59,  // 99: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	83,  // 100: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	102, // 101: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	103, // 102: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	23,  // 103: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	73,  // 104: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	103, // 105: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	74,  // 104: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	104, // 105: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
 	42,  // 106: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
 	42,  // 107: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	73,  // 108: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	74,  // 108: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
 	9,   // 109: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	73,  // 110: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	74,  // 110: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
 	2,   // 111: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	73,  // 112: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	74,  // 112: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
 	5,   // 113: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	73,  // 114: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	79,  // 115: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	74,  // 114: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	80,  // 115: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
 	5,   // 116: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
 	5,   // 117: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
 	40,  // 118: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
 	41,  // 119: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
 	2,   // 120: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
 	2,   // 121: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	104, // 122: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	22,  // 123: parley.log.v1.UserHome.revocation:type_name -> parley.log.v1.Revocation
-	43,  // 124: parley.log.v1.UserHome.profile:type_name -> parley.log.v1.Profile
-	94,  // 125: parley.log.v1.UserHome.binding:type_name -> parley.log.v1.Binding
-	97,  // 126: parley.log.v1.UserHome.login:type_name -> parley.log.v1.Login
-	46,  // 127: parley.log.v1.UserHome.notifications:type_name -> parley.log.v1.NotificationSettings
-	24,  // 128: parley.log.v1.UserHome.bot:type_name -> parley.log.v1.Bot
-	90,  // 129: parley.log.v1.UserHome.audit:type_name -> parley.log.v1.AuditEntry
-	88,  // 130: parley.log.v1.UserHome.retention:type_name -> parley.log.v1.Retention
-	85,  // 131: parley.log.v1.UserHome.report:type_name -> parley.log.v1.Report
-	87,  // 132: parley.log.v1.UserHome.record_set:type_name -> parley.log.v1.RecordSet
-	100, // 133: parley.log.v1.UserHome.account:type_name -> parley.log.v1.Account
-	55,  // 134: parley.log.v1.UserHome.notices:type_name -> parley.log.v1.Notices
-	93,  // 135: parley.log.v1.UserHome.exemption:type_name -> parley.log.v1.HomeExemption
-	81,  // 136: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	44,  // 137: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	43,  // 138: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	44,  // 139: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	51,  // 140: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	52,  // 141: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	49,  // 142: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	81,  // 143: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	105, // 144: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	47,  // 145: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	48,  // 146: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	48,  // 147: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	81,  // 148: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	73,  // 149: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	51,  // 150: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	52,  // 151: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	49,  // 152: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	73,  // 153: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	73,  // 154: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	73,  // 155: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	73,  // 156: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	54,  // 157: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	54,  // 158: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	54,  // 159: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	54,  // 160: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	103, // 161: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	56,  // 162: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	105, // 122: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	22,  // 123: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	44,  // 124: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	95,  // 125: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	98,  // 126: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	47,  // 127: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	24,  // 128: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	91,  // 129: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	89,  // 130: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	86,  // 131: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	88,  // 132: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.RecordSet
+	101, // 133: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	56,  // 134: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	94,  // 135: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	82,  // 136: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	45,  // 137: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	44,  // 138: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	45,  // 139: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	52,  // 140: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	53,  // 141: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	50,  // 142: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	82,  // 143: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	106, // 144: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	48,  // 145: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	49,  // 146: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	49,  // 147: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	82,  // 148: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	74,  // 149: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	52,  // 150: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	53,  // 151: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	50,  // 152: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	74,  // 153: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	74,  // 154: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	74,  // 155: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	74,  // 156: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	55,  // 157: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	55,  // 158: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	55,  // 159: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	55,  // 160: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	104, // 161: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	57,  // 162: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
 	5,   // 163: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	56,  // 164: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	57,  // 164: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
 	5,   // 165: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
 	1,   // 166: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	62,  // 167: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	61,  // 168: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	63,  // 167: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	62,  // 168: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
 	0,   // 169: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	73,  // 170: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	74,  // 170: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
 	2,   // 171: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
 	7,   // 172: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	63,  // 173: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	64,  // 173: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
 	12,  // 174: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	106, // 175: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 176: parley.log.v1.ReplicationItem.user_home:type_name -> parley.log.v1.UserHome
-	73,  // 177: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	73,  // 178: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	73,  // 179: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	67,  // 180: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	66,  // 181: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	107, // 175: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	43,  // 176: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	74,  // 177: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	74,  // 178: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	74,  // 179: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	68,  // 180: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	67,  // 181: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
 	11,  // 182: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	73,  // 183: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	73,  // 184: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	74,  // 183: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	74,  // 184: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
 	9,   // 185: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	78,  // 186: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 187: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	80,  // 188: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	77,  // 189: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	73,  // 190: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	79,  // 186: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	80,  // 187: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	81,  // 188: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	78,  // 189: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	74,  // 190: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
 	20,  // 191: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
 	26,  // 192: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	73,  // 193: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	73,  // 194: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	74,  // 193: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	74,  // 194: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
 	31,  // 195: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	82,  // 196: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	83,  // 197: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	70,  // 198: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	84,  // 199: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	72,  // 200: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	83,  // 196: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	84,  // 197: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	71,  // 198: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	85,  // 199: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	73,  // 200: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
 	7,   // 201: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
 	12,  // 202: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	106, // 203: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	42,  // 204: parley.log.v1.Row.user_home:type_name -> parley.log.v1.UserHome
+	107, // 203: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	43,  // 204: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
 	12,  // 205: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	73,  // 206: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	74,  // 206: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
 	5,   // 207: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
 	12,  // 208: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	78,  // 209: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	79,  // 210: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	79,  // 209: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	80,  // 210: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
 	211, // [211:211] is the sub-list for method output_type
 	211, // [211:211] is the sub-list for method input_type
 	211, // [211:211] is the sub-list for extension type_name
@@ -8691,15 +8754,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[43].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[51].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[44].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[52].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   71,
+			NumMessages:   72,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -51,7 +51,7 @@ func (t *txn) recordIfDeleted(e *event.Event) error {
 func removeContent(x *logpb.Row, record ReplicatedRecord) {
 	if record != nil {
 		if k := kindOf(record); k.content != keptInRow {
-			x.UserHome, x.LacksContent = k.carrier.wrap(k.content.remove(record)), true
+			x.Envelope, x.LacksContent = k.carrier.wrap(k.content.remove(record)), true
 		}
 	}
 	if x.GetInfo().GetTopic() != "" {
@@ -67,11 +67,11 @@ func removeContent(x *logpb.Row, record ReplicatedRecord) {
 // addContent is the inverse of removeContent. It adds the current content, which may be newer than the row. That is
 // harmless: profiles, settings and topics are merged to the same result everywhere, in whatever order they arrive.
 func (r Reader) addContent(x *logpb.Row) error {
-	if x.GetUserHome() != nil {
-		k, record := carriedBy(x.GetUserHome(), Version)
+	if x.GetEnvelope() != nil {
+		k, record := carriedBy(x.GetEnvelope(), Version)
 		record, err := k.content.add(r, record)
 		if err == nil {
-			x.UserHome = k.carrier.wrap(record)
+			x.Envelope = k.carrier.wrap(record)
 		}
 		return err
 	}

@@ -10,7 +10,7 @@ var recordKinds []recordKind
 // recordKind is an entry of recordKinds. All fields are required.
 type recordKind struct {
 	since   uint32      // the first version of entries that merge the kind; it never changes after a release
-	carrier *carrier    // its field in logpb.UserHome
+	carrier *carrier    // its field in logpb.Envelope
 	key     *recordKey  // where the state stores it
 	merge   mergeRule   // must be idempotent, commutative and associative
 	regions audienceOf  // the regions that get it, within its zone
@@ -34,7 +34,7 @@ func init() {
 		restore: notRestored("the database lists this region's users, and the other regions know who has moved"),
 	}, {
 		since:   VersionRevocations,
-		carrier: carriedIn("_revocations", func(u *logpb.UserHome) **logpb.Revocation { return &u.Revocation }),
+		carrier: carriedIn("_revocations", func(e *logpb.Envelope) **logpb.Revocation { return &e.Revocation }),
 		key:     keyedBy(tableRevocation, revocationKey),
 		merge:   mergedBy(checkRevocation, (*txn).addRevocation),
 		regions: allRegions,
@@ -44,7 +44,7 @@ func init() {
 		restore: restoreRule{step: restoreTokens, expires: typed((*logpb.Revocation).GetExpires)},
 	}, {
 		since:   VersionBindings,
-		carrier: carriedIn("_bindings", func(u *logpb.UserHome) **logpb.Binding { return &u.Binding }),
+		carrier: carriedIn("_bindings", func(e *logpb.Envelope) **logpb.Binding { return &e.Binding }),
 		key:     byUser(tableBinding),
 		merge:   mergedBy(checkBinding, (*txn).addBinding),
 		regions: allRegions,
@@ -54,7 +54,7 @@ func init() {
 		restore: restoreRule{step: restoreCredentials},
 	}, {
 		since:   VersionLogins,
-		carrier: carriedIn("_logins", func(u *logpb.UserHome) **logpb.Login { return &u.Login }),
+		carrier: carriedIn("_logins", func(e *logpb.Envelope) **logpb.Login { return &e.Login }),
 		key:     byUser(tableLogin),
 		merge:   mergedBy(checkLogin, (*txn).mergeLogin),
 		regions: allRegions,
@@ -64,7 +64,7 @@ func init() {
 		restore: restoreRule{step: restoreCredentials},
 	}, {
 		since:   versionProfiles,
-		carrier: carriedIn("_profiles", func(u *logpb.UserHome) **logpb.Profile { return &u.Profile }),
+		carrier: carriedIn("_profiles", func(e *logpb.Envelope) **logpb.Profile { return &e.Profile }),
 		key:     byUser(tableProfile).decodedBy(Reader.decodeProfile),
 		merge:   mergedBy(checkProfile, (*txn).addProfile),
 		regions: allRegions,
@@ -74,7 +74,7 @@ func init() {
 		restore: restoreRule{step: restoreRest},
 	}, {
 		since:   VersionEncryption,
-		carrier: carriedIn("_records", func(u *logpb.UserHome) **logpb.RecordSet { return &u.RecordSet }),
+		carrier: carriedIn("_records", func(e *logpb.Envelope) **logpb.RecordSet { return &e.RecordSet }),
 		key:     keyedByAll(recordSetKeys, tableRecordSet, tableSignedRecord).decodedBy(Reader.decodeRecordSet),
 		merge:   plannedBy((*itemPlan).planRecordSet),
 		regions: typed(audienceOfRecordSet),
@@ -84,7 +84,7 @@ func init() {
 		restore: restoreRule{step: restoreRecordSets},
 	}, {
 		since:   VersionRetention,
-		carrier: carriedIn("_retention", func(u *logpb.UserHome) **logpb.Retention { return &u.Retention }),
+		carrier: carriedIn("_retention", func(e *logpb.Envelope) **logpb.Retention { return &e.Retention }),
 		key:     keyedBy(tableRetention, keyOfRetention).decodedBy(Reader.decodeRetention),
 		merge:   plannedBy((*itemPlan).planRetention),
 		regions: allRegions,
@@ -94,7 +94,7 @@ func init() {
 		restore: restoreRule{step: restorePolicies},
 	}, {
 		since:   versionBots,
-		carrier: carriedIn("_bots", func(u *logpb.UserHome) **logpb.Bot { return &u.Bot }),
+		carrier: carriedIn("_bots", func(e *logpb.Envelope) **logpb.Bot { return &e.Bot }),
 		key:     byUser(tableBot),
 		merge:   mergedBy(checkBot, (*txn).addBot),
 		regions: allRegions,
@@ -104,7 +104,7 @@ func init() {
 		restore: restoreRule{step: restoreTokens},
 	}, {
 		since:   VersionAccounts,
-		carrier: carriedIn("_accounts", func(u *logpb.UserHome) **logpb.Account { return &u.Account }),
+		carrier: carriedIn("_accounts", func(e *logpb.Envelope) **logpb.Account { return &e.Account }),
 		key:     byUser(tableAccount),
 		merge:   plannedBy((*itemPlan).planAccount),
 		regions: allRegions,
@@ -115,7 +115,7 @@ func init() {
 	}, {
 		since: versionNotifications,
 		carrier: carriedIn("_notifications",
-			func(u *logpb.UserHome) **logpb.NotificationSettings { return &u.Notifications }),
+			func(e *logpb.Envelope) **logpb.NotificationSettings { return &e.Notifications }),
 		key:     byUser(tableNotifications),
 		merge:   plannedBy((*itemPlan).planNotifications),
 		regions: itsUser,
@@ -125,7 +125,7 @@ func init() {
 		restore: restoreRule{step: restoreSettings, redact: typed(withoutEmailCode)},
 	}, {
 		since:   versionNotifications,
-		carrier: carriedIn("_notices", func(u *logpb.UserHome) **logpb.Notices { return &u.Notices }),
+		carrier: carriedIn("_notices", func(e *logpb.Envelope) **logpb.Notices { return &e.Notices }),
 		key:     keyedByAll(noticeKeys, tableNotice).decodedBy(Reader.decodeNotice),
 		merge:   plannedBy((*itemPlan).planNotices),
 		regions: typed(audienceOfNotices),
@@ -135,7 +135,7 @@ func init() {
 		restore: notRestored("they change with each notification, and a lost one at worst repeats or drops that"),
 	}, {
 		since:   versionAdministration,
-		carrier: carriedIn("_audit", func(u *logpb.UserHome) **logpb.AuditEntry { return &u.Audit }),
+		carrier: carriedIn("_audit", func(e *logpb.Envelope) **logpb.AuditEntry { return &e.Audit }),
 		key:     keyedBy(tableAudit, auditKey),
 		merge:   mergedBy(checkAudit, (*txn).addAudit),
 		regions: allRegions,
@@ -145,7 +145,7 @@ func init() {
 		restore: restoreRule{step: restoreRest, expires: typed(auditExpiry)},
 	}, {
 		since:   versionModeration,
-		carrier: carriedIn("_report", func(u *logpb.UserHome) **logpb.Report { return &u.Report }),
+		carrier: carriedIn("_report", func(e *logpb.Envelope) **logpb.Report { return &e.Report }),
 		key:     keyedBy(tableReport, func(x *logpb.Report) []byte { return reportKey(x.GetId()) }),
 		merge:   plannedBy((*itemPlan).planReport),
 		regions: allRegions,
@@ -155,7 +155,7 @@ func init() {
 		restore: restoreRule{step: restoreRest, expires: typed(reportExpiry)},
 	}, {
 		since:   VersionRoaming,
-		carrier: carriedIn("_exemptions", func(u *logpb.UserHome) **logpb.HomeExemption { return &u.Exemption }),
+		carrier: carriedIn("_exemptions", func(e *logpb.Envelope) **logpb.HomeExemption { return &e.Exemption }),
 		key:     byUser(tableExemption),
 		merge:   mergedBy(checkExemption, (*txn).addExemption),
 		regions: allRegions,
@@ -176,12 +176,12 @@ func kindOf(x ReplicatedRecord) *recordKind {
 	panic("no entry in recordKinds for " + x.ProtoReflect().Descriptor().FullName())
 }
 
-// carriedBy returns the record in a carrier, as entries of a version see it. They take one that they don't know for the
-// home of a user who never signs in, as the binaries of that version do.
-func carriedBy(u *logpb.UserHome, version uint32) (*recordKind, ReplicatedRecord) {
+// carriedBy returns the record in an envelope. If its kind is newer than the given entry version, the result is the
+// home of a user who never signs in, because that is how the binaries of that version read it.
+func carriedBy(e *logpb.Envelope, version uint32) (*recordKind, ReplicatedRecord) {
 	for i := len(recordKinds) - 1; ; i-- {
 		k := &recordKinds[i]
-		if x := k.carrier.unwrap(u); x != k.carrier.none && k.since <= max(version, versionFirst) {
+		if x := k.carrier.unwrap(e); x != k.carrier.none && k.since <= max(version, versionFirst) {
 			return k, x
 		}
 	}
@@ -189,5 +189,5 @@ func carriedBy(u *logpb.UserHome, version uint32) (*recordKind, ReplicatedRecord
 
 // RecordItem returns a record in the form in which links and the database carry it.
 func RecordItem(x ReplicatedRecord) *logpb.ReplicationItem {
-	return &logpb.ReplicationItem{UserHome: kindOf(x).carrier.wrap(x)}
+	return &logpb.ReplicationItem{Envelope: kindOf(x).carrier.wrap(x)}
 }

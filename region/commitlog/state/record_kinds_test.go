@@ -151,7 +151,7 @@ func (s *testRegion) restoreFrom(from *testRegion, isCopy bool) {
 	for _, prefix := range slices.Concat(RecordPrefixes(Version)) {
 		for _, r := range records {
 			if r.Item != nil && bytes.HasPrefix(r.Key, prefix) {
-				_, x := carriedBy(r.Item.GetUserHome(), Version)
+				_, x := carriedBy(r.Item.GetEnvelope(), Version)
 				s.mergeRecords(x)
 			}
 		}
@@ -205,16 +205,16 @@ func TestEveryKindSetsAllFields(t *testing.T) {
 
 func TestEveryCarriedFieldHasAKindAndAnExample(t *testing.T) {
 	examples := slices.Concat(slices.Collect(maps.Values(recordExamples(1, 1)))...)
-	fields, kinds := (&logpb.UserHome{}).ProtoReflect().Descriptor().Fields(), 1 // with homes
+	fields, kinds := (&logpb.Envelope{}).ProtoReflect().Descriptor().Fields(), 1 // with homes
 	for i := range fields.Len() {
-		f, u := fields.Get(i), &logpb.UserHome{}
-		if f.Message() == nil || f.Name() == "trail" { // a part of a home
+		f, u := fields.Get(i), &logpb.Envelope{}
+		if f.Message() == nil {
 			continue
 		}
 		kinds++
 		u.ProtoReflect().Mutable(f)
 		k, _ := carriedBy(u, Version)
-		require.NotSame(t, homeCarrier, k.carrier, "UserHome.%s: want an entry in recordKinds", f.Name())
+		require.NotSame(t, homeCarrier, k.carrier, "Envelope.%s: want an entry in recordKinds", f.Name())
 		require.True(t, slices.ContainsFunc(examples, k.carrier.accepts), "%s: want one in recordExamples", f.Name())
 		require.NotEqual(t, k.restore.step == 0, k.restore.whyNot == "", "%s: want a restore step or a reason", f.Name())
 		hasRoom := f.Message().Fields().ByName("conv") != nil || f.Message().Fields().ByName("zone") != nil
@@ -223,12 +223,42 @@ func TestEveryCarriedFieldHasAKindAndAnExample(t *testing.T) {
 	require.Len(t, recordKinds, kinds)
 }
 
+func TestHomesAndEnvelopesShareOnlyTheirFirstTwoFields(t *testing.T) {
+	ofHome := (&logpb.UserHome{}).ProtoReflect().Descriptor().Fields()
+	ofEnvelope := (&logpb.Envelope{}).ProtoReflect().Descriptor().Fields()
+	var shared []string
+	for i := range ofHome.Len() {
+		if f := ofEnvelope.ByNumber(ofHome.Get(i).Number()); f != nil {
+			shared = append(shared, string(f.Name()))
+		}
+	}
+	require.Equal(t, []string{"user", "home"}, shared)
+}
+
+// Released binaries read each envelope as a UserHome, and so do entries that are older than its kind.
+func TestEnvelopeKeepsItsBytesWhenReadAsAHome(t *testing.T) {
+	home := &logpb.UserHome{User: "ann", Home: "aa", NextHome: "bb", Moves: 3}
+	for encoded, record := range map[string]ReplicatedRecord{
+		"\x0a\x03ann\x12\x02aa\x1a\x02bb\x20\x03":              home,
+		"\x0a\x09_profiles\x12\x04none\xe2\x17\x05\x0a\x03ann": &logpb.Profile{User: "ann"},
+	} {
+		_, asHome := carriedBy(RecordItem(record).GetEnvelope(), versionFirst)
+		require.IsType(t, home, asHome)
+		forwarded := RecordItem(asHome).GetEnvelope()
+		data, err := forwarded.MarshalVT()
+		require.NoError(t, err)
+		require.Equal(t, encoded, string(data))
+		_, got := carriedBy(forwarded, Version)
+		require.EqualExportedValues(t, record, got)
+	}
+}
+
 // Released binaries store the name of a carrier that they don't know, and released voters merge only these kinds.
 func TestReleasedKindsKeepTheirCarriersAndVersions(t *testing.T) {
 	var released []string
 	for _, k := range recordKinds[1:] {
 		if k.since <= 4 {
-			released = append(released, fmt.Sprint(RecordItem(k.carrier.none).GetUserHome().GetUser(), k.since))
+			released = append(released, fmt.Sprint(RecordItem(k.carrier.none).GetEnvelope().GetUser(), k.since))
 		}
 	}
 	require.Equal(t, "_revocations3 _bindings4 _logins4 _profiles3 _records4 _retention4 _bots3 _accounts4 "+

@@ -24,28 +24,36 @@ func typed[T ReplicatedRecord, R any](f func(T) R) func(ReplicatedRecord) R {
 
 func userOf(x ReplicatedRecord) string { return x.(interface{ GetUser() string }).GetUser() }
 
-// carrier puts the records of a kind into a logpb.UserHome. Binaries that don't know the kind pass that on unchanged.
+// carrier puts the records of a kind into a logpb.Envelope. Binaries that don't know the kind pass it on unchanged.
 type carrier struct {
 	none   ReplicatedRecord // the nil pointer of the kind's message
-	wrap   func(ReplicatedRecord) *logpb.UserHome
-	unwrap func(*logpb.UserHome) ReplicatedRecord // none for another kind
+	wrap   func(ReplicatedRecord) *logpb.Envelope
+	unwrap func(*logpb.Envelope) ReplicatedRecord // none for another kind
 }
 
 // carriedIn returns the carrier that uses a field. Its user and its home are valid names that no user or region has.
-func carriedIn[T ReplicatedRecord](user string, field func(*logpb.UserHome) *T) *carrier {
-	wrap := func(x ReplicatedRecord) *logpb.UserHome {
-		u := &logpb.UserHome{User: user, Home: "none"}
+func carriedIn[T ReplicatedRecord](user string, field func(*logpb.Envelope) *T) *carrier {
+	wrap := func(x ReplicatedRecord) *logpb.Envelope {
+		u := &logpb.Envelope{User: user, Home: "none"}
 		*field(u) = x.(T)
 		return u
 	}
-	return &carrier{*new(T), wrap, func(u *logpb.UserHome) ReplicatedRecord { return *field(u) }}
+	return &carrier{*new(T), wrap, func(u *logpb.Envelope) ReplicatedRecord { return *field(u) }}
 }
 
-// homeCarrier is the carrier of homes, which need no wrapping.
+// homeCarrier is the carrier of homes. A home and its envelope have the same encoding.
 var homeCarrier = &carrier{
 	none:   (*logpb.UserHome)(nil),
-	wrap:   func(x ReplicatedRecord) *logpb.UserHome { return x.(*logpb.UserHome) },
-	unwrap: func(u *logpb.UserHome) ReplicatedRecord { return u },
+	wrap:   func(x ReplicatedRecord) *logpb.Envelope { return reencode(x.(*logpb.UserHome), &logpb.Envelope{}) },
+	unwrap: func(e *logpb.Envelope) ReplicatedRecord { return reencode(e, &logpb.UserHome{}) },
+}
+
+// reencode converts between a home and an envelope. It keeps the fields that the result's type doesn't know.
+func reencode[T message](from interface{ MarshalVT() ([]byte, error) }, to T) T {
+	// Decoding could fail only if the two types gave one field number different types, which a test rules out.
+	encoded, _ := from.MarshalVT()
+	_ = to.UnmarshalVT(encoded)
+	return to
 }
 
 func (c *carrier) accepts(x ReplicatedRecord) bool {
@@ -195,9 +203,9 @@ func (z *zoneRule) within(x ReplicatedRecord, allows Residency) (ReplicatedRecor
 }
 
 // FilterRecord returns item if a region may store all of its record, or else the part that it may store, or nil.
-// item must have a UserHome.
+// item must have an Envelope.
 func FilterRecord(item *logpb.ReplicationItem, allows Residency) (*logpb.ReplicationItem, error) {
-	k, x := carriedBy(item.GetUserHome(), Version)
+	k, x := carriedBy(item.GetEnvelope(), Version)
 	switch part, err := k.zone.within(x, allows); {
 	case err != nil || part == nil:
 		return nil, err

@@ -105,8 +105,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal, err = p.planThreadMark(item)
 		case item.GetReadMark() != nil:
 			refusal, err = p.planReadMark(item)
-		case item.GetUserHome() != nil:
-			kind, x := carriedBy(item.GetUserHome(), p.t.version)
+		case item.GetEnvelope() != nil:
+			kind, x := carriedBy(item.GetEnvelope(), p.t.version)
 			refusal = kind.merge(p, x)
 		default:
 			refusal, err = p.planEvent(item)

@@ -212,8 +212,8 @@ func (t *txn) applyTombstone(from string, id event.Conv, zone *logpb.Zone) error
 
 // ConvOf returns the conversation to which an item belongs in entries of a version, or the zero value.
 func ConvOf(item *logpb.ReplicationItem, version uint32) event.Conv {
-	if item.GetUserHome() != nil {
-		k, x := carriedBy(item.GetUserHome(), version)
+	if item.GetEnvelope() != nil {
+		k, x := carriedBy(item.GetEnvelope(), version)
 		return k.zone.convOf(x)
 	}
 	for _, id := range [...][]byte{

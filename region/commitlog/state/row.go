@@ -192,7 +192,7 @@ func (r *Row) Encode() *logpb.Row {
 			x.ReadMarks = c.Marks
 		}
 	case *RecordChanged:
-		x.UserHome = kindOf(c.Record).carrier.wrap(c.Record)
+		x.Envelope = kindOf(c.Record).carrier.wrap(c.Record)
 	case *ReplicaDropped:
 		x.Conv, x.ReplicaDropped = c.Conv[:], true
 	case *ReconciliationRequested:
@@ -232,8 +232,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 		return &ReadMarksRaised{[]*logpb.ReadMark{x.GetReadMark()}}
 	case len(x.GetReadMarks()) > 0:
 		return &ReadMarksRaised{x.GetReadMarks()}
-	case x.GetUserHome() != nil:
-		_, record := carriedBy(x.GetUserHome(), Version)
+	case x.GetEnvelope() != nil:
+		_, record := carriedBy(x.GetEnvelope(), Version)
 		return &RecordChanged{record}
 	case x.GetReplicaDropped():
 		return &ReplicaDropped{event.Conv(x.GetConv())}
