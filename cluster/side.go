@@ -20,12 +20,12 @@ import (
 const (
 	// sideFile is the file in the log's directory that has the node's side.
 	sideFile = "side.json"
-	// saveServedEvery is how much of sideRecord.ServedAt a crash may lose.
+	// saveServedEvery is how much of savedSide.ServedAt a crash may lose.
 	saveServedEvery = time.Minute
 )
 
-// sideRecord is the content of sideFile. Its times are in Unix milliseconds.
-type sideRecord struct {
+// savedSide is the content of sideFile. Its times are in Unix milliseconds.
+type savedSide struct {
 	Log      int64    `json:"log"`       // commitlog.LogID.BootstrappedAt; 0 before the node has chosen
 	ServedAt int64    `json:"served_at"` // when this node last saw the log serving
 	Outlived int64    `json:"outlived"`  // the latest recovery that the log has outlived
@@ -35,19 +35,19 @@ type sideRecord struct {
 // side is the log that this node belongs to. The goroutine that opens the cluster owns it, then the voter manager, and
 // then Close.
 type side struct {
-	sideRecord
+	savedSide
 
-	saved sideRecord
+	saved savedSide
 	// unconfirmed has ServedAt and Outlived as of the last check, if the log seemed to be serving. They count once the
 	// next check agrees, because a process that was paused still remembers its leaders for a moment.
-	unconfirmed *sideRecord
+	unconfirmed *savedSide
 	rivals      []string // as last logged
 }
 
 // choose puts the node on the side of a log.
 func (s *side) choose(log int64) {
 	if s.Log != log {
-		s.sideRecord, s.unconfirmed = sideRecord{Log: log}, nil
+		s.savedSide, s.unconfirmed = savedSide{Log: log}, nil
 	}
 }
 
@@ -118,7 +118,7 @@ func (c *Cluster) noteServing() bool {
 	if u := s.unconfirmed; u != nil {
 		s.ServedAt, s.Outlived = u.ServedAt, max(s.Outlived, u.Outlived)
 	}
-	s.unconfirmed = &sideRecord{ServedAt: c.MajorityTime().UnixMilli(), Outlived: c.pendingRecovery()}
+	s.unconfirmed = &savedSide{ServedAt: c.MajorityTime().UnixMilli(), Outlived: c.pendingRecovery()}
 	return true
 }
 
@@ -197,25 +197,25 @@ func (c *Cluster) closeSide() {
 // saveSide writes sideFile. A failure is only logged, because a node must run with a full disk. The next change tries
 // again.
 func (c *Cluster) saveSide() {
-	data, err := json.Marshal(c.side.sideRecord)
+	data, err := json.Marshal(c.side.savedSide)
 	if err == nil {
 		err = replaceFile(filepath.Join(c.cfg.Log.Dir, sideFile), data)
 	}
 	if err != nil {
 		c.cfg.Logger.Warn("cannot save which commit log this node belongs to", "err", err)
 	}
-	c.side.saved = c.side.sideRecord
+	c.side.saved = c.side.savedSide
 }
 
 // loadSide reads sideFile, if there is one. A node with a damaged file chooses its side again.
 func (c *Cluster) loadSide() {
-	var saved sideRecord
+	var saved savedSide
 	data, err := os.ReadFile(filepath.Join(c.cfg.Log.Dir, sideFile))
 	if err == nil {
 		err = json.Unmarshal(data, &saved)
 	}
 	if err == nil {
-		c.side.sideRecord, c.side.saved = saved, saved
+		c.side.savedSide, c.side.saved = saved, saved
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		c.cfg.Logger.Warn("cannot read which commit log this node belongs to", "file", sideFile, "err", err)
 	}

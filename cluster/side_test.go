@@ -20,18 +20,18 @@ func TestNodeWithoutALogChoosesItsSide(t *testing.T) {
 		spare   = gossip.Node{Name: "spare", FirstOrigin: origin, BootstrappedAt: recovered}
 		emptied = gossip.Node{Name: "spare", Follows: old}
 	)
-	before := sideRecord{Log: old, ServedAt: recovered - 1, Voters: []string{"a"}}
-	since := sideRecord{Log: old, ServedAt: recovered + 1, Voters: []string{"a"}}
-	met := sideRecord{Log: old, Outlived: recovered, Voters: []string{"a"}}
-	withSpare := sideRecord{Log: recovered, ServedAt: recovered + 1, Voters: []string{"spare"}}
+	before := savedSide{Log: old, ServedAt: recovered - 1, Voters: []string{"a"}}
+	since := savedSide{Log: old, ServedAt: recovered + 1, Voters: []string{"a"}}
+	met := savedSide{Log: old, Outlived: recovered, Voters: []string{"a"}}
+	withSpare := savedSide{Log: recovered, ServedAt: recovered + 1, Voters: []string{"spare"}}
 	for _, x := range []struct {
 		name  string
-		own   sideRecord
+		own   savedSide
 		nodes []gossip.Node
 		want  int64
 	}{
-		{"new, beside a log that will give way", sideRecord{}, []gossip.Node{waiting, spare}, recovered},
-		{"new, beside a log that has outlived the recovery", sideRecord{}, []gossip.Node{serving, spare}, old},
+		{"new, beside a log that will give way", savedSide{}, []gossip.Node{waiting, spare}, recovered},
+		{"new, beside a log that has outlived the recovery", savedSide{}, []gossip.Node{serving, spare}, old},
 		{"last served before the recovery", before, []gossip.Node{spare}, recovered},
 		{"its voter has yet to decide", before, []gossip.Node{waiting, spare}, old},
 		{"its voter is starting", before, []gossip.Node{{Name: "a", Voter: true}, spare}, old},
@@ -41,7 +41,7 @@ func TestNodeWithoutALogChoosesItsSide(t *testing.T) {
 		{"its voter was emptied", withSpare, []gossip.Node{serving, emptied}, old},
 		{"alone", since, nil, old},
 	} {
-		s := side{sideRecord: x.own}
+		s := side{savedSide: x.own}
 		s.follow(x.nodes)
 		require.Equal(t, x.want, s.Log, x.name)
 	}

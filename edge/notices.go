@@ -24,7 +24,7 @@ func (s *Server) applyRow(row *state.Row) {
 		s.tokens.Revoke(x)
 	case *logpb.Profile:
 		s.announceProfile(x)
-	case *logpb.RecordSet:
+	case *logpb.SignedSet:
 		s.requests.AnnounceRecords(x)
 	case *logpb.NotificationSettings:
 		s.requests.AnnounceNotifications(x)

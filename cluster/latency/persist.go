@@ -144,7 +144,7 @@ func appendMeasurements(ctx context.Context, shard shard.Shard, m *logpb.Measure
 // writeRequestMeasurements writes the measurements of this node's requests until the recorder is closed.
 func (rec *Recorder) writeRequestMeasurements() {
 	var waiting []*logpb.Measurements
-	traffic := trafficRecord{take: rec.cfg.Traffic, since: rec.cfg.Now()}
+	traffic := trafficCounts{take: rec.cfg.Traffic, since: rec.cfg.Now()}
 	for {
 		pause := time.NewTimer(rec.nextWrite().Sub(rec.cfg.Now()))
 		select {

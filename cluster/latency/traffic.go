@@ -7,14 +7,14 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// trafficRecord adds a node's counts of the bytes between regions to its measurements.
-type trafficRecord struct {
+// trafficCounts adds a node's counts of the bytes between regions to its measurements.
+type trafficCounts struct {
 	take  func() []*logpb.Traffic // Config.Traffic
 	since time.Time               // when the present counts began
 }
 
 // addTo adds the counts up to now to m, in the minute that has the middle of their period.
-func (t *trafficRecord) addTo(m *logpb.Measurements, now time.Time) {
+func (t *trafficCounts) addTo(m *logpb.Measurements, now time.Time) {
 	if t.take == nil {
 		return
 	}

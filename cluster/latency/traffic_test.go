@@ -12,7 +12,7 @@ import (
 func TestTrafficSharesTheRecordOfTheMinuteThatItCovers(t *testing.T) {
 	const minute = 30_000_000
 	start := time.Unix(minute*60+6, 0)
-	record := trafficRecord{since: start, take: func() []*logpb.Traffic { return []*logpb.Traffic{{Bytes: 7}} }}
+	record := trafficCounts{since: start, take: func() []*logpb.Traffic { return []*logpb.Traffic{{Bytes: 7}} }}
 	m := &logpb.Measurements{Minutes: []*logpb.Minute{{Minute: minute}}}
 	record.addTo(m, start.Add(time.Minute))
 	record.addTo(m, start.Add(2*time.Minute))

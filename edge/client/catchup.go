@@ -200,7 +200,7 @@ func (c *Client) handleList(t *catchUpTask, f wire.ServerFrame) (bool, error) {
 // active meanwhile, or the user has left it. The client asks the server about it.
 func (c *Client) finishList() {
 	c.isListed = true
-	c.completeHorizon()
+	c.completeStartPoint()
 	for _, s := range c.latestFirst() {
 		if !s.hasLeft && !s.isLiveKnown {
 			c.startCatchUp(s)
@@ -245,7 +245,7 @@ func (c *Client) deliverHeld(s *conversation) {
 
 // wasMissed reports whether the user joined a conversation, or it became active, while the client was disconnected.
 func (c *Client) wasMissed(info *wire.Conversation) bool {
-	return c.hasConnectedBefore && len(info.Head) > 0 && c.horizon.precedes(info.Last)
+	return c.hasConnectedBefore && len(info.Head) > 0 && c.startPoint.precedes(info.Last)
 }
 
 // handleEarlierPage handles a page of a conversation from which nothing has been delivered. It searches backwards for
@@ -261,7 +261,7 @@ func (c *Client) handleEarlierPage(s *conversation, f wire.ServerFrame) (bool, e
 	found := !page.More || len(page.Events) == 0
 	start := s.delivered
 	for _, e := range slices.Backward(page.Events) {
-		if !c.horizon.precedes(e) {
+		if !c.startPoint.precedes(e) {
 			found = true
 			break
 		}

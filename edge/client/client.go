@@ -61,8 +61,8 @@ type Client struct {
 	// mu for that, and reads them without.
 	convs map[event.Conv]*conversation
 	// The same applies to these.
-	horizon  horizon
-	handling *event.Event // the event that Handlers.Event is receiving, or nil
+	startPoint startPoint
+	handling   *event.Event // the event that Handlers.Event is receiving, or nil
 }
 
 // New starts a client. It connects in the background. Close ends it.

@@ -182,7 +182,7 @@ func (c *Client) namesSelf(e *event.Event) bool {
 // first, as many as fit into maxBytes. The other conversations catch up through list and history.
 func (c *Client) resume(maxBytes int) []wire.ConvCursor {
 	c.tasks, c.taskRequests = nil, 0
-	c.completeHorizon()
+	c.completeStartPoint()
 	c.isListed = false
 	var out []wire.ConvCursor
 	for _, s := range c.latestFirst() {

@@ -14,11 +14,11 @@ import (
 // value starts at the present.
 type ResumeState struct {
 	cursors map[event.Conv]event.Cursor
-	horizon
+	startPoint
 }
 
-// horizon says where delivery starts in a conversation without a cursor. It holds no reading of the client's clock.
-type horizon struct {
+// startPoint says where delivery starts in a conversation without a cursor. It holds no reading of the client's clock.
+type startPoint struct {
 	// isComplete is set once each conversation of a complete list has had a cursor. The user has joined any other
 	// conversation since, and delivery starts with that join.
 	isComplete bool
@@ -28,10 +28,10 @@ type horizon struct {
 }
 
 // isSet reports whether there has been a welcome.
-func (h horizon) isSet() bool { return h.isComplete || h.since != nil }
+func (h startPoint) isSet() bool { return h.isComplete || h.since != nil }
 
 // precedes reports whether an event of a conversation without a cursor counts as new. e may be nil.
-func (h horizon) precedes(e *event.Event) bool {
+func (h startPoint) precedes(e *event.Event) bool {
 	return h.isComplete || (e != nil && h.since != nil && e.Stamp.CompareTime(*h.since) > 0)
 }
 
@@ -40,7 +40,7 @@ func (h horizon) precedes(e *event.Event) bool {
 func (c *Client) ResumeState() ResumeState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	state := ResumeState{cursors: c.cursorsLocked(), horizon: c.horizon}
+	state := ResumeState{cursors: c.cursorsLocked(), startPoint: c.startPoint}
 	if e := c.handling; e != nil {
 		state.cursors[e.Conv] = c.convs[e.Conv].delivered.With(e.Origin, e.Seq)
 	}
@@ -55,7 +55,7 @@ func (c *Client) restore(cursors map[event.Conv]event.Cursor, state ResumeState)
 	for conv, cursor := range cursors {
 		c.convs[conv] = &conversation{id: conv, delivered: cursor, isStartKnown: true}
 	}
-	c.horizon, c.hasConnectedBefore = state.horizon, state.isSet()
+	c.startPoint, c.hasConnectedBefore = state.startPoint, state.isSet()
 }
 
 // setHandling records the event that the application is receiving.
@@ -65,9 +65,9 @@ func (c *Client) setHandling(e *event.Event) {
 	c.handling = e
 }
 
-// setHorizon sets the horizon from the first welcome.
-func (c *Client) setHorizon(w *wire.Welcome) {
-	if c.horizon.isSet() {
+// setStartPoint sets the start point from the first welcome.
+func (c *Client) setStartPoint(w *wire.Welcome) {
+	if c.startPoint.isSet() {
 		return
 	}
 	var since event.Stamp
@@ -81,11 +81,12 @@ func (c *Client) setHorizon(w *wire.Welcome) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.horizon.since = &since
+	c.startPoint.since = &since
 }
 
-// completeHorizon completes the horizon if all conversations are listed, and none still needs it to find its start.
-func (c *Client) completeHorizon() {
+// completeStartPoint completes the start point if all conversations are listed, and none still needs it to find its
+// start.
+func (c *Client) completeStartPoint() {
 	if !c.isListed || c.isIncomplete {
 		return
 	}
@@ -96,7 +97,7 @@ func (c *Client) completeHorizon() {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.horizon = horizon{isComplete: true}
+	c.startPoint = startPoint{isComplete: true}
 }
 
 // savedState is the JSON form of a ResumeState.
@@ -135,7 +136,7 @@ func (s *ResumeState) UnmarshalJSON(text []byte) error {
 	if saved.Cursors == nil {
 		return errors.New("resume state: cursors: missing: want an object")
 	}
-	state := ResumeState{cursors: make(map[event.Conv]event.Cursor), horizon: horizon{isComplete: saved.Complete}}
+	state := ResumeState{cursors: make(map[event.Conv]event.Cursor), startPoint: startPoint{isComplete: saved.Complete}}
 	for id, cursor := range saved.Cursors {
 		conv, err := event.ParseConv(id)
 		if err == nil {

@@ -56,8 +56,8 @@ func TestResumeStateIncludesThePresentEvent(t *testing.T) {
 }
 
 // resuming configures a client whose predecessor had no cursors.
-func resuming(h horizon) func(*Config) {
-	return func(cfg *Config) { cfg.Resume = ResumeState{horizon: h} }
+func resuming(h startPoint) func(*Config) {
+	return func(cfg *Config) { cfg.Resume = ResumeState{startPoint: h} }
 }
 
 // A partition can delay a whole conversation, so after a complete list no stamp is too old.
@@ -69,7 +69,7 @@ func TestDelayedConversationBeginsWithItsJoin(t *testing.T) {
 		s.welcome(listing(known))
 		state = c.ResumeState()
 	})
-	play(t, resuming(state.horizon), func(t *testing.T, s *server, _ *Client, r *record) {
+	play(t, resuming(state.startPoint), func(t *testing.T, s *server, _ *Client, r *record) {
 		events := run(convB, west, 1, 2)
 		events[0].Kind, events[0].Text = event.KindJoin, "alice bob"
 		delayed := about(convB, cursor(2, 0))
@@ -85,12 +85,12 @@ func TestDelayedConversationBeginsWithItsJoin(t *testing.T) {
 
 // A complete state would make the next client deliver that conversation from its join.
 func TestResumeStateIsIncompleteWhileAConversationLacksItsStart(t *testing.T) {
-	before := horizon{since: &event.Stamp{TS: 50}}
+	before := startPoint{since: &event.Stamp{TS: 50}}
 	play(t, resuming(before), func(t *testing.T, s *server, c *Client, _ *record) {
 		active := about(convA, cursor(0, 9))
 		active.Last = ev(convA, east, 9)
 		p, _ := s.welcome(listing(active))
 		next[*wire.History](p)
-		require.Equal(t, before, c.ResumeState().horizon)
+		require.Equal(t, before, c.ResumeState().startPoint)
 	})
 }

@@ -18,7 +18,7 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 	c.queue.outage.Incomplete = w.Incomplete
 	c.waits.noteWelcome(w.Node, c.waits.firstAt.IsZero(), time.Now())
 	c.mu.Unlock()
-	c.setHorizon(w)
+	c.setStartPoint(w)
 	if h := c.cfg.Handlers.State; h != nil {
 		h(State{URL: url, Welcome: w})
 	}

@@ -135,26 +135,26 @@ func (z *Zone) check() error {
 	return nil
 }
 
-// record has the addresses of one type.
-type record struct {
+// addressSet has the addresses of one type.
+type addressSet struct {
 	Type    string // A or AAAA
 	Regions []Region
 }
 
 // Records returns the address records of the zone, for its template.
-func (z Zone) Records() []record { return recordsOf(z.Regions) } //nolint:revive // for the template
+func (z Zone) Records() []addressSet { return recordsOf(z.Regions) } //nolint:revive // for the template
 
 // Records returns the address records of the region, for the template of its zone.
-func (r Region) Records() []record { return recordsOf([]Region{r}) } //nolint:revive // for the template
+func (r Region) Records() []addressSet { return recordsOf([]Region{r}) } //nolint:revive // for the template
 
 // recordsOf returns the records of some regions, one for each type of address.
-func recordsOf(regions []Region) []record {
-	var all []record
+func recordsOf(regions []Region) []addressSet {
+	var all []addressSet
 	for _, kind := range []struct {
 		name string
 		is   func(netip.Addr) bool
 	}{{"A", netip.Addr.Is4}, {"AAAA", netip.Addr.Is6}} {
-		addresses := record{Type: kind.name}
+		addresses := addressSet{Type: kind.name}
 		for _, r := range regions {
 			r.Addresses = slices.DeleteFunc(slices.Clone(r.Addresses), func(a netip.Addr) bool { return !kind.is(a) })
 			if len(r.Addresses) > 0 {

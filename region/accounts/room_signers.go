@@ -55,7 +55,7 @@ func (er *Eraser) RoomSigners(ctx context.Context, user string) (signers RoomSig
 			if !conv.IsEncrypted() {
 				return nil
 			}
-			records, err := readRecordSet(ctx, sh, &logpb.RecordSet{Conv: conv[:]})
+			records, err := readSignedSet(ctx, sh, &logpb.SignedSet{Conv: conv[:]})
 			for _, record := range records {
 				finder.Add(record.GetText())
 			}

@@ -16,16 +16,16 @@ const signedRecordsPage = 1 << 20
 
 // SignedRecords returns all records that a user's clients have stored for end-to-end encryption.
 func (d *Directory) SignedRecords(ctx context.Context, user string) ([]*logpb.SignedRecord, error) {
-	return readRecordSet(ctx, d.shards.OfUser(user), &logpb.RecordSet{User: user})
+	return readSignedSet(ctx, d.shards.OfUser(user), &logpb.SignedSet{User: user})
 }
 
-// readRecordSet returns all records in the set of a user or a room.
-func readRecordSet(
-	ctx context.Context, sh shard.Shard, wanted *logpb.RecordSet,
+// readSignedSet returns all records in the set of a user or a room.
+func readSignedSet(
+	ctx context.Context, sh shard.Shard, wanted *logpb.SignedSet,
 ) (all []*logpb.SignedRecord, err error) {
 	for {
-		q := &logpb.RecordSets{Sets: []*logpb.RecordSet{wanted}, Bytes: signedRecordsPage}
-		page, err := sh.RecordSets(ctx, q)
+		q := &logpb.SignedSets{Sets: []*logpb.SignedSet{wanted}, Bytes: signedRecordsPage}
+		page, err := sh.SignedSets(ctx, q)
 		if errors.Is(err, shard.ErrUnsupported) {
 			return nil, nil // the leader runs an earlier version, whose log has none
 		}
@@ -70,7 +70,7 @@ func (er *Eraser) EraseSignedRecords(ctx context.Context, user string) error {
 	if err != nil {
 		return err
 	}
-	kept := &logpb.RecordSet{User: user}
+	kept := &logpb.SignedSet{User: user}
 	for _, record := range chosen {
 		kept.Records = append(kept.Records, &logpb.SignedRecord{Hash: record.GetHash()})
 	}

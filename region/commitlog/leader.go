@@ -83,7 +83,7 @@ func (l LeaderView) Version() uint32 { return l.shard.version() }
 // Before state.VersionRestore, the log can't record a restore, so a recovered one waits again on each node and start.
 func (l LeaderView) AwaitsDatabase(meta *logpb.Meta) bool {
 	switch b, version := meta.GetBootstrap(), l.Version(); {
-	case l.shard.hasRecords == nil || version < state.VersionRecords:
+	case l.shard.hasRecords == nil || version < state.VersionDatabaseCopies:
 		return false
 	case version < state.VersionRestore:
 		return IDOf(b).IsRecovered() && !l.shard.hasRecords(l.shard.number)

@@ -54,7 +54,7 @@ type Purger struct {
 
 // part is what is purged in one go: a shard's log, or its search index.
 type part struct {
-	record
+	progress
 
 	name     string
 	number   int // of the shard
@@ -69,8 +69,8 @@ type part struct {
 	seen commitlog.Deletion
 }
 
-// record is what a restart must not forget about a part.
-type record struct {
+// progress is what a restart must not forget about a part.
+type progress struct {
 	Entry        uint64    `json:"entry"`                  // the last deletion that was purged
 	Began        time.Time `json:"began,omitzero"`         // when that purge began
 	PendingSince time.Time `json:"pending_since,omitzero"` // when a later deletion was first seen
@@ -110,7 +110,7 @@ func (p *Purger) check(ctx context.Context) {
 			x.seen = last
 		}
 		if last.Entry != x.Entry && x.PendingSince.IsZero() {
-			p.update(x, record{Entry: x.Entry, Began: x.Began, PendingSince: checkedAt}, nil)
+			p.update(x, progress{Entry: x.Entry, Began: x.Began, PendingSince: checkedAt}, nil)
 		}
 	}
 	for i, x := range p.parts {
@@ -131,7 +131,7 @@ func (p *Purger) isDue(x *part) bool {
 
 // purge purges a part up to d. Any later deletion was first seen at checkedAt.
 func (p *Purger) purge(ctx context.Context, x *part, d commitlog.Deletion, checkedAt time.Time) {
-	done := record{Entry: d.Entry, Began: p.cfg.Now()}
+	done := progress{Entry: d.Entry, Began: p.cfg.Now()}
 	err := x.purge(ctx, x.shard, d)
 	if ctx.Err() != nil || isClosed(x.shard) {
 		return
@@ -139,7 +139,7 @@ func (p *Purger) purge(ctx context.Context, x *part, d commitlog.Deletion, check
 	x.failures.Record(err)
 	if err != nil {
 		x.failedAt = p.cfg.Now()
-		p.update(x, x.record, fmt.Errorf("shard %d: %w", x.number, err))
+		p.update(x, x.progress, fmt.Errorf("shard %d: %w", x.number, err))
 		return
 	}
 	if x.seen.Entry != d.Entry {
@@ -169,7 +169,7 @@ func (p *Purger) load(shards []*commitlog.Shard) {
 			continue
 		}
 		i := shard.Number()
-		records := make(map[string]record)
+		records := make(map[string]progress)
 		data, err := os.ReadFile(filepath.Join(shard.Dir(), recordFile))
 		if err == nil && json.Unmarshal(data, &records) != nil {
 			clear(records)
@@ -177,7 +177,7 @@ func (p *Purger) load(shards []*commitlog.Shard) {
 		add := func(name string, purge Func) {
 			failures := retry.NewFailureLog(p.cfg.Logger.With("shard", i, "from", name), "cannot purge deleted content")
 			parts = append(parts, &part{
-				record: records[name], name: name, number: i, shard: shard, purge: purge, failures: failures,
+				progress: records[name], name: name, number: i, shard: shard, purge: purge, failures: failures,
 			})
 		}
 		add("log", func(ctx context.Context, s *commitlog.Shard, d commitlog.Deletion) error { return s.Purge(ctx, d) })
@@ -191,14 +191,14 @@ func (p *Purger) load(shards []*commitlog.Shard) {
 }
 
 // update sets the record and the error of a part, and saves the records of its shard.
-func (p *Purger) update(x *part, r record, failure error) {
+func (p *Purger) update(x *part, r progress, failure error) {
 	p.mu.Lock()
-	x.record, x.err = r, failure
+	x.progress, x.err = r, failure
 	p.mu.Unlock()
-	records := make(map[string]record)
+	records := make(map[string]progress)
 	for _, other := range p.parts {
 		if other.shard == x.shard {
-			records[other.name] = other.record
+			records[other.name] = other.progress
 		}
 	}
 	data, err := json.Marshal(records)

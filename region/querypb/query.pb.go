@@ -650,7 +650,7 @@ func (x *AskRequest) GetReported() *logpb.Report {
 	return nil
 }
 
-func (x *AskRequest) GetRecordSets() *logpb.RecordSets {
+func (x *AskRequest) GetRecordSets() *logpb.SignedSets {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_RecordSets); ok {
 			return x.RecordSets
@@ -909,7 +909,7 @@ type AskRequest_Reported struct {
 }
 
 type AskRequest_RecordSets struct {
-	RecordSets *logpb.RecordSets `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3,oneof"`
+	RecordSets *logpb.SignedSets `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3,oneof"`
 }
 
 type AskRequest_Forwarded struct {
@@ -2655,7 +2655,7 @@ type AskReply struct {
 	Roamers              []*logpb.Roamer               `protobuf:"bytes,3400,rep,name=roamers,proto3" json:"roamers,omitempty"`
 	Inventory            *Inventory                    `protobuf:"bytes,950,opt,name=inventory,proto3" json:"inventory,omitempty"`
 	Listed               []*logpb.Listed               `protobuf:"bytes,1500,rep,name=listed,proto3" json:"listed,omitempty"`
-	RecordSets           *logpb.RecordSets             `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3" json:"record_sets,omitempty"`
+	RecordSets           *logpb.SignedSets             `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3" json:"record_sets,omitempty"`
 	Retention            *logpb.RetentionReply         `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	Blocks               []*Block                      `protobuf:"bytes,3900,rep,name=blocks,proto3" json:"blocks,omitempty"`
@@ -2897,7 +2897,7 @@ func (x *AskReply) GetListed() []*logpb.Listed {
 	return nil
 }
 
-func (x *AskReply) GetRecordSets() *logpb.RecordSets {
+func (x *AskReply) GetRecordSets() *logpb.SignedSets {
 	if x != nil {
 		return x.RecordSets
 	}
@@ -3760,7 +3760,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\athreads\x18\xa4\r \x01(\v2\x1b.parley.log.v1.ThreadsQueryH\x00R\athreads\x12D\n" +
 	"\fthread_marks\x18\xa5\r \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\vthreadMarks\x124\n" +
 	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12=\n" +
-	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.RecordSetsH\x00R\n" +
+	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.SignedSetsH\x00R\n" +
 	"recordSets\x12@\n" +
 	"\tforwarded\x18\xfa\x06 \x01(\v2\x1f.parley.query.v1.ForwardedQueryH\x00R\tforwarded\x12>\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionQueryH\x00R\tretention\x12(\n" +
@@ -3933,7 +3933,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\aroamers\x18\xc8\x1a \x03(\v2\x15.parley.log.v1.RoamerR\aroamers\x129\n" +
 	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x12.\n" +
 	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x12;\n" +
-	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.RecordSetsR\n" +
+	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.SignedSetsR\n" +
 	"recordSets\x12<\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionReplyR\tretention\x125\n" +
 	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12/\n" +
@@ -4085,7 +4085,7 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.RoomsQuery)(nil),           // 40: parley.log.v1.RoomsQuery
 	(*logpb.ThreadsQuery)(nil),         // 41: parley.log.v1.ThreadsQuery
 	(*logpb.Report)(nil),               // 42: parley.log.v1.Report
-	(*logpb.RecordSets)(nil),           // 43: parley.log.v1.RecordSets
+	(*logpb.SignedSets)(nil),           // 43: parley.log.v1.SignedSets
 	(*logpb.RetentionQuery)(nil),       // 44: parley.log.v1.RetentionQuery
 	(*logpb.Invitation)(nil),           // 45: parley.log.v1.Invitation
 	(*logpb.UserHome)(nil),             // 46: parley.log.v1.UserHome
@@ -4147,7 +4147,7 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	41, // 24: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
 	22, // 25: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
 	42, // 26: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	43, // 27: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.RecordSets
+	43, // 27: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
 	10, // 28: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
 	44, // 29: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
 	0,  // 30: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
@@ -4181,7 +4181,7 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	58, // 58: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
 	5,  // 59: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
 	59, // 60: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	43, // 61: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.RecordSets
+	43, // 61: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
 	60, // 62: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
 	31, // 63: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
 	16, // 64: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block

@@ -7595,7 +7595,7 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 					return err
 				}
 			} else {
-				v := &logpb.RecordSets{}
+				v := &logpb.SignedSets{}
 				if err := v.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 					return err
 				}
@@ -13062,7 +13062,7 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			if m.RecordSets == nil {
-				m.RecordSets = &logpb.RecordSets{}
+				m.RecordSets = &logpb.SignedSets{}
 			}
 			if err := m.RecordSets.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err

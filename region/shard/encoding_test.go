@@ -82,7 +82,7 @@ func examples(f *fixture) []example {
 
 		call(shard.Shard.Event, f.room, f.first),
 		call(shard.Shard.Reported, &logpb.Report{Conv: f.room[:], Message: f.first.String()}),
-		call(shard.Shard.RecordSets, &logpb.RecordSets{Sets: []*logpb.RecordSet{{User: "ann"}}, Bytes: 1000}),
+		call(shard.Shard.SignedSets, &logpb.SignedSets{Sets: []*logpb.SignedSet{{User: "ann"}}, Bytes: 1000}),
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Member: "ben", CountReplies: true}),
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Bytes: 1, CountReplies: true}),
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Thread: f.first}),

@@ -8,21 +8,21 @@ import (
 	"github.com/parley-chat/parley/region/querypb"
 )
 
-// RecordSets returns a page of each of some sets of signed records. It fails if the reader is not a member of one of
+// SignedSets returns a page of each of some sets of signed records. It fails if the reader is not a member of one of
 // their conversations.
-func (s Shard) RecordSets(ctx context.Context, q *logpb.RecordSets) (*logpb.RecordSets, error) {
+func (s Shard) SignedSets(ctx context.Context, q *logpb.SignedSets) (*logpb.SignedSets, error) {
 	return recordSetsQuery.ask(ctx, s, q)
 }
 
-var recordSetsQuery = register(query[*logpb.RecordSets, *logpb.RecordSets]{
-	encodeRequest: func(q *logpb.RecordSets) *request {
+var recordSetsQuery = register(query[*logpb.SignedSets, *logpb.SignedSets]{
+	encodeRequest: func(q *logpb.SignedSets) *request {
 		return &request{Of: &querypb.AskRequest_RecordSets{RecordSets: q}}
 	},
 	decodeRequest: field((*request).GetRecordSets),
-	read:          leader.RecordSets,
-	encodeReply:   func(x *logpb.RecordSets) *reply { return &reply{RecordSets: x} },
+	read:          leader.SignedSets,
+	encodeReply:   func(x *logpb.SignedSets) *reply { return &reply{RecordSets: x} },
 	decodeReply:   field((*reply).GetRecordSets),
-	memberOf: func(q *logpb.RecordSets) event.Conv { // the reply doesn't say which
+	memberOf: func(q *logpb.SignedSets) event.Conv { // the reply doesn't say which
 		for _, x := range q.GetSets() {
 			if len(x.GetConv()) > 0 {
 				return ToConv(x.GetConv())

@@ -71,7 +71,7 @@ func (c *changes) spans(shard int) (spans []span) {
 		return span{name: name, prefix: []any{conv}, after: "", end: aboveAllUsers}
 	}
 	for _, conv := range c.dropped {
-		from, to := state.ThreadRecordsRange(conv) // neither is the key of a record
+		from, to := state.ThreadCopiesRange(conv) // neither is the key of a record
 		spans = append(spans,
 			span{name: "delete_events", prefix: []any{conv}, after: int64(math.MinInt64), end: int64(math.MaxInt64)},
 			ofAllUsers("delete_members", conv),

@@ -31,7 +31,7 @@ type changes struct {
 	// Conversations with deletions of events that were copied from other regions, for which the log has no rows.
 	withDeletions []event.Conv
 	homes         map[string]*logpb.UserHome
-	records       recordColumns
+	records       copyColumns
 
 	sealed sealedChanges // set by Store.encrypt
 }

@@ -34,7 +34,7 @@ func (s *Store) LocateRecords(ctx context.Context, user string) ([]string, error
 	for i := range shards {
 		shards[i] = i
 	}
-	regions, keys := []string{}, state.UserRecordKeys(user)
+	regions, keys := []string{}, state.UserCopyKeys(user)
 	err := s.queryEachRegion(ctx, func(ctx context.Context, queries map[string]string, region string) error {
 		found := false
 		err := s.pool.QueryRow(ctx, queries["locate_records"], region, shards, keys).Scan(&found)

@@ -59,8 +59,8 @@ func TestSignedRecordsReturnFromTheDatabaseUnlessErasedOrDeleted(t *testing.T) {
 	records, err = us.Directory.SignedRecords(ctx, "eve")
 	require.NoError(t, err)
 	require.Len(t, records, 1)
-	q := &logpb.RecordSets{Sets: []*logpb.RecordSet{{Conv: kept[:]}}, Reader: "ann", Bytes: 1000}
-	found, err := us.ShardOf(kept).RecordSets(ctx, q)
+	q := &logpb.SignedSets{Sets: []*logpb.SignedSet{{Conv: kept[:]}}, Reader: "ann", Bytes: 1000}
+	found, err := us.ShardOf(kept).SignedSets(ctx, q)
 	require.NoError(t, err)
 	require.Equal(t, "of-kept-room", found.GetSets()[0].GetRecords()[0].GetText())
 }

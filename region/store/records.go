@@ -30,7 +30,7 @@ var completeKey = []byte{0}
 // backup of an earlier version could not take them all.
 func (w *writer) startRecords(ctx context.Context, at position, restored uint32) (bool, error) {
 	bootstrap, err := w.shard.Bootstrap(ctx)
-	if err != nil || bootstrap.GetInUse() < state.VersionRecords {
+	if err != nil || bootstrap.GetInUse() < state.VersionDatabaseCopies {
 		return false, err
 	}
 	origin := []byte(bootstrap.GetOrigin())
@@ -43,16 +43,16 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 			return err == nil, err
 		}
 	}
-	if restored < state.VersionRecords {
-		early, late := state.RecordPrefixes(bootstrap.GetInUse())
+	if restored < state.VersionDatabaseCopies {
+		early, late := state.CopyPrefixes(bootstrap.GetInUse())
 		if err := w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, slices.Concat(early, late)...); err != nil {
 			return false, err
 		}
 	}
 	for start, more := []byte(nil), true; more; more = start != nil {
-		var records []state.Record
+		var records []state.DatabaseCopy
 		err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
-			records, start, err = l.AllRecords(start)
+			records, start, err = l.AllDatabaseCopies(start)
 			return err
 		})
 		if err != nil {
@@ -80,21 +80,21 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 }
 
 // changedRecords returns the records that rows have changed.
-func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (recordColumns, error) {
+func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (copyColumns, error) {
 	sources := make(map[string]struct{})
 	for _, row := range rows {
-		for _, source := range state.RecordSources(row) {
+		for _, source := range state.CopySources(row) {
 			sources[string(source)] = struct{}{}
 		}
 	}
 	if len(sources) == 0 {
-		return recordColumns{}, nil
+		return copyColumns{}, nil
 	}
-	var records []state.Record
+	var records []state.DatabaseCopy
 	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
 		records = nil // a query may run again
 		for source := range sources {
-			found, err := l.Records([]byte(source))
+			found, err := l.DatabaseCopies([]byte(source))
 			if err != nil {
 				return err
 			}
@@ -103,20 +103,20 @@ func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (recordC
 		return nil
 	})
 	if err != nil {
-		return recordColumns{}, err
+		return copyColumns{}, err
 	}
 	return newRecordColumns(records)
 }
 
-// recordColumns has records as columns, and the keys of records to delete.
-type recordColumns struct {
+// copyColumns has records as columns, and the keys of records to delete.
+type copyColumns struct {
 	keys, items [][]byte
 	expires     []int64
 	removed     [][]byte
 	sealed      [][]byte // the items, if Store.encrypt has encrypted them
 }
 
-func newRecordColumns(records []state.Record) (c recordColumns, err error) {
+func newRecordColumns(records []state.DatabaseCopy) (c copyColumns, err error) {
 	for _, r := range records {
 		if r.Item == nil {
 			c.removed = append(c.removed, r.Key)
@@ -131,13 +131,13 @@ func newRecordColumns(records []state.Record) (c recordColumns, err error) {
 	return c, nil
 }
 
-func (c *recordColumns) add(key, item []byte, expires int64) {
+func (c *copyColumns) add(key, item []byte, expires int64) {
 	c.keys, c.items, c.expires = append(c.keys, key), append(c.items, item), append(c.expires, expires)
 }
 
 // queueRecords adds the statements that write records. Like the state, it removes expired ones when it adds one that
 // will expire.
-func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c recordColumns) {
+func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c copyColumns) {
 	region := w.s.cfg.Region
 	if len(c.removed) > 0 {
 		b.Queue(queries["delete_records"], region, w.number, c.removed)
@@ -149,7 +149,7 @@ func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c recordC
 }
 
 // queueUpsert adds the statements that insert or replace the records.
-func (c *recordColumns) queueUpsert(b *pgx.Batch, queries map[string]string, region string, shard int) {
+func (c *copyColumns) queueUpsert(b *pgx.Batch, queries map[string]string, region string, shard int) {
 	items := c.items
 	if c.sealed != nil {
 		items = c.sealed
@@ -160,13 +160,13 @@ func (c *recordColumns) queueUpsert(b *pgx.Batch, queries map[string]string, reg
 	})
 }
 
-// storedRecord is a row of the table. Its item may be encrypted.
-type storedRecord struct{ key, item []byte }
+// storedCopy is a row of the table. Its item may be encrypted.
+type storedCopy struct{ key, item []byte }
 
 // readRecords returns a page of the records whose keys begin with a prefix, from a key on.
-func (w *writer) readRecords(ctx context.Context, prefix, from []byte) ([]storedRecord, error) {
+func (w *writer) readRecords(ctx context.Context, prefix, from []byte) ([]storedCopy, error) {
 	end := slices.Concat(prefix, bytes.Repeat([]byte{0xff}, len(event.Conv{})+1)) // above any conversation and name
-	return queryPage(ctx, w.s, "restore_records", func(row pgx.CollectableRow) (r storedRecord, err error) {
+	return queryPage(ctx, w.s, "restore_records", func(row pgx.CollectableRow) (r storedCopy, err error) {
 		return r, row.Scan(&r.key, &r.item)
 	}, w.number, from, end, restoreRows)
 }
@@ -192,7 +192,7 @@ func (w *writer) restoreRecords(ctx context.Context, step logpb.RestoreStep, pre
 }
 
 // appendPage is appendRecords, except that it sets bad records aside.
-func (w *writer) appendPage(ctx context.Context, step logpb.RestoreStep, page []storedRecord) error {
+func (w *writer) appendPage(ctx context.Context, step logpb.RestoreStep, page []storedCopy) error {
 	if err := w.appendRecords(ctx, step, page); !isBadData(err) {
 		return err
 	}
@@ -216,7 +216,7 @@ func (w *writer) restoreRecord(ctx context.Context, key []byte) error {
 
 // appendRecords writes records into the log, in entries of about restoreBytes. A missing key doesn't make a record
 // bad data: the writer has to wait for it, or it would replace the record with the log's older one.
-func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, records []storedRecord) error {
+func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, records []storedCopy) error {
 	var items []*logpb.ReplicationItem
 	size := 0
 	for i, r := range records {

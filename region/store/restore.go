@@ -32,11 +32,11 @@ const (
 // whose entries have this version. Nothing is written to the database meanwhile.
 func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	w.log.Info("the commit log was bootstrapped again: restoring missing events from the database")
-	early, late := state.RecordPrefixes(version)
+	early, late := state.CopyPrefixes(version)
 	if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, early...); err != nil {
 		return err
 	}
-	w.hasRecords.Store(version >= state.VersionRecords)
+	w.hasRecords.Store(version >= state.VersionDatabaseCopies)
 	if version >= state.VersionRestore {
 		if _, err := w.confirmRecords(ctx); err != nil {
 			return err
@@ -95,7 +95,7 @@ func (w *writer) restoreAgain(ctx context.Context, conv event.Conv) error {
 	if _, err := w.restoreConversation(ctx, found[0], heads[conv]); err != nil {
 		return err
 	}
-	return w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, state.ConversationRecordPrefixes(conv)...)
+	return w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, state.ConversationCopyPrefixes(conv)...)
 }
 
 // queryPage runs a query whose first argument is the region, and collects its rows.
@@ -197,7 +197,7 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 		return 0, err
 	}
 	if c.kind == event.ConvDM { // also if the log has it: a user may have opened it since the early records
-		if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, state.DirectRecordsPrefix(c.id)); err != nil {
+		if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, state.DirectCopiesPrefix(c.id)); err != nil {
 			return 0, err
 		}
 	}

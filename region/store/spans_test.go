@@ -22,7 +22,7 @@ func TestBatchesDoNotRereadEarlierRows(t *testing.T) {
 	t.Parallel()
 	const n, limit = 5050, 100
 	room := event.NewRoom()
-	from, _ := state.ThreadRecordsRange(room)
+	from, _ := state.ThreadCopiesRange(room)
 	c := newChanges("us-east")
 	c.dropReplica(room)
 	c.homes["ann"] = &logpb.UserHome{User: "ann", Home: "eu-west", Moves: 1}

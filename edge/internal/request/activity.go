@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-var activityRecords = []declaration{
+var activityFrames = []declaration{
 	declare(listActivity, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/activity"),
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-var blockRecords = []declaration{
+var blockFrames = []declaration{
 	declare(block, serial, changePolicy.WithParticipants()).route("PUT /v1/conversations/{conv}/block"),
 	declare(unblock, serial, changePolicy.WithParticipants()).route("DELETE /v1/conversations/{conv}/block"),
 	declare(listBlocks, parallel, readPolicy.For(policy.UnlimitedBots).Costing(ListCost).WithParticipants()).

@@ -17,7 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var botRecords = []declaration{
+var botFrames = []declaration{
 	declare(addBot, serial, changePolicy.For(policy.People).Costing(5).NotRepeated()).
 		extraCost(func(f *wire.AddBot) int { return len(f.Convs) }).
 		route("POST /v1/bots"),

@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var callRecords = []declaration{
+var callFrames = []declaration{
 	declare(sendSignal, parallel, signalPolicy).
 		extraCost(func(f *wire.Signal) int { return len(f.Payload) >> 10 }).
 		route("POST /v1/conversations/{conv}/signals"),

@@ -18,7 +18,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-var conversationRecords = []declaration{
+var conversationFrames = []declaration{
 	declare(list, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/conversations"),
 	declare(info, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}"),
 }

@@ -17,7 +17,7 @@ import (
 // MalformedType is the label in Node.Received for messages that are not valid frames.
 const MalformedType = "bad"
 
-// Dispatcher passes the frames of one session to their handlers, as their records say. It belongs to the goroutine that
+// Dispatcher passes the frames of one session to their handlers, as declared. It belongs to the goroutine that
 // reads from the client.
 type Dispatcher struct {
 	session   *Session
@@ -43,7 +43,7 @@ func (d *Dispatcher) Handle(msg []byte) error {
 	s.Received.WithLabelValues(f.Type()).Inc()
 	s.Whereabouts.Observe(f)
 	s.Queue.WaitForSpace()
-	r := records[f.Type()]
+	r := frameTypes[f.Type()]
 	q := r.request(s, f)
 	if isAdmitted, err := d.admit(f.RequestID(), q, r.onLimited); !isAdmitted {
 		return err
@@ -111,7 +111,7 @@ func (d *Dispatcher) admit(id uint64, q request, onLimited limitedAction) (isAdm
 }
 
 // start calls run on its own goroutine, once fewer than maxRequests are in progress.
-func (d *Dispatcher) start(r *record, f wire.ClientFrame, q request) {
+func (d *Dispatcher) start(r *frameType, f wire.ClientFrame, q request) {
 	s := d.session
 	t, ok := s.order.begin(s.Context, r.order)
 	if !ok {
@@ -124,7 +124,7 @@ func (d *Dispatcher) start(r *record, f wire.ClientFrame, q request) {
 }
 
 // run handles a frame in its turn and within its deadline, and queues the response.
-func (d *Dispatcher) run(r *record, f wire.ClientFrame, q request, t turn) {
+func (d *Dispatcher) run(r *frameType, f wire.ClientFrame, q request, t turn) {
 	s, ctx := d.session, d.session.Context
 	if q.Deadline != policy.NoDeadline {
 		var cancel context.CancelFunc

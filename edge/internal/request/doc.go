@@ -1,11 +1,11 @@
 // Package request handles the requests of clients that have a session.
 //
-// Each feature has a file with its handlers and their records. A record declares a frame once: its handler, when it
-// runs relative to the other frames of its session, its policy, and the HTTP requests that become this frame. A handler
-// gets the Session of the sender, and through it the Node.
+// Each feature has a file with its handlers and their declarations. A frame is declared once, with its handler, its
+// order relative to the other frames of its session, its policy, and the HTTP requests that become this frame. A
+// handler gets the sender's Session, and through it the Node.
 //
-// To add a frame, write its handler and add its record to the list in the same file. A new file adds its list to
-// records, in record.go. Tests fail for a frame without a record, a record without a route, and a route that
+// To add a frame, write its handler and declare it in the list in the same file. A new file adds its list to
+// frame_types.go. Tests fail for a frame that isn't declared, a frame without a route, and a route that
 // docs/openapi.yaml lacks.
 //
 // The files that are not features: dispatch.go is the path of a frame from the client to its handler, admit.go enforces

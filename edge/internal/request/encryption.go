@@ -18,7 +18,7 @@ import (
 
 // Neither is shed under load: a removal must get through, and a sender needs the keys of the recipients. A bot that
 // only reads has keys too.
-var encryptionRecords = []declaration{
+var encryptionFrames = []declaration{
 	declare(addRecords, serial, changePolicy.For(policy.Readers)).extraCost(addRecordsCost).route("POST /v1/records"),
 	declare(getRecords, parallel, controlPolicy.For(policy.Readers)).
 		extraCost(func(f *wire.GetRecords) int { return len(f.Sets) / 20 }).
@@ -86,7 +86,7 @@ func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.Serve
 		isWatched := f.Watch && s.recordWatches.add(s, wire.RecordsChanged{User: q.User, Conv: q.Conv})
 		response.Sets[i] = wire.RecordSet{User: q.User, Conv: q.Conv, Watched: isWatched}
 	}
-	found, err := readRecordSets(ctx, s, f.Sets)
+	found, err := readSignedSets(ctx, s, f.Sets)
 	if err != nil {
 		return nil, err
 	}
@@ -112,13 +112,13 @@ func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.Serve
 	return response, nil
 }
 
-// readRecordSets returns a page of each set, in the order of the queries. It sends one query to each of their shards.
-func readRecordSets(ctx context.Context, s *Session, queries []wire.RecordQuery) ([]*logpb.RecordSet, error) {
+// readSignedSets returns a page of each set, in the order of the queries. It sends one query to each of their shards.
+func readSignedSets(ctx context.Context, s *Session, queries []wire.RecordQuery) ([]*logpb.SignedSet, error) {
 	shards := s.Region.Shards()
-	sets, byShard := make([]*logpb.RecordSet, len(queries)), make(map[int][]int)
+	sets, byShard := make([]*logpb.SignedSet, len(queries)), make(map[int][]int)
 	for i, q := range queries {
 		number := event.UserShard(q.User, len(shards))
-		sets[i] = (&logpb.RecordSet{User: q.User})
+		sets[i] = (&logpb.SignedSet{User: q.User})
 		if !q.Conv.IsZero() {
 			number, sets[i].Conv = q.Conv.Shard(len(shards)), q.Conv[:]
 		}
@@ -128,11 +128,11 @@ func readRecordSets(ctx context.Context, s *Session, queries []wire.RecordQuery)
 	}
 	numbers := slices.Collect(maps.Keys(byShard))
 	return sets, fanout.Do(ctx, shard.Timeout, numbers, func(ctx context.Context, n int) error {
-		q := &logpb.RecordSets{Reader: s.User, Bytes: wire.MaxRecordsBytes}
+		q := &logpb.SignedSets{Reader: s.User, Bytes: wire.MaxRecordsBytes}
 		for _, i := range byShard[n] {
 			q.Sets = append(q.Sets, sets[i])
 		}
-		page, err := shards[n].RecordSets(ctx, q)
+		page, err := shards[n].SignedSets(ctx, q)
 		for j, x := range page.GetSets() {
 			sets[byShard[n][j]] = x
 		}

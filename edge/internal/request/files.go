@@ -13,7 +13,7 @@ import (
 )
 
 // The route of this frame responds with a signed URL, so package api declares it with those of uploads and downloads.
-var fileRecords = []declaration{
+var fileFrames = []declaration{
 	declare(openFile, parallel, readPolicy.WithParticipants()),
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/history"
 )
 
-var historyRecords = []declaration{
+var historyFrames = []declaration{
 	declare(getHistory, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}/messages"),
 }
 

@@ -19,7 +19,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-var invitationRecords = []declaration{
+var invitationFrames = []declaration{
 	declare(invite, serial, changePolicy.Costing(5).NotRepeated()).route("POST /v1/conversations/{conv}/invitations"),
 	declare(listInvitations, parallel, readPolicy.For(policy.UnlimitedBots)).
 		route("GET /v1/conversations/{conv}/invitations"),

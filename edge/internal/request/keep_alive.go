@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-var keepAliveRecords = []declaration{
+var keepAliveFrames = []declaration{
 	declare(ping, inline, heartbeatPolicy.WithParticipants()),
 	declare(renewToken, serial, controlPolicy.WithParticipants()),
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var memberRecords = []declaration{
+var memberFrames = []declaration{
 	declare(listMembers, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}/members"),
 	declare(addMembers, serial, roomEventPolicy).
 		extraCost(func(f *wire.Add) int { return len(f.Users) }).

@@ -17,7 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/history"
 )
 
-var messageRecords = []declaration{
+var messageFrames = []declaration{
 	declare(send, inline, sendPolicy.WithParticipants()).
 		keyedRoute("POST /v1/conversations/{conv}/messages", `{"kind":"message"}`).
 		keyedRoute("PATCH /v1/conversations/{conv}/messages/{origin}/{seq}", `{"kind":"edit"}`).

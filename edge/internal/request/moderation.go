@@ -13,7 +13,7 @@ import (
 )
 
 // Reports and bans end a flood, so they are not shed with the room's events.
-var moderationRecords = []declaration{
+var moderationFrames = []declaration{
 	declare(report, serial, reportPolicy.WithParticipants()).route("POST /v1/conversations/{conv}/reports"),
 	declare(ban, serial, changePolicy.Costing(2)).route("PUT /v1/conversations/{conv}/bans/{user}"),
 	declare(unban, serial, changePolicy.Costing(2)).route("DELETE /v1/conversations/{conv}/bans/{user}"),

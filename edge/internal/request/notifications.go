@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var notificationRecords = []declaration{
+var notificationFrames = []declaration{
 	declare(changeSettings, serial, changePolicy.Costing(5).WithParticipants()).route("PATCH /v1/notifications"),
 	declare(addPushSubscription, serial, changePolicy.Costing(5).WithParticipants()).
 		route("POST /v1/notifications/subscriptions"),

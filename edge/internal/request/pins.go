@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var pinRecords = []declaration{
+var pinFrames = []declaration{
 	declare(pin, serial, roomEventPolicy).route("PUT /v1/conversations/{conv}/pins/{origin}/{seq}"),
 	declare(unpin, serial, roomEventPolicy).route("DELETE /v1/conversations/{conv}/pins/{origin}/{seq}"),
 	declare(listPins, parallel, readPolicy.Costing(ListCost).WithParticipants()).

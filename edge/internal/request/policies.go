@@ -8,8 +8,8 @@ const ListCost = 5
 // searchCost is the cost of a search for messages or users.
 const searchCost = 10
 
-// The policies that records start from. A connection checks the size of a frame before its type is known, so all have
-// the same limit.
+// The policies that declarations start from. A connection checks the size of a frame before its type is known, so all
+// have the same limit.
 var (
 	// controlPolicy keeps a session going.
 	controlPolicy = policy.Policy{

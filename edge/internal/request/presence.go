@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var presenceRecords = []declaration{
+var presenceFrames = []declaration{
 	declare(watch, afterChanges, statusPolicy.WithParticipants()).
 		extraCost(func(f *wire.Watch) int { return len(f.Users) - 1 }).
 		route("GET /v1/presence"),

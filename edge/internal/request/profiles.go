@@ -18,7 +18,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var profileRecords = []declaration{
+var profileFrames = []declaration{
 	declare(setProfile, serial, changePolicy.For(policy.AllBots).Costing(5)).route("PATCH /v1/profile"),
 	declare(getProfiles, parallel, readPolicy.WithParticipants()).
 		extraCost(func(f *wire.GetProfiles) int { return len(f.Users) / 10 }).

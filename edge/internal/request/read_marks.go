@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var readMarkRecords = []declaration{
+var readMarkFrames = []declaration{
 	declare(markRead, inline, noticePolicy.WithParticipants()).
 		ifLimited(waitForTurn).
 		route("PUT /v1/conversations/{conv}/read"),

@@ -71,7 +71,7 @@ func (w *recordWatches) take(set wire.RecordsChanged) map[*Session]struct{} {
 }
 
 // AnnounceRecords tells the sessions on this node that watch a set of signed records of its change.
-func (n *Node) AnnounceRecords(x *logpb.RecordSet) {
+func (n *Node) AnnounceRecords(x *logpb.SignedSet) {
 	notice := wire.RecordsChanged{User: x.GetUser(), Conv: shard.ToConv(x.GetConv())}
 	for s := range n.recordWatches.take(notice) {
 		if notice.Conv.IsZero() || s.Subscriber.IsMember(notice.Conv) {

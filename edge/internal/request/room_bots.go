@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var roomBotRecords = []declaration{
+var roomBotFrames = []declaration{
 	declare(listRoomBots, parallel, readPolicy.For(policy.People).Costing(ListCost)).
 		route("GET /v1/conversations/{conv}/bots"),
 	declare(revokeBot, serial, changePolicy.For(policy.People)).route("DELETE /v1/conversations/{conv}/bots/{user}"),

@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/rooms"
 )
 
-var roomDirectoryRecords = []declaration{
+var roomDirectoryFrames = []declaration{
 	declare(listRooms, parallel, readPolicy.Costing(searchCost).For(policy.UnlimitedBots)).route("GET /v1/rooms"),
 	declare(joinRoom, serial, roomEventPolicy.Costing(2)).route("POST /v1/rooms/{conv}/join"),
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Archiving a room or limiting it to announcements ends a flood, so these are not shed with the room's events.
-var roomSettingRecords = []declaration{
+var roomSettingFrames = []declaration{
 	declare(configure, serial, changePolicy.Costing(5)).route("PATCH /v1/conversations/{conv}/settings"),
 	declare(deleteRoom, serial, changePolicy.Costing(5)).route("DELETE /v1/conversations/{conv}"),
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/rooms"
 )
 
-var roomRecords = []declaration{
+var roomFrames = []declaration{
 	declare(create, serial, changePolicy.Costing(2)).extraCost(createCost).keyedRoute("POST /v1/conversations", ""),
 	declare(rename, serial, roomEventPolicy).route("PATCH /v1/conversations/{conv}"),
 	declare(setTopic, serial, roomEventPolicy).route("PUT /v1/conversations/{conv}/topic"),

@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-var searchRecords = []declaration{
+var searchFrames = []declaration{
 	declare(searchMessages, parallel, readPolicy.Costing(searchCost).WithParticipants()).route("GET /v1/search"),
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-var threadRecords = []declaration{
+var threadFrames = []declaration{
 	declare(updateThread, parallel, readPolicy.WithParticipants()).
 		changesIf(marksThread).
 		fixedRoute("GET /v1/conversations/{conv}/threads/{origin}/{seq}", `{"follow":null,"upto":null}`).

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-var typingRecords = []declaration{
+var typingFrames = []declaration{
 	declare(typing, inline, statusPolicy.For(policy.Writers).WithParticipants()).
 		ifLimited(dropFrame).
 		route("POST /v1/conversations/{conv}/typing"),

@@ -46,8 +46,8 @@ type Target struct {
 	ServedBy string // the standby that serves its users, or ""
 }
 
-// Record stores the results of probes, as latency.Recorder does.
-type Record interface {
+// Recorder stores the results of probes, as latency.Recorder does.
+type Recorder interface {
 	AddProbe(start time.Time, to, what string, elapsed time.Duration)
 	LatestProbes(ctx context.Context, within time.Duration) (map[string]string, error)
 }
@@ -56,7 +56,7 @@ type Record interface {
 type MonitorConfig struct {
 	Region  string
 	Targets func() map[string]Target // by region
-	Record  Record
+	Record  Recorder
 	Now     func() time.Time
 	Metrics prometheus.Registerer // nil for none
 	Logger  *slog.Logger

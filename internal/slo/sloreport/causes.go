@@ -67,8 +67,8 @@ type charge struct {
 	on      map[objectiveKey]float64 // the bad events of each objective
 }
 
-// ledger adds up the bad events by culprit.
-type ledger struct {
+// tally adds up the bad events by culprit.
+type tally struct {
 	allowed map[string]float64 // the bad events in the budget of each objective, for all regions
 	charges []*charge
 	index   map[culprit]*charge
@@ -77,7 +77,7 @@ type ledger struct {
 }
 
 // add charges n events of an account to a fault's root, or to their stage if f is nil.
-func (l *ledger) add(f *fault, a account, n float64) {
+func (l *tally) add(f *fault, a account, n float64) {
 	who := culprit{stage: a.stage, place: a.Pair}
 	switch {
 	case f != nil:
@@ -115,7 +115,7 @@ func (l *ledger) add(f *fault, a account, n float64) {
 // and sets CausedBy in the objectives.
 func (b *Builder) causes(r *Report) []Cause {
 	// Long waits without an objective weigh as much as late messages do with a target of 99 %.
-	l := &ledger{
+	l := &tally{
 		allowed: map[string]float64{"": float64(r.Summary.Messages) / 100},
 		index:   make(map[culprit]*charge), bad: make(map[string]float64),
 	}
@@ -163,7 +163,7 @@ func indexOfWorst(causes []Cause) int {
 }
 
 // blameOtherRegions sets CausedBy. A region counts a failure when it turns away the users of a region that is down.
-func (l *ledger) blameOtherRegions(results []Result) {
+func (l *tally) blameOtherRegions(results []Result) {
 	byRegion := make(map[objectiveKey]map[string]float64)
 	for _, c := range l.charges {
 		if c.fault == nil || c.fault.Peer != "" { // either end of a link may be at fault
@@ -186,7 +186,7 @@ func (l *ledger) blameOtherRegions(results []Result) {
 }
 
 // addDowntime divides each region's downtime among its outages.
-func (l *ledger) addDowntime(r *Report, faults []*fault) {
+func (l *tally) addDowntime(r *Report, faults []*fault) {
 	counted := make(map[Pair]bool)
 	for _, o := range r.Objectives {
 		if o.Measure != config.Availability {
@@ -212,7 +212,7 @@ func (l *ledger) addDowntime(r *Report, faults []*fault) {
 }
 
 // addLosses charges each second of each loss to the fault that explains it.
-func (l *ledger) addLosses(losses []loss, faults []*fault) {
+func (l *tally) addLosses(losses []loss, faults []*fault) {
 	slices.SortStableFunc(losses, func(x, y loss) int { return x.start.Compare(y.start) })
 	active := slices.Clone(faults) // the earliest first
 	var near []*fault
@@ -241,7 +241,7 @@ func (l *ledger) addLosses(losses []loss, faults []*fault) {
 	}
 }
 
-func (l *ledger) cause(r *Report, c *charge, faults []*fault) Cause {
+func (l *tally) cause(r *Report, c *charge, faults []*fault) Cause {
 	cause := Cause{
 		Stage: c.stage, Title: c.stageTitle(), Pairs: slices.SortedFunc(maps.Keys(c.pairs), Pair.compare),
 		Consequences: []Incident{}, Traces: []string{},

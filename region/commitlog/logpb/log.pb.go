@@ -2141,7 +2141,7 @@ type Command struct {
 	ReportMessage       *Report                `protobuf:"bytes,1600,opt,name=report_message,json=reportMessage,proto3" json:"report_message,omitempty"`                  // from version 4 on: conv, message, author, reporter and reason
 	AddRecords          *AddRecords            `protobuf:"bytes,2000,opt,name=add_records,json=addRecords,proto3" json:"add_records,omitempty"`                           // from version 4 on
 	EraseRecords        string                 `protobuf:"bytes,2001,opt,name=erase_records,json=eraseRecords,proto3" json:"erase_records,omitempty"`                     // from version 4 on: the signed records of this user
-	KeepRecords         *RecordSet             `protobuf:"bytes,2510,opt,name=keep_records,json=keepRecords,proto3" json:"keep_records,omitempty"`                        // from version 5 on: the hashes of those that stay after erase_records
+	KeepRecords         *SignedSet             `protobuf:"bytes,2510,opt,name=keep_records,json=keepRecords,proto3" json:"keep_records,omitempty"`                        // from version 5 on: the hashes of those that stay after erase_records
 	ResolveReports      *Report                `protobuf:"bytes,1601,opt,name=resolve_reports,json=resolveReports,proto3" json:"resolve_reports,omitempty"`               // from version 4 on: conv, message, outcome and resolved_by
 	DeleteMessage       *ConversationChange    `protobuf:"bytes,1602,opt,name=delete_message,json=deleteMessage,proto3" json:"delete_message,omitempty"`                  // from version 4 on: an administrator deletes an event
 	SetRetention        *Retention             `protobuf:"bytes,1550,opt,name=set_retention,json=setRetention,proto3" json:"set_retention,omitempty"`                     // from version 4 on
@@ -2352,7 +2352,7 @@ func (x *Command) GetEraseRecords() string {
 	return ""
 }
 
-func (x *Command) GetKeepRecords() *RecordSet {
+func (x *Command) GetKeepRecords() *SignedSet {
 	if x != nil {
 		return x.KeepRecords
 	}
@@ -4402,7 +4402,7 @@ type Envelope struct {
 	Audit         *AuditEntry            `protobuf:"bytes,1500,opt,name=audit,proto3" json:"audit,omitempty"`
 	Retention     *Retention             `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Report        *Report                `protobuf:"bytes,1600,opt,name=report,proto3" json:"report,omitempty"`
-	RecordSet     *RecordSet             `protobuf:"bytes,2000,opt,name=record_set,json=recordSet,proto3" json:"record_set,omitempty"`
+	RecordSet     *SignedSet             `protobuf:"bytes,2000,opt,name=record_set,json=recordSet,proto3" json:"record_set,omitempty"`
 	Account       *Account               `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
 	Notices       *Notices               `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`
 	Exemption     *HomeExemption         `protobuf:"bytes,3400,opt,name=exemption,proto3" json:"exemption,omitempty"`
@@ -4517,7 +4517,7 @@ func (x *Envelope) GetReport() *Report {
 	return nil
 }
 
-func (x *Envelope) GetRecordSet() *RecordSet {
+func (x *Envelope) GetRecordSet() *SignedSet {
 	if x != nil {
 		return x.RecordSet
 	}
@@ -7821,7 +7821,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vadd_records\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.AddRecordsR\n" +
 	"addRecords\x12$\n" +
 	"\rerase_records\x18\xd1\x0f \x01(\tR\feraseRecords\x12<\n" +
-	"\fkeep_records\x18\xce\x13 \x01(\v2\x18.parley.log.v1.RecordSetR\vkeepRecords\x12?\n" +
+	"\fkeep_records\x18\xce\x13 \x01(\v2\x18.parley.log.v1.SignedSetR\vkeepRecords\x12?\n" +
 	"\x0fresolve_reports\x18\xc1\f \x01(\v2\x15.parley.log.v1.ReportR\x0eresolveReports\x12I\n" +
 	"\x0edelete_message\x18\xc2\f \x01(\v2!.parley.log.v1.ConversationChangeR\rdeleteMessage\x12>\n" +
 	"\rset_retention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\fsetRetention\x12,\n" +
@@ -8061,7 +8061,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tretention\x18\x8e\f \x01(\v2\x18.parley.log.v1.RetentionR\tretention\x12.\n" +
 	"\x06report\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportR\x06report\x128\n" +
 	"\n" +
-	"record_set\x18\xd0\x0f \x01(\v2\x18.parley.log.v1.RecordSetR\trecordSet\x121\n" +
+	"record_set\x18\xd0\x0f \x01(\v2\x18.parley.log.v1.SignedSetR\trecordSet\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12;\n" +
 	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemptionJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
@@ -8490,7 +8490,7 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*PositionCheck)(nil),        // 85: parley.log.v1.PositionCheck
 	(*Report)(nil),               // 86: parley.log.v1.Report
 	(*AddRecords)(nil),           // 87: parley.log.v1.AddRecords
-	(*RecordSet)(nil),            // 88: parley.log.v1.RecordSet
+	(*SignedSet)(nil),            // 88: parley.log.v1.SignedSet
 	(*Retention)(nil),            // 89: parley.log.v1.Retention
 	(*Measurements)(nil),         // 90: parley.log.v1.Measurements
 	(*AuditEntry)(nil),           // 91: parley.log.v1.AuditEntry
@@ -8569,7 +8569,7 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	34,  // 54: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
 	86,  // 55: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
 	87,  // 56: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	88,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.RecordSet
+	88,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
 	86,  // 58: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	38,  // 59: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
 	89,  // 60: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
@@ -8644,7 +8644,7 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	91,  // 129: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
 	89,  // 130: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
 	86,  // 131: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	88,  // 132: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.RecordSet
+	88,  // 132: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
 	101, // 133: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
 	56,  // 134: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
 	94,  // 135: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption

@@ -18748,7 +18748,7 @@ func (m *Command) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			if m.KeepRecords == nil {
-				m.KeepRecords = &RecordSet{}
+				m.KeepRecords = &SignedSet{}
 			}
 			if err := m.KeepRecords.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
@@ -23524,7 +23524,7 @@ func (m *Envelope) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			if m.RecordSet == nil {
-				m.RecordSet = &RecordSet{}
+				m.RecordSet = &SignedSet{}
 			}
 			if err := m.RecordSet.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err

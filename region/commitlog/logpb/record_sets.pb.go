@@ -23,8 +23,8 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// RecordSet is a part of the signed records of either a user or a conversation.
-type RecordSet struct {
+// SignedSet is a part of the signed records of either a user or a conversation.
+type SignedSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Conv          []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -39,20 +39,20 @@ type RecordSet struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *RecordSet) Reset() {
-	*x = RecordSet{}
+func (x *SignedSet) Reset() {
+	*x = SignedSet{}
 	mi := &file_region_commitlog_logpb_record_sets_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *RecordSet) String() string {
+func (x *SignedSet) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*RecordSet) ProtoMessage() {}
+func (*SignedSet) ProtoMessage() {}
 
-func (x *RecordSet) ProtoReflect() protoreflect.Message {
+func (x *SignedSet) ProtoReflect() protoreflect.Message {
 	mi := &file_region_commitlog_logpb_record_sets_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -64,68 +64,68 @@ func (x *RecordSet) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
-func (*RecordSet) Descriptor() ([]byte, []int) {
+// Deprecated: Use SignedSet.ProtoReflect.Descriptor instead.
+func (*SignedSet) Descriptor() ([]byte, []int) {
 	return file_region_commitlog_logpb_record_sets_proto_rawDescGZIP(), []int{0}
 }
 
-func (x *RecordSet) GetUser() string {
+func (x *SignedSet) GetUser() string {
 	if x != nil {
 		return x.User
 	}
 	return ""
 }
 
-func (x *RecordSet) GetConv() []byte {
+func (x *SignedSet) GetConv() []byte {
 	if x != nil {
 		return x.Conv
 	}
 	return nil
 }
 
-func (x *RecordSet) GetRecords() []*SignedRecord {
+func (x *SignedSet) GetRecords() []*SignedRecord {
 	if x != nil {
 		return x.Records
 	}
 	return nil
 }
 
-func (x *RecordSet) GetReplaced() int64 {
+func (x *SignedSet) GetReplaced() int64 {
 	if x != nil {
 		return x.Replaced
 	}
 	return 0
 }
 
-func (x *RecordSet) GetErased() int64 {
+func (x *SignedSet) GetErased() int64 {
 	if x != nil {
 		return x.Erased
 	}
 	return 0
 }
 
-func (x *RecordSet) GetDigest() []byte {
+func (x *SignedSet) GetDigest() []byte {
 	if x != nil {
 		return x.Digest
 	}
 	return nil
 }
 
-func (x *RecordSet) GetAfter() []byte {
+func (x *SignedSet) GetAfter() []byte {
 	if x != nil {
 		return x.After
 	}
 	return nil
 }
 
-func (x *RecordSet) GetMore() bool {
+func (x *SignedSet) GetMore() bool {
 	if x != nil {
 		return x.More
 	}
 	return false
 }
 
-func (x *RecordSet) GetRemoved() [][]byte {
+func (x *SignedSet) GetRemoved() [][]byte {
 	if x != nil {
 		return x.Removed
 	}
@@ -296,31 +296,31 @@ func (x *AddRecords) GetReserve() *Warrant {
 	return nil
 }
 
-// RecordSets is a query for a page of each of some sets, or its answer. A set whose digest is that of the query has no
+// SignedSets is a query for a page of each of some sets, or its answer. A set whose digest is that of the query has no
 // records in the answer.
-type RecordSets struct {
+type SignedSets struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sets          []*RecordSet           `protobuf:"bytes,1,rep,name=sets,proto3" json:"sets,omitempty"`
+	Sets          []*SignedSet           `protobuf:"bytes,1,rep,name=sets,proto3" json:"sets,omitempty"`
 	Reader        string                 `protobuf:"bytes,2,opt,name=reader,proto3" json:"reader,omitempty"` // must be a member of the conversations
 	Bytes         uint32                 `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`  // limits the records in the answer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *RecordSets) Reset() {
-	*x = RecordSets{}
+func (x *SignedSets) Reset() {
+	*x = SignedSets{}
 	mi := &file_region_commitlog_logpb_record_sets_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *RecordSets) String() string {
+func (x *SignedSets) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*RecordSets) ProtoMessage() {}
+func (*SignedSets) ProtoMessage() {}
 
-func (x *RecordSets) ProtoReflect() protoreflect.Message {
+func (x *SignedSets) ProtoReflect() protoreflect.Message {
 	mi := &file_region_commitlog_logpb_record_sets_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -332,26 +332,26 @@ func (x *RecordSets) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use RecordSets.ProtoReflect.Descriptor instead.
-func (*RecordSets) Descriptor() ([]byte, []int) {
+// Deprecated: Use SignedSets.ProtoReflect.Descriptor instead.
+func (*SignedSets) Descriptor() ([]byte, []int) {
 	return file_region_commitlog_logpb_record_sets_proto_rawDescGZIP(), []int{3}
 }
 
-func (x *RecordSets) GetSets() []*RecordSet {
+func (x *SignedSets) GetSets() []*SignedSet {
 	if x != nil {
 		return x.Sets
 	}
 	return nil
 }
 
-func (x *RecordSets) GetReader() string {
+func (x *SignedSets) GetReader() string {
 	if x != nil {
 		return x.Reader
 	}
 	return ""
 }
 
-func (x *RecordSets) GetBytes() uint32 {
+func (x *SignedSets) GetBytes() uint32 {
 	if x != nil {
 		return x.Bytes
 	}
@@ -363,7 +363,7 @@ var File_region_commitlog_logpb_record_sets_proto protoreflect.FileDescriptor
 const file_region_commitlog_logpb_record_sets_proto_rawDesc = "" +
 	"\n" +
 	"(region/commitlog/logpb/record_sets.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/decision.proto\"\xfa\x01\n" +
-	"\tRecordSet\x12\x12\n" +
+	"\tSignedSet\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x125\n" +
 	"\arecords\x18\x03 \x03(\v2\x1b.parley.log.v1.SignedRecordR\arecords\x12\x1a\n" +
@@ -388,8 +388,8 @@ const file_region_commitlog_logpb_record_sets_proto_rawDesc = "" +
 	"\areplace\x18\x04 \x01(\bR\areplace\x121\n" +
 	"\areserve\x18\xce\x13 \x01(\v2\x16.parley.log.v1.WarrantR\areserve\"h\n" +
 	"\n" +
-	"RecordSets\x12,\n" +
-	"\x04sets\x18\x01 \x03(\v2\x18.parley.log.v1.RecordSetR\x04sets\x12\x16\n" +
+	"SignedSets\x12,\n" +
+	"\x04sets\x18\x01 \x03(\v2\x18.parley.log.v1.SignedSetR\x04sets\x12\x16\n" +
 	"\x06reader\x18\x02 \x01(\tR\x06reader\x12\x14\n" +
 	"\x05bytes\x18\x03 \x01(\rR\x05bytesB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
@@ -407,17 +407,17 @@ func file_region_commitlog_logpb_record_sets_proto_rawDescGZIP() []byte {
 
 var file_region_commitlog_logpb_record_sets_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_region_commitlog_logpb_record_sets_proto_goTypes = []any{
-	(*RecordSet)(nil),    // 0: parley.log.v1.RecordSet
+	(*SignedSet)(nil),    // 0: parley.log.v1.SignedSet
 	(*SignedRecord)(nil), // 1: parley.log.v1.SignedRecord
 	(*AddRecords)(nil),   // 2: parley.log.v1.AddRecords
-	(*RecordSets)(nil),   // 3: parley.log.v1.RecordSets
+	(*SignedSets)(nil),   // 3: parley.log.v1.SignedSets
 	(*Warrant)(nil),      // 4: parley.log.v1.Warrant
 }
 var file_region_commitlog_logpb_record_sets_proto_depIdxs = []int32{
-	1, // 0: parley.log.v1.RecordSet.records:type_name -> parley.log.v1.SignedRecord
+	1, // 0: parley.log.v1.SignedSet.records:type_name -> parley.log.v1.SignedRecord
 	1, // 1: parley.log.v1.AddRecords.records:type_name -> parley.log.v1.SignedRecord
 	4, // 2: parley.log.v1.AddRecords.reserve:type_name -> parley.log.v1.Warrant
-	0, // 3: parley.log.v1.RecordSets.sets:type_name -> parley.log.v1.RecordSet
+	0, // 3: parley.log.v1.SignedSets.sets:type_name -> parley.log.v1.SignedSet
 	4, // [4:4] is the sub-list for method output_type
 	4, // [4:4] is the sub-list for method input_type
 	4, // [4:4] is the sub-list for extension type_name

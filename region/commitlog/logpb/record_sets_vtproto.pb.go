@@ -18,7 +18,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-func (m *RecordSet) MarshalVT() (dAtA []byte, err error) {
+func (m *SignedSet) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
 	}
@@ -31,12 +31,12 @@ func (m *RecordSet) MarshalVT() (dAtA []byte, err error) {
 	return dAtA[:n], nil
 }
 
-func (m *RecordSet) MarshalToVT(dAtA []byte) (int, error) {
+func (m *SignedSet) MarshalToVT(dAtA []byte) (int, error) {
 	size := m.SizeVT()
 	return m.MarshalToSizedBufferVT(dAtA[:size])
 }
 
-func (m *RecordSet) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+func (m *SignedSet) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m == nil {
 		return 0, nil
 	}
@@ -277,7 +277,7 @@ func (m *AddRecords) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	return len(dAtA) - i, nil
 }
 
-func (m *RecordSets) MarshalVT() (dAtA []byte, err error) {
+func (m *SignedSets) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
 	}
@@ -290,12 +290,12 @@ func (m *RecordSets) MarshalVT() (dAtA []byte, err error) {
 	return dAtA[:n], nil
 }
 
-func (m *RecordSets) MarshalToVT(dAtA []byte) (int, error) {
+func (m *SignedSets) MarshalToVT(dAtA []byte) (int, error) {
 	size := m.SizeVT()
 	return m.MarshalToSizedBufferVT(dAtA[:size])
 }
 
-func (m *RecordSets) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+func (m *SignedSets) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m == nil {
 		return 0, nil
 	}
@@ -334,7 +334,7 @@ func (m *RecordSets) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	return len(dAtA) - i, nil
 }
 
-func (m *RecordSet) SizeVT() (n int) {
+func (m *SignedSet) SizeVT() (n int) {
 	if m == nil {
 		return 0
 	}
@@ -443,7 +443,7 @@ func (m *AddRecords) SizeVT() (n int) {
 	return n
 }
 
-func (m *RecordSets) SizeVT() (n int) {
+func (m *SignedSets) SizeVT() (n int) {
 	if m == nil {
 		return 0
 	}
@@ -466,7 +466,7 @@ func (m *RecordSets) SizeVT() (n int) {
 	return n
 }
 
-func (m *RecordSet) UnmarshalVT(dAtA []byte) error {
+func (m *SignedSet) UnmarshalVT(dAtA []byte) error {
 	l := len(dAtA)
 	iNdEx := 0
 	for iNdEx < l {
@@ -489,10 +489,10 @@ func (m *RecordSet) UnmarshalVT(dAtA []byte) error {
 		fieldNum := int32(wire >> 3)
 		wireType := int(wire & 0x7)
 		if wireType == 4 {
-			return fmt.Errorf("proto: RecordSet: wiretype end group for non-group")
+			return fmt.Errorf("proto: SignedSet: wiretype end group for non-group")
 		}
 		if fieldNum <= 0 {
-			return fmt.Errorf("proto: RecordSet: illegal tag %d (wire type %d)", fieldNum, wire)
+			return fmt.Errorf("proto: SignedSet: illegal tag %d (wire type %d)", fieldNum, wire)
 		}
 		switch fieldNum {
 		case 1:
@@ -1189,7 +1189,7 @@ func (m *AddRecords) UnmarshalVT(dAtA []byte) error {
 	}
 	return nil
 }
-func (m *RecordSets) UnmarshalVT(dAtA []byte) error {
+func (m *SignedSets) UnmarshalVT(dAtA []byte) error {
 	l := len(dAtA)
 	iNdEx := 0
 	for iNdEx < l {
@@ -1212,10 +1212,10 @@ func (m *RecordSets) UnmarshalVT(dAtA []byte) error {
 		fieldNum := int32(wire >> 3)
 		wireType := int(wire & 0x7)
 		if wireType == 4 {
-			return fmt.Errorf("proto: RecordSets: wiretype end group for non-group")
+			return fmt.Errorf("proto: SignedSets: wiretype end group for non-group")
 		}
 		if fieldNum <= 0 {
-			return fmt.Errorf("proto: RecordSets: illegal tag %d (wire type %d)", fieldNum, wire)
+			return fmt.Errorf("proto: SignedSets: illegal tag %d (wire type %d)", fieldNum, wire)
 		}
 		switch fieldNum {
 		case 1:
@@ -1247,7 +1247,7 @@ func (m *RecordSets) UnmarshalVT(dAtA []byte) error {
 			if postIndex > l {
 				return io.ErrUnexpectedEOF
 			}
-			m.Sets = append(m.Sets, &RecordSet{})
+			m.Sets = append(m.Sets, &SignedSet{})
 			if err := m.Sets[len(m.Sets)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}

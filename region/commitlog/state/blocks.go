@@ -45,7 +45,7 @@ func (r Reader) BlocksAmong(candidates []Block) (blocks []Block, err error) {
 // BlocksBy returns a user's blocks in this shard. A block appears twice if the two users have both a plain and an
 // encrypted conversation.
 func (r Reader) BlocksBy(user string) (blocks []Block, err error) {
-	r, done := r.pinned()
+	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
 	convs, err := r.currentConversations(user)
 	if err != nil {

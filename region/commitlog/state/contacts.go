@@ -32,7 +32,7 @@ const MaxContactEvents = 200
 // Contacts returns the users among others who share a conversation with user, in any order. It examines each
 // conversation once for all others, and stops when the answer is known.
 func (r Reader) Contacts(user string, others []string) (contacts []Contact, err error) {
-	r, done := r.pinned()
+	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
 	joined, err := r.currentConversations(user)
 	if err != nil || len(joined) == 0 {

@@ -54,9 +54,9 @@ func (t *txn) enforceRestoredBans(items []*logpb.ReplicationItem) error {
 // isRestoringConversation reports whether the batch being applied has a conversation from the database.
 func (t *txn) isRestoringConversation() bool { return t.restoreStep == logpb.RestoreStep_CONVERSATION }
 
-// ConversationRecordPrefixes returns the beginnings of the keys of the late records that a log takes only if it has a
+// ConversationCopyPrefixes returns the beginnings of the keys of the late records that a log takes only if it has a
 // conversation.
-func ConversationRecordPrefixes(conv event.Conv) [][]byte {
-	threads, _ := ThreadRecordsRange(conv)
-	return [][]byte{threads, setKey(tableSignedRecord, &logpb.RecordSet{Conv: conv[:]})}
+func ConversationCopyPrefixes(conv event.Conv) [][]byte {
+	threads, _ := ThreadCopiesRange(conv)
+	return [][]byte{threads, setKey(tableSignedRecord, &logpb.SignedSet{Conv: conv[:]})}
 }

@@ -81,7 +81,7 @@
 // # Storage and deletion
 //
 //   - compact.go drops old rows, and trim.go drops content that the database has.
-//   - database_records.go defines the records that the database keeps, and database.go restores a recovered log from
+//   - database_copies.go defines what else the database keeps, and database.go restores a recovered log from
 //     it.
 //   - purge.go explains why rows refer to content instead of copying it.
 //   - retention.go and expire.go delete old messages, and guard against wrong clocks.

@@ -92,7 +92,7 @@ func TestBothUsersCreateTheEncryptedConversationDuringAPartition(t *testing.T) {
 		s.do(encryptedMessage(conv, user, "hello"))
 	}
 	aa.w.replicateAll(false)
-	requireSet(t, &logpb.RecordSet{Conv: conv[:]}, []string{"of-a0", "of-b0"}, aa, bb)
+	requireSet(t, &logpb.SignedSet{Conv: conv[:]}, []string{"of-a0", "of-b0"}, aa, bb)
 	aa.requireKept(conv, "hello", "hello")
 	bb.requireKept(conv, "hello", "hello")
 }

@@ -48,7 +48,7 @@ func (t *txn) expireIn(id event.Conv, installation *logpb.Retention, limit int) 
 	if err != nil || c == nil {
 		return 0, err
 	}
-	_, before, err := t.horizon(installation, id)
+	_, before, err := t.expiryLimit(installation, id)
 	if err != nil {
 		return 0, err
 	}
@@ -157,7 +157,7 @@ func (r Reader) ExpiringConversations(after event.Conv, limit int) (found []Expi
 
 // expiring returns the zero value if no messages of a conversation expire here.
 func (r Reader) expiring(installation *logpb.Retention, id event.Conv) (Expiring, error) {
-	_, before, err := r.horizon(installation, id)
+	_, before, err := r.expiryLimit(installation, id)
 	if err != nil || before == 0 {
 		return Expiring{}, err
 	}

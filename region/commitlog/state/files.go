@@ -147,7 +147,7 @@ func (r Reader) DeletedFiles(limit int) (files []string, err error) {
 
 // FileUses returns the messages that use some files, or did until they were deleted.
 func (r Reader) FileUses(files []string) (uses []*logpb.FileUse, err error) {
-	r, done := r.pinned()
+	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
 	for _, file := range files {
 		prefix := append(append([]byte{tableFile}, file...), 0)

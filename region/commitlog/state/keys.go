@@ -42,9 +42,9 @@ const (
 	tableReportIndex = '[' // 'o' (open) or 'c' (closed), time, ID -> nothing; 'u', reporter, 0, ID of an open one
 
 	// A set is 'u', user, 0 or 'c', conversation.
-	tableRecordSet    = '2' // set -> RecordSet, without records
+	tableSignedSet    = '2' // set -> SignedSet, without records
 	tableSignedRecord = '3' // set, hash -> SignedRecord, without its text
-	tableRecordText   = '4' // set, hash -> SignedRecord, with only its text
+	tableSignedText   = '4' // set, hash -> SignedRecord, with only its text
 	tableReportedText = '5' // ID of a report -> Report, with only its text
 
 	tablePlacement = 'V' // -> Placement

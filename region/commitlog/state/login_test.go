@@ -121,7 +121,7 @@ func TestOldRecordsAndRowsRetainNoErasedCredentials(t *testing.T) {
 	aa := rs.at("aa")
 	aa.registerAnn()
 	aa.changeAnn(&logpb.LoginChange{Set: password("secret")})
-	records, _, err := aa.AllRecords(nil)
+	records, _, err := aa.AllDatabaseCopies(nil)
 	require.NoError(t, err)
 	require.Len(t, records, 1)
 

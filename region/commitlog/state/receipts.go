@@ -11,7 +11,7 @@ import (
 // Receipts returns the read marks of some members that the other members may see. There are none if the conversation
 // has more than maxMembers, or if a user of a direct conversation has blocked the other.
 func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int) (marks []*logpb.ReadMark, err error) {
-	r, done := r.pinned()
+	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
 	c, err := r.conversation(conv)
 	if err != nil || c == nil || c.memberCount() > maxMembers {

@@ -74,12 +74,12 @@ func init() {
 		restore: restoreRule{step: restoreRest},
 	}, {
 		since:   VersionEncryption,
-		carrier: carriedIn("_records", func(e *logpb.Envelope) **logpb.RecordSet { return &e.RecordSet }),
-		key:     keyedByAll(recordSetKeys, tableRecordSet, tableSignedRecord).decodedBy(Reader.decodeRecordSet),
-		merge:   plannedBy((*itemPlan).planRecordSet),
-		regions: typed(audienceOfRecordSet),
-		nodes:   typed(audienceOfRecordSet),
-		zone:    &zoneRule{conv: typed((*logpb.RecordSet).GetConv)},
+		carrier: carriedIn("_records", func(e *logpb.Envelope) **logpb.SignedSet { return &e.RecordSet }),
+		key:     keyedByAll(recordSetKeys, tableSignedSet, tableSignedRecord).decodedBy(Reader.decodeSignedSet),
+		merge:   plannedBy((*itemPlan).planSignedSet),
+		regions: typed(audienceOfSignedSet),
+		nodes:   typed(audienceOfSignedSet),
+		zone:    &zoneRule{conv: typed((*logpb.SignedSet).GetConv)},
 		content: leftOutOfRow(withoutTexts, Reader.addTexts),
 		restore: restoreRule{step: restoreRecordSets},
 	}, {

@@ -53,7 +53,7 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			&logpb.Binding{User: "bound", Issuer: testIssuer, Subject: hash, Claimed: a},
 			&logpb.Login{User: "member", Fields: []*logpb.LoginField{{Name: FieldPassword, Data: hash, Stamp: a}}},
 			&logpb.Profile{User: "shown", Name: name, Words: []string{name}, Picture: hash, Ts: a},
-			&logpb.RecordSet{User: "signer", Records: signed, Erased: b - 1},
+			&logpb.SignedSet{User: "signer", Records: signed, Erased: b - 1},
 			&logpb.Retention{Days: uint32(b), Ts: a},
 			&logpb.Bot{User: "maker:bot", Hash: hash, Removed: b == 2, Ts: a},
 			&logpb.Account{User: "inactive", Deactivated: a, Reactivated: b},
@@ -62,8 +62,8 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			&logpb.HomeExemption{User: "settled", IsExempt: b == 2, Ts: a},
 		},
 		"aa bb": {
-			&logpb.RecordSet{Conv: sharedRoom[:], Records: signed},
-			&logpb.RecordSet{Conv: sharedPinnedRoom[:], Records: signed},
+			&logpb.SignedSet{Conv: sharedRoom[:], Records: signed},
+			&logpb.SignedSet{Conv: sharedPinnedRoom[:], Records: signed},
 			&logpb.Retention{Conv: sharedPinnedRoom[:], Zone: zone, Inherits: b == 1, Ts: a},
 			report(sharedPinnedRoom, zone),
 		},
@@ -136,19 +136,19 @@ func (rs *testRegions) exchange(t *rapid.T) {
 
 // restoreFrom merges the records that the database has after it has read another log's rows, or copied its state.
 func (s *testRegion) restoreFrom(from *testRegion, isCopy bool) {
-	records, _, err := from.AllRecords(nil)
+	records, _, err := from.AllDatabaseCopies(nil)
 	require.NoError(s.w.t, err)
 	if !isCopy {
 		records = nil
 		for _, row := range from.live {
-			for _, source := range RecordSources(row) {
-				found, err := from.Records(source)
+			for _, source := range CopySources(row) {
+				found, err := from.DatabaseCopies(source)
 				require.NoError(s.w.t, err)
 				records = append(records, found...)
 			}
 		}
 	}
-	for _, prefix := range slices.Concat(RecordPrefixes(Version)) {
+	for _, prefix := range slices.Concat(CopyPrefixes(Version)) {
 		for _, r := range records {
 			if r.Item != nil && bytes.HasPrefix(r.Key, prefix) {
 				_, x := carriedBy(r.Item.GetEnvelope(), Version)

@@ -246,10 +246,10 @@ func leftOutOfRow[T ReplicatedRecord](remove func(T) T, add func(Reader, T) erro
 	}
 }
 
-// restoreRule says whether and how the database keeps the records of a kind: see database_records.go.
+// restoreRule says whether and how the database keeps the records of a kind: see database_copies.go.
 type restoreRule struct {
 	step    restoreStep
-	expires func(ReplicatedRecord) int64            // optional: see Record.Expires
+	expires func(ReplicatedRecord) int64            // optional: see DatabaseCopy.Expires
 	redact  func(ReplicatedRecord) ReplicatedRecord // optional: removes what readers of the database must not see
 	whyNot  string                                  // instead of the other fields
 }

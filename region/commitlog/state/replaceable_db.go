@@ -68,8 +68,8 @@ func (r *snapshotReader) NewIterWithContext(ctx context.Context, o *pebble.IterO
 	return iterate(ctx, r.Snapshot, r.replacements, r.at, o)
 }
 
-// pinned returns a reader of the current state between two entries, and a function that releases it.
-func (r Reader) pinned() (Reader, func() error) {
+// consistent returns a reader of the current state between two entries, and a function that releases it.
+func (r Reader) consistent() (Reader, func() error) {
 	l, ok := r.r.(*liveReader)
 	if !ok {
 		return r, func() error { return nil } // r is a snapshot or a txn

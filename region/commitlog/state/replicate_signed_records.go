@@ -20,7 +20,7 @@ import (
 // recordRowBytes is the approximate size of a row that takes a set to a new replica.
 const recordRowBytes = 128 << 10
 
-func checkRecordSet(x *logpb.RecordSet) error {
+func checkSignedSet(x *logpb.SignedSet) error {
 	if len(x.GetConv()) == 0 {
 		if err := event.CheckUser(x.GetUser()); err != nil {
 			return err
@@ -39,13 +39,13 @@ func checkRecordSet(x *logpb.RecordSet) error {
 	return nil
 }
 
-// planRecordSet plans to merge a part of a set from another region, or from the database. No quota applies: each region
+// planSignedSet plans to merge a part of a set from another region, or from the database. No quota applies: each region
 // has enforced its own.
-func (p *itemPlan) planRecordSet(x *logpb.RecordSet) *Refusal {
-	if err := checkRecordSet(x); err != nil {
+func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *Refusal {
+	if err := checkSignedSet(x); err != nil {
 		return refuse(BadRequest, "record set: %v", err).Refusal
 	}
-	key := string(setKey(tableRecordSet, x))
+	key := string(setKey(tableSignedSet, x))
 	isFirst := !slices.Contains(p.recordSets, key)
 	if isFirst {
 		p.recordSets = append(p.recordSets, key)
@@ -54,15 +54,15 @@ func (p *itemPlan) planRecordSet(x *logpb.RecordSet) *Refusal {
 		if isFirst { // a reconciliation has an item for each record
 			p.t.comparisons = append(p.t.comparisons, func() error { return p.t.updateDigest(x) })
 		}
-		return p.t.mergeRecordSet(x, p.from, p.destinations()...)
+		return p.t.mergeSignedSet(x, p.from, p.destinations()...)
 	})
 	return nil
 }
 
-// mergeRecordSet merges a part of a set into the stored one, and writes a row if that changes it. The row of a user's
+// mergeSignedSet merges a part of a set into the stored one, and writes a row if that changes it. The row of a user's
 // set is for the destinations, or for all regions if there are none. That of a conversation's is for all replicas but
 // the one that it came from. The caller updates the digest.
-func (t *txn) mergeRecordSet(x *logpb.RecordSet, from string, destinations ...string) error {
+func (t *txn) mergeSignedSet(x *logpb.SignedSet, from string, destinations ...string) error {
 	if conv, err := event.ConvFromBytes(x.GetConv()); err == nil {
 		c, err := t.loadConversation(conv)
 		if err != nil || c == nil || c.settings.IsDeleted() { // the set follows the snapshot that starts a replica
@@ -82,7 +82,7 @@ func (t *txn) mergeRecordSet(x *logpb.RecordSet, from string, destinations ...st
 	isCleared := x.GetReplaced() > set.GetReplaced() || x.GetErased() > set.GetErased()
 	if isCleared {
 		set.Replaced, set.Erased = max(set.GetReplaced(), x.GetReplaced()), max(set.GetErased(), x.GetErased())
-		if err := cmp.Or(t.put(setKey(tableRecordSet, set), set), t.removeRecords(set, isGone)); err != nil {
+		if err := cmp.Or(t.put(setKey(tableSignedSet, set), set), t.removeSignedRecords(set, isGone)); err != nil {
 			return err
 		}
 	}
@@ -104,14 +104,14 @@ func (t *txn) mergeRecordSet(x *logpb.RecordSet, from string, destinations ...st
 }
 
 // putSignedRecord stores a record, unless the set has it with the same time or a later one.
-func (t *txn) putSignedRecord(set *logpb.RecordSet, record *logpb.SignedRecord) (isNew bool, err error) {
+func (t *txn) putSignedRecord(set *logpb.SignedSet, record *logpb.SignedRecord) (isNew bool, err error) {
 	key, old := signedRecordKey(tableSignedRecord, set, record.GetHash()), &logpb.SignedRecord{}
 	if _, err := t.get(key, old); err != nil || old.GetTs() >= record.GetTs() {
 		return false, err
 	}
 	text := &logpb.SignedRecord{Text: record.GetText()}
 	return true, cmp.Or(
-		t.put(key, withoutText(record)), t.put(signedRecordKey(tableRecordText, set, record.GetHash()), text))
+		t.put(key, withoutText(record)), t.put(signedRecordKey(tableSignedText, set, record.GetHash()), text))
 }
 
 func withoutText(x *logpb.SignedRecord) *logpb.SignedRecord {
@@ -121,7 +121,7 @@ func withoutText(x *logpb.SignedRecord) *logpb.SignedRecord {
 }
 
 // withoutTexts returns a part of a set as a stored row has it. Reader.addTexts is the inverse.
-func withoutTexts(x *logpb.RecordSet) *logpb.RecordSet {
+func withoutTexts(x *logpb.SignedSet) *logpb.SignedSet {
 	stored := emptySet(x)
 	stored.Replaced, stored.Erased, stored.Removed = x.GetReplaced(), x.GetErased(), x.GetRemoved()
 	for _, record := range x.GetRecords() {
@@ -130,14 +130,14 @@ func withoutTexts(x *logpb.RecordSet) *logpb.RecordSet {
 	return stored
 }
 
-// sendRecordSet sends the whole set of a conversation to regions that have just been sent its snapshot.
-func (t *txn) sendRecordSet(c *conversation, to ...string) error {
+// sendSignedSet sends the whole set of a conversation to regions that have just been sent its snapshot.
+func (t *txn) sendSignedSet(c *conversation, to ...string) error {
 	if !t.isEncrypted(c) {
 		return nil
 	}
-	remaining, err := t.signedRecords(&logpb.RecordSet{Conv: c.id[:]})
+	remaining, err := t.signedRecords(&logpb.SignedSet{Conv: c.id[:]})
 	for len(remaining) > 0 && err == nil {
-		x := &logpb.RecordSet{Conv: c.id[:]}
+		x := &logpb.SignedSet{Conv: c.id[:]}
 		for size := 0; len(remaining) > 0 && size < recordRowBytes; remaining = remaining[1:] {
 			x.Records, size = append(x.Records, remaining[0]), size+remaining[0].PageBytes()
 		}
@@ -146,10 +146,10 @@ func (t *txn) sendRecordSet(c *conversation, to ...string) error {
 	return err
 }
 
-// decodeRecordSet is the recordDecoder of sets. It returns the times of a user's set, or one signed record.
-func (r Reader) decodeRecordSet(key, value []byte) (ReplicatedRecord, error) {
-	x := &logpb.RecordSet{}
-	if key[0] == tableRecordSet {
+// decodeSignedSet is the recordDecoder of sets. It returns the times of a user's set, or one signed record.
+func (r Reader) decodeSignedSet(key, value []byte) (ReplicatedRecord, error) {
+	x := &logpb.SignedSet{}
+	if key[0] == tableSignedSet {
 		if err := x.UnmarshalVT(value); err != nil || x.GetUser() == "" {
 			return nil, err
 		}
@@ -168,8 +168,8 @@ func (r Reader) decodeRecordSet(key, value []byte) (ReplicatedRecord, error) {
 	return x, r.addTexts(x)
 }
 
-// audienceOfRecordSet returns everyone for a user's set, and the members for a conversation's.
-func audienceOfRecordSet(x *logpb.RecordSet) Audience {
+// audienceOfSignedSet returns everyone for a user's set, and the members for a conversation's.
+func audienceOfSignedSet(x *logpb.SignedSet) Audience {
 	if conv, err := event.ConvFromBytes(x.GetConv()); err == nil {
 		return Audience{Conv: conv}
 	}
@@ -177,8 +177,8 @@ func audienceOfRecordSet(x *logpb.RecordSet) Audience {
 }
 
 // recordSetKeys returns the keys of a set, and of the records that x adds or removes.
-func recordSetKeys(x *logpb.RecordSet) [][]byte {
-	keys := [][]byte{setKey(tableRecordSet, x)}
+func recordSetKeys(x *logpb.SignedSet) [][]byte {
+	keys := [][]byte{setKey(tableSignedSet, x)}
 	for _, record := range x.GetRecords() {
 		keys = append(keys, signedRecordKey(tableSignedRecord, x, record.GetHash()))
 	}

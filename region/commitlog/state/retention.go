@@ -43,9 +43,9 @@ func (r Reader) retention(conv []byte) (*logpb.Retention, error) {
 	return x, nil
 }
 
-// horizon returns for how many days a conversation keeps its messages, and the time before which they are to be
+// expiryLimit returns for how many days a conversation keeps its messages, and the time before which they are to be
 // deleted. Both are 0 for forever, and the time is 0 during a hold. installation may be nil.
-func (r Reader) horizon(installation *logpb.Retention, conv event.Conv) (days uint32, before int64, err error) {
+func (r Reader) expiryLimit(installation *logpb.Retention, conv event.Conv) (days uint32, before int64, err error) {
 	if installation == nil {
 		return 0, 0, nil
 	}
@@ -68,7 +68,7 @@ func (r Reader) addRetention(v *View, c *conversation) error {
 	if err != nil {
 		return err
 	}
-	days, before, err := r.horizon(installation, c.id)
+	days, before, err := r.expiryLimit(installation, c.id)
 	v.RetentionDays, v.ExpiredBefore = days, max(before, c.expiredBefore)
 	return err
 }

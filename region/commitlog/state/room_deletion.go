@@ -73,7 +73,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 		return true
 	})
 	regions, regionsErr := t.knownRegions(c)
-	errs = append(errs, err, regionsErr, t.forgetAuthors(c.id), t.clearRoomTables(c.id), t.deleteRecordSet(c.id))
+	errs = append(errs, err, regionsErr, t.forgetAuthors(c.id), t.clearRoomTables(c.id), t.deleteSignedSet(c.id))
 	errs = append(errs, t.deleteReportedTexts(c.id, func(x *logpb.Report) bool { return !x.GetIsKept() }))
 	if err := errors.Join(errs...); err != nil {
 		return err

@@ -141,7 +141,7 @@ func (t *txn) sweepDirectory(from []byte) (Result, error) {
 
 // Rooms returns a page of the directory. It has a pinned room only if the region that asks holds its zone.
 func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) {
-	r, done := r.pinned()
+	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
 	page = &logpb.ListedRooms{}
 	if id, err := event.ConvFromBytes(q.GetConv()); err == nil {

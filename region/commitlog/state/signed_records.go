@@ -30,31 +30,31 @@ var (
 )
 
 // setKey returns the key of a set in a table. It begins the keys of the set's records.
-func setKey(table byte, x *logpb.RecordSet) []byte {
+func setKey(table byte, x *logpb.SignedSet) []byte {
 	if len(x.GetConv()) > 0 {
 		return append([]byte{table, 'c'}, x.GetConv()...)
 	}
 	return slices.Concat([]byte{table, 'u'}, []byte(x.GetUser()), []byte{0})
 }
 
-func signedRecordKey(table byte, x *logpb.RecordSet, hash []byte) []byte {
+func signedRecordKey(table byte, x *logpb.SignedSet, hash []byte) []byte {
 	return append(setKey(table, x), hash...)
 }
 
 // emptySet returns the set of the same user or conversation as x, without anything else.
-func emptySet(x *logpb.RecordSet) *logpb.RecordSet {
-	return &logpb.RecordSet{User: x.GetUser(), Conv: x.GetConv()}
+func emptySet(x *logpb.SignedSet) *logpb.SignedSet {
+	return &logpb.SignedSet{User: x.GetUser(), Conv: x.GetConv()}
 }
 
 // recordSet returns the stored form of a set, which has no records.
-func (r Reader) recordSet(of *logpb.RecordSet) (*logpb.RecordSet, error) {
+func (r Reader) recordSet(of *logpb.SignedSet) (*logpb.SignedSet, error) {
 	x := emptySet(of)
-	_, err := r.get(setKey(tableRecordSet, of), x)
+	_, err := r.get(setKey(tableSignedSet, of), x)
 	return x, err
 }
 
 // eachSignedRecord calls f with the records of a set after a hash, without their texts, until f returns false.
-func (r Reader) eachSignedRecord(x *logpb.RecordSet, after []byte, f func(*logpb.SignedRecord) (more bool)) error {
+func (r Reader) eachSignedRecord(x *logpb.SignedSet, after []byte, f func(*logpb.SignedRecord) (more bool)) error {
 	from := append(signedRecordKey(tableSignedRecord, x, after), 0)
 	return r.scan(from, keyAfter(setKey(tableSignedRecord, x)), func(_, value []byte) (bool, error) {
 		record := &logpb.SignedRecord{}
@@ -64,7 +64,7 @@ func (r Reader) eachSignedRecord(x *logpb.RecordSet, after []byte, f func(*logpb
 }
 
 // signedRecords returns all records of a set, without their texts.
-func (r Reader) signedRecords(x *logpb.RecordSet) (all []*logpb.SignedRecord, err error) {
+func (r Reader) signedRecords(x *logpb.SignedSet) (all []*logpb.SignedRecord, err error) {
 	err = r.eachSignedRecord(x, nil, func(record *logpb.SignedRecord) bool {
 		all = append(all, record)
 		return true
@@ -73,9 +73,9 @@ func (r Reader) signedRecords(x *logpb.RecordSet) (all []*logpb.SignedRecord, er
 }
 
 // addTexts adds the texts to the records of x, and leaves out those that are gone.
-func (r Reader) addTexts(x *logpb.RecordSet) error {
+func (r Reader) addTexts(x *logpb.SignedSet) error {
 	for _, record := range x.GetRecords() {
-		if _, err := r.get(signedRecordKey(tableRecordText, x, record.GetHash()), record); err != nil {
+		if _, err := r.get(signedRecordKey(tableSignedText, x, record.GetHash()), record); err != nil {
 			return err
 		}
 	}
@@ -83,12 +83,12 @@ func (r Reader) addTexts(x *logpb.RecordSet) error {
 	return nil
 }
 
-// RecordSets returns a page of each set in a query. It refuses a conversation that the reader is not in.
+// SignedSets returns a page of each set in a query. It refuses a conversation that the reader is not in.
 // Without a reader, the server itself is asking.
-func (r Reader) RecordSets(q *logpb.RecordSets) (_ *logpb.RecordSets, err error) {
-	r, done := r.pinned() // so that a digest is that of its records
+func (r Reader) SignedSets(q *logpb.SignedSets) (_ *logpb.SignedSets, err error) {
+	r, done := r.consistent() // so that a digest is that of its records
 	defer func() { err = errors.Join(err, done()) }()
-	answer, room := &logpb.RecordSets{}, int(q.GetBytes())
+	answer, room := &logpb.SignedSets{}, int(q.GetBytes())
 	for _, wanted := range q.GetSets() {
 		if conv, err := event.ConvFromBytes(wanted.GetConv()); err == nil && q.GetReader() != "" {
 			if err := r.CheckMember(conv, q.GetReader()); err != nil {
@@ -117,9 +117,9 @@ func (r Reader) RecordSets(q *logpb.RecordSets) (_ *logpb.RecordSets, err error)
 	return answer, nil
 }
 
-// addRecords adds a user's records to their own set or to a conversation's, all or none.
-func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
-	x, limit, by := &logpb.RecordSet{User: m.GetUser()}, userQuota, m.GetUser()
+// addSignedRecords adds a user's records to their own set or to a conversation's, all or none.
+func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
+	x, limit, by := &logpb.SignedSet{User: m.GetUser()}, userQuota, m.GetUser()
 	if len(m.GetConv()) > 0 {
 		conv, err := event.ConvFromBytes(m.GetConv())
 		if err != nil || !conv.IsEncrypted() {
@@ -128,7 +128,7 @@ func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
 		if _, member, err := t.memberOf(conv, m.GetUser()); err != nil || member == nil {
 			return refuseNotMember(conv), err
 		}
-		x, limit, by = &logpb.RecordSet{Conv: conv[:]}, conversationQuota, cmp.Or(BotCreator(by), by)
+		x, limit, by = &logpb.SignedSet{Conv: conv[:]}, conversationQuota, cmp.Or(BotCreator(by), by)
 	}
 	set, err := t.recordSet(x)
 	if err != nil {
@@ -138,7 +138,7 @@ func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	x.Records = newRecords(m, stored)
+	x.Records = newSignedRecords(m, stored)
 	if len(x.GetRecords()) == 0 {
 		return Result{}, nil
 	}
@@ -149,7 +149,7 @@ func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
 			return result, err
 		}
 	case isOwn && m.GetReplace():
-		x.Replaced, x.Records = t.timeAfter(set, stored), newRecords(m, nil)
+		x.Replaced, x.Records = t.timeAfter(set, stored), newSignedRecords(m, nil)
 	default:
 		return refuse(TooLarge, "records: the set is full: want at most %d records with %d bytes from one user",
 			limit.records, limit.bytes), nil
@@ -157,14 +157,14 @@ func (t *txn) addRecords(m *logpb.AddRecords) (Result, error) {
 	for _, record := range x.GetRecords() {
 		record.By, record.Ts = by, max(t.now, x.GetReplaced()+1, set.GetReplaced()+1, set.GetErased()+1)
 	}
-	if err := checkRecordSet(x); err != nil {
+	if err := checkSignedSet(x); err != nil {
 		return refuse(BadRequest, "records: %v", err), nil
 	}
-	return Result{}, cmp.Or(t.mergeRecordSet(x, ""), t.updateDigest(x))
+	return Result{}, cmp.Or(t.mergeSignedSet(x, ""), t.updateDigest(x))
 }
 
-// newRecords returns the records of a command that are not among the stored ones, each once.
-func newRecords(m *logpb.AddRecords, stored []*logpb.SignedRecord) (added []*logpb.SignedRecord) {
+// newSignedRecords returns the records of a command that are not among the stored ones, each once.
+func newSignedRecords(m *logpb.AddRecords, stored []*logpb.SignedRecord) (added []*logpb.SignedRecord) {
 	isKnown := make(map[string]bool, len(stored))
 	for _, record := range stored {
 		isKnown[string(record.GetHash())] = true
@@ -193,7 +193,7 @@ func (q quota) allows(user string, stored, added []*logpb.SignedRecord) bool {
 }
 
 // timeAfter returns the present time, or a later one if another region's clock has stamped a part of a set with that.
-func (t *txn) timeAfter(set *logpb.RecordSet, records []*logpb.SignedRecord) int64 {
+func (t *txn) timeAfter(set *logpb.SignedSet, records []*logpb.SignedRecord) int64 {
 	at := max(t.now, set.GetReplaced(), set.GetErased())
 	for _, record := range records {
 		at = max(at, record.GetTs())
@@ -201,10 +201,10 @@ func (t *txn) timeAfter(set *logpb.RecordSet, records []*logpb.SignedRecord) int
 	return at
 }
 
-// eraseRecords removes a user's records in all regions, except those that outlast an erasure.
-func (t *txn) eraseRecords(user string) (Result, error) {
-	x := &logpb.RecordSet{User: user}
-	if err := checkRecordSet(x); err != nil {
+// eraseSignedRecords removes a user's records in all regions, except those that outlast an erasure.
+func (t *txn) eraseSignedRecords(user string) (Result, error) {
+	x := &logpb.SignedSet{User: user}
+	if err := checkSignedSet(x); err != nil {
 		return refuse(BadRequest, "erase: %v", err), nil
 	}
 	stored, err := t.signedRecords(x)
@@ -212,16 +212,16 @@ func (t *txn) eraseRecords(user string) (Result, error) {
 		return Result{}, err
 	}
 	x.Erased = t.timeAfter(nil, stored)
-	return Result{}, cmp.Or(t.mergeRecordSet(x, ""), t.updateDigest(x))
+	return Result{}, cmp.Or(t.mergeSignedSet(x, ""), t.updateDigest(x))
 }
 
-// keepRecords removes the records that have outlasted a user's erasure in all regions, except those in m.
+// keepSignedRecords removes the records that have outlasted a user's erasure in all regions, except those in m.
 //
 // It replaces the set up to the latest unwanted record, and adds the wanted ones again after that time. Regions of
 // earlier versions merge that too, and no old copy brings a record back.
-func (t *txn) keepRecords(m *logpb.RecordSet) (Result, error) {
-	x := &logpb.RecordSet{User: m.GetUser()}
-	if err := checkRecordSet(x); err != nil {
+func (t *txn) keepSignedRecords(m *logpb.SignedSet) (Result, error) {
+	x := &logpb.SignedSet{User: m.GetUser()}
+	if err := checkSignedSet(x); err != nil {
 		return refuse(BadRequest, "keep: %v", err), nil
 	}
 	set, setErr := t.recordSet(x)
@@ -246,24 +246,24 @@ func (t *txn) keepRecords(m *logpb.RecordSet) (Result, error) {
 	for _, record := range x.GetRecords() {
 		record.Ts = max(record.GetTs(), x.GetReplaced()+1)
 	}
-	return Result{}, cmp.Or(t.addTexts(x), t.mergeRecordSet(x, ""), t.updateDigest(x))
+	return Result{}, cmp.Or(t.addTexts(x), t.mergeSignedSet(x, ""), t.updateDigest(x))
 }
 
-// deleteRecordSet removes the set of a deleted room.
-func (t *txn) deleteRecordSet(conv event.Conv) error {
+// deleteSignedSet removes the set of a deleted room.
+func (t *txn) deleteSignedSet(conv event.Conv) error {
 	if !conv.IsEncrypted() {
 		return nil
 	}
-	x := &logpb.RecordSet{Conv: conv[:]}
+	x := &logpb.SignedSet{Conv: conv[:]}
 	all := func(*logpb.SignedRecord) bool { return true }
-	return cmp.Or(t.removeRecords(x, all), t.delete(setKey(tableRecordSet, x)))
+	return cmp.Or(t.removeSignedRecords(x, all), t.delete(setKey(tableSignedSet, x)))
 }
 
 // maxRemovedInRow is how many removed records one row names.
 const maxRemovedInRow = 4096
 
-// removeRecords removes some records of a set, and tells this region's readers.
-func (t *txn) removeRecords(set *logpb.RecordSet, isRemoved func(*logpb.SignedRecord) bool) error {
+// removeSignedRecords removes some records of a set, and tells this region's readers.
+func (t *txn) removeSignedRecords(set *logpb.SignedSet, isRemoved func(*logpb.SignedRecord) bool) error {
 	stored, err := t.signedRecords(set)
 	stored = slices.DeleteFunc(stored, func(record *logpb.SignedRecord) bool { return !isRemoved(record) })
 	for some := range slices.Chunk(stored, maxRemovedInRow) {
@@ -272,7 +272,7 @@ func (t *txn) removeRecords(set *logpb.RecordSet, isRemoved func(*logpb.SignedRe
 			x.Removed = append(x.Removed, record.GetHash())
 			err = cmp.Or(err,
 				t.delete(signedRecordKey(tableSignedRecord, x, record.GetHash())),
-				t.delete(signedRecordKey(tableRecordText, x, record.GetHash())))
+				t.delete(signedRecordKey(tableSignedText, x, record.GetHash())))
 		}
 		t.recordDeletion()
 		err = cmp.Or(err, t.addRow(&RecordChanged{x}, t.s.region))
@@ -282,7 +282,7 @@ func (t *txn) removeRecords(set *logpb.RecordSet, isRemoved func(*logpb.SignedRe
 
 // updateDigest stores the hash of the sorted hashes of a set's records, or nothing if it is empty. A sum of the hashes
 // would need no reads, but a member could craft records that cancel out a removal.
-func (t *txn) updateDigest(of *logpb.RecordSet) error {
+func (t *txn) updateDigest(of *logpb.SignedSet) error {
 	x, err := t.recordSet(of)
 	if err != nil {
 		return err
@@ -300,5 +300,5 @@ func (t *txn) updateDigest(of *logpb.RecordSet) error {
 	if err != nil || (isEmpty && len(x.GetConv()) > 0) {
 		return err
 	}
-	return t.put(setKey(tableRecordSet, x), x)
+	return t.put(setKey(tableSignedSet, x), x)
 }

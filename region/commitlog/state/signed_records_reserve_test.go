@@ -46,7 +46,7 @@ func TestReserveDropsNothingAndIsRenewedInEveryRegion(t *testing.T) {
 	require.Empty(t, bb.useReserve("revoke"))
 	bb.do(released)
 	aa.w.replicateAll(false)
-	requireSet(t, &logpb.RecordSet{User: "ann"}, append(all, "revoke", "more"), aa, bb, cc)
+	requireSet(t, &logpb.SignedSet{User: "ann"}, append(all, "revoke", "more"), aa, bb, cc)
 }
 
 func TestOnlyASignOutThatKeepsNoDeviceRenewsTheReserve(t *testing.T) {

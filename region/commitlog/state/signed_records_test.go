@@ -31,7 +31,7 @@ func largest(n int) (texts []string) {
 }
 
 // requireSet checks that regions have the same digest of a set, and these records.
-func requireSet(t *testing.T, of *logpb.RecordSet, want []string, in ...*testRegion) {
+func requireSet(t *testing.T, of *logpb.SignedSet, want []string, in ...*testRegion) {
 	t.Helper()
 	var digests []string
 	for _, s := range in {
@@ -54,7 +54,7 @@ func requireSet(t *testing.T, of *logpb.RecordSet, want []string, in ...*testReg
 func TestRecordsOfARoomReachExactlyItsReplicas(t *testing.T) {
 	aa, bb, cc := newRoomRegions(t)
 	room := aa.encryptedRoom("a0", "b0")
-	set := &logpb.RecordSet{Conv: room[:]}
+	set := &logpb.SignedSet{Conv: room[:]}
 	aa.do(upload("a0", room[:], "signed-1"))
 	aa.w.replicateAll(false)
 	requireSet(t, set, nil, cc)
@@ -96,7 +96,7 @@ func TestRecordsOfAPinnedRoomStayInItsZone(t *testing.T) {
 	aa.w.move("b0", "bb", "cc")
 	cc.lose(0)
 	aa.w.replicateAll(false)
-	requireSet(t, &logpb.RecordSet{Conv: room[:]}, []string{"signed"}, aa, bb)
+	requireSet(t, &logpb.SignedSet{Conv: room[:]}, []string{"signed"}, aa, bb)
 	require.False(t, cc.stores("signed"))
 }
 
@@ -114,7 +114,7 @@ func TestMemberCannotCrowdOutTheRecordsOfOthers(t *testing.T) {
 func TestFullSetIsReplacedAtVersion4InAllRegions(t *testing.T) {
 	aa, bb, cc := newRoomRegions(t)
 	aa.version, aa.meta.Version = 4, 4
-	set := &logpb.RecordSet{User: "a0"}
+	set := &logpb.SignedSet{User: "a0"}
 	replace := func(texts ...string) {
 		command := upload("a0", nil, texts...)
 		command.AddRecords.Replace = true
@@ -138,7 +138,7 @@ func TestFullSetIsReplacedAtVersion4InAllRegions(t *testing.T) {
 
 func TestErasureKeepsOnlyWhatOthersNeedToVerifyRooms(t *testing.T) {
 	aa, bb, cc := newRoomRegions(t)
-	room, set := aa.encryptedRoom("a0", "b0"), &logpb.RecordSet{User: "a0"}
+	room, set := aa.encryptedRoom("a0", "b0"), &logpb.SignedSet{User: "a0"}
 	aa.do(upload("a0", room[:], "creation"))
 	aa.do(upload("a0", nil, "root", "device-name"))
 	bb.do(upload("a0", nil, "device-on-standby"))
@@ -151,7 +151,7 @@ func TestErasureKeepsOnlyWhatOthersNeedToVerifyRooms(t *testing.T) {
 	cc.lose(0) // its backup has the erased records
 	aa.w.replicateAll(false)
 	requireSet(t, set, []string{"root"}, aa, bb, cc)
-	requireSet(t, &logpb.RecordSet{Conv: room[:]}, []string{"creation"}, aa, bb)
+	requireSet(t, &logpb.SignedSet{Conv: room[:]}, []string{"creation"}, aa, bb)
 	aa.w.requireNowhere("device-")
 
 	aa.do(upload("a0", nil, "after-reactivation"))
@@ -172,7 +172,7 @@ func TestRecordsThatAnErasureDoesNotKeepNeverReturn(t *testing.T) {
 	aa.w.replicateAll(false)
 	cc.save()
 
-	keep := &logpb.Command{KeepRecords: &logpb.RecordSet{User: "a0", Records: []*logpb.SignedRecord{
+	keep := &logpb.Command{KeepRecords: &logpb.SignedSet{User: "a0", Records: []*logpb.SignedRecord{
 		{Hash: logpb.HashRecord("root-early")}, {Hash: logpb.HashRecord("root-late")},
 	}}}
 	require.True(t, aa.recordsDeletion(func() { aa.do(keep) }))
@@ -180,6 +180,6 @@ func TestRecordsThatAnErasureDoesNotKeepNeverReturn(t *testing.T) {
 	aa.w.replicateAll(false)
 	cc.lose(0) // its backup has the junk
 	aa.w.replicateAll(false)
-	requireSet(t, &logpb.RecordSet{User: "a0"}, []string{"root-early", "root-late", "after-reactivation"}, aa, bb, cc)
+	requireSet(t, &logpb.SignedSet{User: "a0"}, []string{"root-early", "root-late", "after-reactivation"}, aa, bb, cc)
 	aa.w.requireNowhere("root-junk")
 }

@@ -46,7 +46,7 @@ func (t *txn) startReplicasIn(c *conversation, to []string) error {
 		if snapshot.ReadMarks, err = t.readMarksRaisedAfter(c.id, since); err != nil {
 			return err
 		}
-		if err := cmp.Or(t.addRow(&SnapshotSent{snapshot}, region), t.sendRecordSet(c, region)); err != nil {
+		if err := cmp.Or(t.addRow(&SnapshotSent{snapshot}, region), t.sendSignedSet(c, region)); err != nil {
 			return err
 		}
 	}
@@ -99,7 +99,7 @@ func (t *txn) sendSnapshotTo(c *conversation, to []string) error {
 			return err
 		}
 	}
-	return t.sendRecordSet(c, to...)
+	return t.sendSignedSet(c, to...)
 }
 
 // snapshotToSend is conversationSnapshot by the rules of the entry's version.

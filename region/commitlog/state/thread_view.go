@@ -171,7 +171,7 @@ func (r Reader) threadReaders(conv event.Conv, root event.ID, limit int) (users 
 
 // Threads answers a query. It leaves out the threads of events that don't exist.
 func (r Reader) Threads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, err error) {
-	r, done := r.pinned() // otherwise the result could include replies from after the user was removed
+	r, done := r.consistent() // otherwise the result could include replies from after the user was removed
 	defer func() { err = cmp.Or(err, done()) }()
 	if len(q.GetConv()) == 0 {
 		return r.listThreads(q)

@@ -52,7 +52,7 @@ type scratch struct {
 	keys  map[string]*logpb.IdempotencyKey // read or written by this txn, by database key
 }
 
-// maxScratchKeys and maxScratchBytes bound the scratch that is kept, so that a large txn does not pin its memory.
+// maxScratchKeys and maxScratchBytes bound the scratch that is kept, so that a large txn doesn't hold on to its memory.
 const (
 	maxScratchKeys  = 256
 	maxScratchBytes = 64 << 10

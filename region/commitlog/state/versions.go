@@ -97,9 +97,9 @@ const (
 	VersionPlacement = 4
 	// versionPurge is the first version that records deletions, and writes rows without content.
 	versionPurge = 4
-	// VersionRecords is the first version that has its records kept by the database. A binary that would leave erased
-	// ones there can't lead such a log.
-	VersionRecords = 4
+	// VersionDatabaseCopies is the first version that has its records kept by the database. A binary that would leave
+	// erased ones there can't lead such a log.
+	VersionDatabaseCopies = 4
 	// VersionRemoval is the first version in which invitations move, a lost region can be removed, and a region
 	// reconciles while its link reads on.
 	VersionRemoval = 4
@@ -134,8 +134,8 @@ const (
 	VersionImport = 5
 	// versionInvitedJoins is the first version whose joins say that they rest on an invitation.
 	versionInvitedJoins = 5
-	// versionKeptRecords is the first version that can limit what outlasts an erasure.
-	versionKeptRecords = 5
+	// versionKeptSignedRecords is the first version that can limit what outlasts an erasure.
+	versionKeptSignedRecords = 5
 	// versionKeptRooms is the first version in which a user can join an empty public room.
 	versionKeptRooms = 5
 	// versionKeptTexts is the first version in which a reported text outlasts the deletion of its message. Earlier

@@ -239,7 +239,7 @@ func (r Reader) StoredConversations(user string) ([]*View, error) {
 }
 
 func (r Reader) conversations(user string, maxComplete int, withHidden bool) (views []*View, err error) {
-	r, done := r.pinned() // otherwise the result could include messages from after the user was removed
+	r, done := r.consistent() // otherwise the result could include messages from after the user was removed
 	defer func() { err = errors.Join(err, done()) }()
 	type listed struct {
 		*View

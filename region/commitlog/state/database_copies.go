@@ -10,19 +10,18 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Records are what the state has beside events and must not lose in a recovery: most kinds of recordKinds, thread
-// marks, the tombstones of rooms, and the settings of direct conversations. The database keeps a copy of each, as the
-// item in which another region would send it. A recovered log merges these items like those of a reconciliation, so an
-// old copy never undoes a later change.
+// Besides events, a recovery must not lose most kinds of records, thread marks, the tombstones of rooms, or the
+// settings of direct conversations. The database keeps a copy of each, in the form in which another region would send
+// it. A recovered log merges these copies as it would in a reconciliation, so an old copy never undoes a later change.
 
-// Record is the present state of a record.
-type Record struct {
+// DatabaseCopy is what the database should store under a key.
+type DatabaseCopy struct {
 	Key     []byte                 // as in the state
-	Item    *logpb.ReplicationItem // nil if the region does not keep the record
-	Expires int64                  // when the record may be removed, in Unix milliseconds; 0 for never
+	Item    *logpb.ReplicationItem // nil if the copy should be deleted
+	Expires int64                  // when the copy may be removed, in Unix milliseconds; 0 for never
 }
 
-// restoreStep says when a recovered log merges a table's records: the most urgent first.
+// restoreStep says when a recovered log merges a table's copies: the most urgent first.
 type restoreStep int
 
 const (
@@ -31,7 +30,7 @@ const (
 	restoreCredentials
 	restoreTombstones
 	restorePolicies
-	restoreEvents   // conversations and their events, which are no records
+	restoreEvents   // conversations and their events, which have their own tables
 	restoreAccounts // a deactivation hands over the rooms that the user owns by then
 	restoreSettings
 	restoreRest
@@ -39,7 +38,7 @@ const (
 	restoreRecordSets
 )
 
-// restoredTable is a table whose records the database keeps.
+// restoredTable is a table that the database has copies of.
 type restoredTable struct {
 	table byte
 	since uint32 // the first version of entries that can restore it
@@ -64,9 +63,9 @@ func restoredTables() []restoredTable {
 	return tables
 }
 
-// RecordPrefixes returns the beginnings of the keys of the records that entries of a version can restore, the most
+// CopyPrefixes returns the beginnings of the keys of the copies that entries of a version can restore, the most
 // urgent first. Those in late must follow the events.
-func RecordPrefixes(version uint32) (early, late [][]byte) {
+func CopyPrefixes(version uint32) (early, late [][]byte) {
 	for _, t := range restoredTables() {
 		if t.since <= version && t.step < restoreEvents {
 			early = append(early, []byte{t.table})
@@ -80,19 +79,19 @@ func RecordPrefixes(version uint32) (early, late [][]byte) {
 	return early, late
 }
 
-// DirectRecordsPrefix returns the beginning of the keys of a direct conversation's records. They can only be restored
+// DirectCopiesPrefix returns the beginning of the keys of a direct conversation's copies. They can only be restored
 // to a log that has the conversation.
-func DirectRecordsPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") }
+func DirectCopiesPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") }
 
-// ThreadRecordsRange returns the keys between which the thread marks of a conversation lie, without the upper one.
+// ThreadCopiesRange returns the keys between which the thread marks of a conversation lie, without the upper one.
 // They end with a ReplicaDropped row, and have no rows of their own then.
-func ThreadRecordsRange(conv event.Conv) (from, to []byte) {
+func ThreadCopiesRange(conv event.Conv) (from, to []byte) {
 	from = append([]byte{tableThreadMark}, conv[:]...)
 	return from, keyAfter(from)
 }
 
-// UserRecordKeys returns the keys of the records that are named after a user.
-func UserRecordKeys(user string) (keys [][]byte) {
+// UserCopyKeys returns the keys of the copies that are named after a user.
+func UserCopyKeys(user string) (keys [][]byte) {
 	for _, k := range recordKinds {
 		if x := namedAfter(k.carrier.none, user); x != nil && k.restore.step != 0 {
 			keys = append(keys, k.key.of(x)...)
@@ -101,8 +100,8 @@ func UserRecordKeys(user string) (keys [][]byte) {
 	return keys
 }
 
-// RecordSources returns the keys under which Records finds what a row may have changed.
-func RecordSources(row *Row) [][]byte {
+// CopySources returns the keys under which DatabaseCopies finds what a row may have changed.
+func CopySources(row *Row) [][]byte {
 	if x := row.Record(); x != nil && kindOf(x).restore.step != 0 {
 		return kindOf(x).key.of(x)
 	}
@@ -112,7 +111,7 @@ func RecordSources(row *Row) [][]byte {
 	return nil
 }
 
-// conversationSource is RecordSources for the rows of conversations, which have one at most.
+// conversationSource is CopySources for the rows of conversations, which have one at most.
 func conversationSource(row *Row) []byte {
 	switch c := row.Change.(type) {
 	case *ReadMarksRaised:
@@ -136,28 +135,28 @@ func conversationSource(row *Row) []byte {
 	return nil
 }
 
-// Records returns the records for a result of RecordSources.
-func (r Reader) Records(source []byte) (records []Record, err error) {
+// DatabaseCopies returns the copies for a result of CopySources.
+func (r Reader) DatabaseCopies(source []byte) (copies []DatabaseCopy, err error) {
 	err = r.lookUp(source, func(key, value []byte) (err error) {
-		records, err = r.decodeRecords(key, value)
+		copies, err = r.decodeCopies(key, value)
 		return err
 	})
-	if len(records) == 0 && (source[0] == tableThreadMark || source[0] == tableSignedRecord) {
-		records = []Record{{Key: source}} // it was removed
+	if len(copies) == 0 && (source[0] == tableThreadMark || source[0] == tableSignedRecord) {
+		copies = []DatabaseCopy{{Key: source}} // it was removed
 	}
-	return records, err
+	return copies, err
 }
 
-// AllRecords returns a page of all records. start is nil for the first call, and then next from the call before. next
-// is nil at the end.
-func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err error) {
+// AllDatabaseCopies returns a page of all copies. start is nil for the first call, and then next from the call before.
+// next is nil at the end.
+func (r Reader) AllDatabaseCopies(start []byte) (copies []DatabaseCopy, next []byte, err error) {
 	keys, size := 0, 0
 	tables := restoredTables()
 	slices.SortFunc(tables, func(a, b restoredTable) int { return cmp.Compare(a.table, b.table) })
 	for _, t := range tables {
 		from, end := slices.MaxFunc([][]byte{start, {t.table}}, bytes.Compare), []byte{t.table + 1}
 		if from[0] != t.table || t.table == tableReadMark {
-			continue // an earlier call has returned it, or conversationRecords does
+			continue // an earlier call has returned it, or conversationCopies does
 		}
 		err := r.scan(from, end, func(key, value []byte) (bool, error) {
 			keys++
@@ -165,27 +164,27 @@ func (r Reader) AllRecords(start []byte) (records []Record, next []byte, err err
 				next = bytes.Clone(key)
 				return false, nil
 			}
-			found, err := r.decodeRecords(key, value)
-			for _, record := range found {
-				records, size = append(records, record), size+record.Item.SizeVT()
+			found, err := r.decodeCopies(key, value)
+			for _, copied := range found {
+				copies, size = append(copies, copied), size+copied.Item.SizeVT()
 			}
 			return true, err
 		})
 		if err != nil || next != nil {
-			return records, next, err
+			return copies, next, err
 		}
 	}
-	return records, nil, nil
+	return copies, nil, nil
 }
 
-// decodeRecords returns the records for a key of restoredTables and its value.
-func (r Reader) decodeRecords(key, value []byte) ([]Record, error) {
+// decodeCopies returns the copies for a key of restoredTables and its value.
+func (r Reader) decodeCopies(key, value []byte) ([]DatabaseCopy, error) {
 	switch key[0] {
 	case tableConv:
-		return r.conversationRecords(event.Conv(key[1:]))
+		return r.conversationCopies(event.Conv(key[1:]))
 	case tableThreadMark:
 		item, err := threadMarkItem(key, value)
-		return []Record{{Key: bytes.Clone(key), Item: item}}, err
+		return []DatabaseCopy{{Key: bytes.Clone(key), Item: item}}, err
 	}
 	hasTable := func(k recordKind) bool { return slices.Contains(k.key.tables, key[0]) }
 	k := &recordKinds[slices.IndexFunc(recordKinds, hasTable)]
@@ -196,18 +195,18 @@ func (r Reader) decodeRecords(key, value []byte) ([]Record, error) {
 	if k.restore.redact != nil {
 		x = k.restore.redact(x)
 	}
-	record := Record{Key: bytes.Clone(key), Item: RecordItem(x)}
+	copied := DatabaseCopy{Key: bytes.Clone(key), Item: RecordItem(x)}
 	if k.restore.expires != nil {
-		record.Expires = k.restore.expires(x)
+		copied.Expires = k.restore.expires(x)
 	}
-	return []Record{record}, nil
+	return []DatabaseCopy{copied}, nil
 }
 
-// conversationRecords returns the tombstone of a deleted room, or the settings of both users of a direct conversation.
-func (r Reader) conversationRecords(conv event.Conv) (records []Record, err error) {
+// conversationCopies returns the tombstone of a deleted room, or the settings of both users of a direct conversation.
+func (r Reader) conversationCopies(conv event.Conv) (copies []DatabaseCopy, err error) {
 	c, err := r.conversation(conv)
 	if c != nil && c.settings.IsDeleted() {
-		return []Record{{Key: convKey(conv), Item: &logpb.ReplicationItem{Snapshot: c.tombstone()}}}, nil
+		return []DatabaseCopy{{Key: convKey(conv), Item: &logpb.ReplicationItem{Snapshot: c.tombstone()}}}, nil
 	}
 	if err != nil || c == nil || c.kind != event.ConvDM {
 		return nil, err
@@ -218,15 +217,15 @@ func (r Reader) conversationRecords(conv event.Conv) (records []Record, err erro
 		if m.GetDmSettings() == nil {
 			continue
 		}
-		record := Record{Key: readMarkKey(conv, m.GetUser())}
+		copied := DatabaseCopy{Key: readMarkKey(conv, m.GetUser())}
 		if !isDropped {
-			record.Item = &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{
+			copied.Item = &logpb.ReplicationItem{Snapshot: &logpb.ConversationSnapshot{
 				Conv:      conv[:],
 				Kind:      c.kind,
 				ReadMarks: []*logpb.ReadMark{{User: m.GetUser(), DmSettings: m.GetDmSettings()}},
 			}}
 		}
-		records = append(records, record)
+		copies = append(copies, copied)
 	}
-	return records, err
+	return copies, err
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Each type in package wire that is a frame from a client has a record. newTable checks that the records are complete.
-func TestEveryFrameHasARecord(t *testing.T) {
+// Each type in package wire that is a frame from a client is declared. newTable checks each declaration.
+func TestEveryFrameIsDeclared(t *testing.T) {
 	t.Parallel()
 	sources, err := filepath.Glob("../../wire/*.go")
 	require.NoError(t, err)
@@ -32,18 +32,18 @@ func TestEveryFrameHasARecord(t *testing.T) {
 			}
 		}
 	}
-	require.Len(t, records, len(types), "each of %v needs a record, in a list that record.go names", types)
+	require.Len(t, frameTypes, len(types), "each of %v needs a declaration, in a list that frame_types.go names", types)
 	require.Panics(t, func() { newTable([]declaration{declare(ping, inline, policy.Policy{})}) })
 }
 
 // Whatever can be done over a WebSocket can be done over HTTP.
-func TestEveryRecordHasARoute(t *testing.T) {
+func TestEveryFrameHasARoute(t *testing.T) {
 	t.Parallel()
 	exceptions := []string{
 		wire.TypeHello, wire.TypePing, wire.TypeUnwatch, // they only make sense on a connection
 		wire.TypeFile, // package api has its route
 	}
-	for name, r := range records {
+	for name, r := range frameTypes {
 		require.Equal(t, slices.Contains(exceptions, name), len(r.routes) == 0, "the routes of %s", name)
 	}
 }
@@ -52,7 +52,7 @@ func TestEveryRecordHasARoute(t *testing.T) {
 func TestBotAccessOfFrames(t *testing.T) {
 	t.Parallel()
 	permitted := func(scope *policy.Scope) (names []string) {
-		for name, r := range records {
+		for name, r := range frameTypes {
 			if scope.Permits(r.Access) {
 				names = append(names, name)
 			}
@@ -80,7 +80,7 @@ func TestBotAccessOfFrames(t *testing.T) {
 func TestFramesOfParticipants(t *testing.T) {
 	t.Parallel()
 	var permitted []string
-	for name, r := range records {
+	for name, r := range frameTypes {
 		if r.AllowsParticipants {
 			permitted = append(permitted, name)
 		}
@@ -96,7 +96,7 @@ func TestFramesOfParticipants(t *testing.T) {
 // Whatever changes something counts toward the rate of changes, and what reads does not.
 func TestChangesHaveTheirOwnBucket(t *testing.T) {
 	t.Parallel()
-	for name, r := range records {
+	for name, r := range frameTypes {
 		isChange := r.order == serial && name != wire.TypeHello
 		require.Equal(t, isChange, r.Bucket == policy.Changes, name)
 	}
@@ -109,7 +109,7 @@ func TestThreadCountsAsAChangeOnlyIfItWrites(t *testing.T) {
 		{Follow: new(false)}: policy.Changes,
 		{Upto: event.Cursor{}.With("us-east.1", 1)}: policy.Changes,
 	} {
-		require.Equal(t, want, records[f.Type()].request(nil, f).Bucket, "%+v", f)
+		require.Equal(t, want, frameTypes[f.Type()].request(nil, f).Bucket, "%+v", f)
 	}
 }
 
@@ -118,6 +118,6 @@ func BenchmarkAdmit(b *testing.B) {
 	f, limit, now := &wire.Send{Conv: event.NewRoom()}, &limits.User{}, time.Now()
 	b.ReportAllocs()
 	for b.Loop() {
-		n.admit(records[f.Type()].request(nil, f), "", nil, limit, now)
+		n.admit(frameTypes[f.Type()].request(nil, f), "", nil, limit, now)
 	}
 }

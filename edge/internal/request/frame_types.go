@@ -12,37 +12,38 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// records has the record of each frame from a client, by type. Each feature declares its own next to its handlers.
-var records = newTable(
-	activityRecords,
-	blockRecords,
-	botRecords,
-	callRecords,
-	conversationRecords,
-	encryptionRecords,
-	fileRecords,
-	historyRecords,
-	invitationRecords,
-	keepAliveRecords,
-	memberRecords,
-	messageRecords,
-	moderationRecords,
-	notificationRecords,
-	pinRecords,
-	presenceRecords,
-	profileRecords,
-	readMarkRecords,
-	roomRecords,
-	roomBotRecords,
-	roomDirectoryRecords,
-	roomSettingRecords,
-	searchRecords,
-	threadRecords,
-	typingRecords,
+// frameTypes has each type of frame that a client can send, by name. Each feature declares its own next to its
+// handlers.
+var frameTypes = newTable(
+	activityFrames,
+	blockFrames,
+	botFrames,
+	callFrames,
+	conversationFrames,
+	encryptionFrames,
+	fileFrames,
+	historyFrames,
+	invitationFrames,
+	keepAliveFrames,
+	memberFrames,
+	messageFrames,
+	moderationFrames,
+	notificationFrames,
+	pinFrames,
+	presenceFrames,
+	profileFrames,
+	readMarkFrames,
+	roomFrames,
+	roomBotFrames,
+	roomDirectoryFrames,
+	roomSettingFrames,
+	searchFrames,
+	threadFrames,
+	typingFrames,
 )
 
-// record has all that the server knows about one type of frame.
-type record struct {
+// frameType has all that the server knows about one type of frame.
+type frameType struct {
 	policy.Policy
 	name      string // the frame's type
 	order     order
@@ -87,18 +88,18 @@ const (
 	waitForTurn                    // likewise, if it must not be lost: the session reads nothing meanwhile
 )
 
-// declaration is a record under construction.
-type declaration interface{ build() *record }
+// declaration is a frameType under construction.
+type declaration interface{ build() *frameType }
 
 // builder is the declaration of the frame F.
-type builder[F wire.ClientFrame] struct{ record *record }
+type builder[F wire.ClientFrame] struct{ frameType *frameType }
 
 // declare declares the frame that a handler takes. If the frame has a field Conv, a bot's token must permit that
 // conversation.
 func declare[F wire.ClientFrame](handle handler[F], o order, p policy.Policy) builder[F] {
 	fields := reflect.TypeFor[F]().Elem()
 	conv, _ := fields.FieldByName("Conv")
-	return builder[F]{&record{
+	return builder[F]{&frameType{
 		Policy:    p,
 		name:      reflect.New(fields).Interface().(F).Type(),
 		order:     o,
@@ -114,47 +115,47 @@ func (b builder[F]) route(pattern string) builder[F] { return b.fixedRoute(patte
 
 // fixedRoute is route with fields of the frame, as a JSON object, that the request can't change.
 func (b builder[F]) fixedRoute(pattern, constants string) builder[F] {
-	route := api.FrameRoute{Pattern: pattern, Frame: b.record.name, Constants: constants}
-	b.record.routes = append(b.record.routes, route)
+	route := api.FrameRoute{Pattern: pattern, Frame: b.frameType.name, Constants: constants}
+	b.frameType.routes = append(b.frameType.routes, route)
 	return b
 }
 
 // keyedRoute is route for a frame with an idempotency key. constants are fields of the frame as a JSON object, or "".
 func (b builder[F]) keyedRoute(pattern, constants string) builder[F] {
-	route := api.FrameRoute{Pattern: pattern, Frame: b.record.name, Constants: constants, IsKeyed: true}
-	b.record.routes = append(b.record.routes, route)
+	route := api.FrameRoute{Pattern: pattern, Frame: b.frameType.name, Constants: constants, IsKeyed: true}
+	b.frameType.routes = append(b.frameType.routes, route)
 	return b
 }
 
 // extraCost adds a cost that depends on the frame.
 func (b builder[F]) extraCost(cost func(F) int) builder[F] {
-	b.record.extraCost = func(f wire.ClientFrame) int { return cost(f.(F)) }
+	b.frameType.extraCost = func(f wire.ClientFrame) int { return cost(f.(F)) }
 	return b
 }
 
 // changesIf declares a frame that reads, but writes to the log if it has certain fields.
 func (b builder[F]) changesIf(isChange func(F) bool) builder[F] {
-	b.record.isChange = func(f wire.ClientFrame) bool { return isChange(f.(F)) }
+	b.frameType.isChange = func(f wire.ClientFrame) bool { return isChange(f.(F)) }
 	return b
 }
 
-// load sets record.load.
+// load sets frameType.load.
 func (b builder[F]) load(load func(*Session, F) (policy.Priority, event.Conv)) builder[F] {
-	b.record.load = func(s *Session, f wire.ClientFrame) (policy.Priority, event.Conv) { return load(s, f.(F)) }
+	b.frameType.load = func(s *Session, f wire.ClientFrame) (policy.Priority, event.Conv) { return load(s, f.(F)) }
 	return b
 }
 
 // ifLimited declares that the frame has no response, and what happens instead of an error.
 func (b builder[F]) ifLimited(action limitedAction) builder[F] {
-	b.record.onLimited = action
+	b.frameType.onLimited = action
 	return b
 }
 
-func (b builder[F]) build() *record { return b.record }
+func (b builder[F]) build() *frameType { return b.frameType }
 
-// newTable returns records by the type of their frame. It panics if one is incomplete, or a frame has two.
-func newTable(features ...[]declaration) map[string]*record {
-	table := make(map[string]*record)
+// newTable returns the frame types by name. It panics if a declaration is incomplete or repeated.
+func newTable(features ...[]declaration) map[string]*frameType {
+	table := make(map[string]*frameType)
 	for _, declared := range slices.Concat(features...) {
 		r := declared.build()
 		if err := r.Check(); err != nil {
@@ -168,8 +169,8 @@ func newTable(features ...[]declaration) map[string]*record {
 	return table
 }
 
-// request applies the record to one frame of a session.
-func (r *record) request(s *Session, f wire.ClientFrame) request {
+// request applies the declaration to one frame of a session.
+func (r *frameType) request(s *Session, f wire.ClientFrame) request {
 	q := request{Policy: r.Policy, name: r.name}
 	if r.convField != nil {
 		q.conv = *reflect.ValueOf(f).Elem().FieldByIndex(r.convField).Addr().Interface().(*event.Conv)
@@ -190,11 +191,11 @@ func (r *record) request(s *Session, f wire.ClientFrame) request {
 // Routes returns the HTTP requests that become frames.
 func Routes() []api.FrameRoute {
 	var all []api.FrameRoute
-	for _, r := range records {
+	for _, r := range frameTypes {
 		all = append(all, r.routes...)
 	}
 	return all
 }
 
 // PolicyOf returns the policy of a type of frame.
-func PolicyOf(frame string) policy.Policy { return records[frame].Policy }
+func PolicyOf(frame string) policy.Policy { return frameTypes[frame].Policy }
