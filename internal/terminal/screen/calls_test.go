@@ -9,7 +9,7 @@ import (
 )
 
 func TestCallsAreShownOnceAndMissedOnesAreUnread(t *testing.T) {
-	thread := newThread(event.Direct("ann", "bob"))
+	conv := newConversation(event.Direct("ann", "bob"))
 	for i, e := range []event.Event{
 		{From: "ann", Key: "call/a/start", Kind: event.KindCallStarted, Text: "video"},
 		{From: "ann", Key: "call/a/end", Kind: event.KindCallEnded, Text: "video 125"},
@@ -19,15 +19,15 @@ func TestCallsAreShownOnceAndMissedOnesAreUnread(t *testing.T) {
 		{From: "ann", Key: "k", Kind: event.KindDelete, Ref: event.ID{Origin: "aa.1", Seq: 4}},
 	} {
 		e.Origin, e.Seq, e.Stamp = "aa.1", uint64(i+1), event.Stamp{TS: int64(i + 1)}
-		thread.addDelivered(&e, "bob")
+		conv.addDelivered(&e, "bob")
 	}
 	m := &model{}
 	m.user = "bob"
 	var texts []string
-	for _, r := range rowsOf(thread.events) {
+	for _, r := range rowsOf(conv.events) {
 		texts = append(texts, m.callText(r.Event))
 	}
 	want := []string{"ann started a video call", "ann ended a video call after 2:05", "Missed voice call from ann"}
 	require.Equal(t, want, texts)
-	require.Equal(t, 1, thread.unread("bob"))
+	require.Equal(t, 1, conv.unread("bob"))
 }

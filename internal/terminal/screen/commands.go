@@ -129,7 +129,7 @@ type roomChange func(ctx context.Context, conv event.Conv, users ...string) erro
 
 // change sends a change of the room, such as new members, and shows done or the error.
 func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	switch {
 	case t == nil:
 		return nil, errNoConversation
@@ -169,7 +169,7 @@ func (m *model) role(role string) roomChange {
 }
 
 func (m *model) showMembers([]string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, errNoConversation
 	}

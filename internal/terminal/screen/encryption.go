@@ -39,7 +39,7 @@ type encryptionAPI interface {
 	Download(context.Context, event.Conv, e2e.File) (io.ReadCloser, error)
 }
 
-// encryption is the state of end-to-end encryption, apart from that of each thread.
+// encryption is the state of end-to-end encryption, apart from that of each conversation.
 type encryption struct {
 	encryptionAPI
 	isOffered bool   // by the server
@@ -76,17 +76,17 @@ func (m *model) updateEncryption() tea.Cmd {
 		m.panel = m.encryption.unsaved
 	}
 	var cmds []tea.Cmd
-	for _, t := range m.threads {
+	for _, t := range m.conversations {
 		cmds = append(cmds, m.sealNext(t))
 	}
-	if t := m.thread(); t != nil && t.conv.IsEncrypted() {
+	if t := m.currentConversation(); t != nil && t.conv.IsEncrypted() {
 		cmds = append(cmds, m.openNext(t), m.fetchWarning(t))
 	}
 	return tea.Batch(slices.DeleteFunc(cmds, func(cmd tea.Cmd) bool { return cmd == nil })...)
 }
 
-// fetchWarning finds out whether all members of a thread can read and write, after that may have changed.
-func (m *model) fetchWarning(t *thread) tea.Cmd {
+// fetchWarning finds out whether all members of a conversation can read and write, after that may have changed.
+func (m *model) fetchWarning(t *conversation) tea.Cmd {
 	s := &t.sealed
 	if s.isChecking || s.checkedAt == m.encryption.changes || t.hasLeft || !m.online {
 		return nil
@@ -107,7 +107,7 @@ func (m *model) fetchWarning(t *thread) tea.Cmd {
 
 // warning returns the warning about the open conversation, or "".
 func (m *model) warning() string {
-	if t := m.thread(); t != nil && !t.hasLeft {
+	if t := m.currentConversation(); t != nil && !t.hasLeft {
 		return t.sealed.warning
 	}
 	return ""

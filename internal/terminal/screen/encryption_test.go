@@ -131,7 +131,9 @@ func TestEncryptedConversationShowsOnlySignedContent(t *testing.T) {
 			sealedBy("bob", event.KindMessage, 4, "forged copy", event.ID{}),
 			bob(secretDM.ID, 5, "forged in plain text"),
 		)
-		p.look(func(m *model) { m.thread().addEarlierPage([]*event.Event{bob(dm.ID, 6, "forged elsewhere")}, false) })
+		p.look(func(m *model) {
+			m.currentConversation().addEarlierPage([]*event.Event{bob(dm.ID, 6, "forged elsewhere")}, false)
+		})
 		screen := p.screen()
 		require.NotContains(t, screen, "forged")
 		require.Contains(t, screen, "bob: genuine\n")
@@ -220,7 +222,7 @@ func TestEncryptedDirectConversationIsNamedByItsID(t *testing.T) {
 			m.learn(wire.Profile{User: "bob", Name: "Carol"})
 			require.Equal(t, "bob", m.title(secretDM.ID))
 			lie := &wire.Conversation{ID: secretDM.ID, Name: "carol", Members: []wire.Member{{User: "carol"}}}
-			m.thread().describe(lie)
+			m.currentConversation().describe(lie)
 			require.NotContains(t, m.title(secretDM.ID), "carol")
 		})
 	})

@@ -44,7 +44,7 @@ func lacksGroups(err error) bool {
 }
 
 // othersIn returns whom a direct conversation is with: this user for notes to self, and nobody for a room.
-func (m *model) othersIn(t *thread) []string {
+func (m *model) othersIn(t *conversation) []string {
 	if t.isGroup() {
 		return slices.DeleteFunc(usersOf(t.info.Members), func(user string) bool { return user == m.user })
 	}
@@ -55,7 +55,7 @@ func (m *model) othersIn(t *thread) []string {
 }
 
 // groupTitle returns the current names of the others in a group, in alphabetical order.
-func (m *model) groupTitle(t *thread) string {
+func (m *model) groupTitle(t *conversation) string {
 	others := m.othersIn(t)
 	slices.SortFunc(others, func(a, b string) int {
 		return strings.Compare(fold.Text(m.name(a)), fold.Text(m.name(b)))

@@ -184,7 +184,7 @@ func (m *model) isCommand(text string) bool {
 // inputChanged updates the height of the input, and sends a typing notice.
 func (m *model) inputChanged(before string) {
 	m.resize()
-	t, text := m.thread(), m.input.Value()
+	t, text := m.currentConversation(), m.input.Value()
 	canSend := t != nil && !t.hasLeft && m.online
 	isCommand := strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//")
 	isTypingMessage := text != before && strings.TrimSpace(text) != "" && m.target.kind == "" && !isCommand
@@ -249,7 +249,7 @@ func (m *model) recallKey(name string) bool {
 
 func (m *model) react(id event.ID, text string) error {
 	text = emoji.Replace(text)
-	if r := m.thread().row(id); r != nil {
+	if r := m.currentConversation().row(id); r != nil {
 		if mine := r.reactionOf(m.user, text); !mine.IsZero() { // repeating a reaction removes it
 			return m.post(event.KindDelete, "", mine)
 		}

@@ -78,10 +78,10 @@ func (m *model) retryConnection() {
 	m.client.RetryNow()
 }
 
-// scrollKey scrolls the thread. It reports whether it has used the key. Home and End belong to the input if it has
-// text.
+// scrollKey scrolls the conversation. It reports whether it has used the key. Home and End belong to the input if it
+// has text.
 func (m *model) scrollKey(name string) bool {
-	page := max(m.threadHeight()-1, 1)
+	page := max(m.conversationHeight()-1, 1)
 	if (name == "home" || name == "end") && m.chosen.IsZero() && m.input.Length() > 0 {
 		return false
 	}
@@ -93,7 +93,7 @@ func (m *model) scrollKey(name string) bool {
 	case "home", "ctrl+home":
 		m.scrollBy(-1 << 30)
 	case "end", "ctrl+end":
-		if t := m.thread(); t != nil {
+		if t := m.currentConversation(); t != nil {
 			m.jumpToLatest(t)
 		}
 	default:
@@ -103,15 +103,15 @@ func (m *model) scrollKey(name string) bool {
 }
 
 // escape cancels the most recent of these: the choice of a message, the reference of the input, the bar of missed
-// messages, or the position in the thread.
+// messages, or the position in the conversation.
 func (m *model) escape() tea.Cmd {
 	switch {
 	case !m.chosen.IsZero():
 	case m.restoreDraft():
 	case m.target.kind != "": // the text of an answer becomes a message of its own
 		m.setTarget(target{})
-	case m.thread() != nil && !m.dismissMissed(m.thread()):
-		m.jumpToLatest(m.thread())
+	case m.currentConversation() != nil && !m.dismissMissed(m.currentConversation()):
+		m.jumpToLatest(m.currentConversation())
 	}
 	return m.focusInput()
 }

@@ -39,7 +39,7 @@ type drawnRow struct {
 	lines []string
 }
 
-// layout caches the lines of a thread until something changes.
+// layout caches the lines of a conversation until something changes.
 type layout struct {
 	key struct {
 		version, width int
@@ -55,9 +55,9 @@ type layout struct {
 	drawn  map[event.ID]drawnRow
 }
 
-// rows returns the rows of a thread. It computes them again when events have changed. Changes of members are left out
-// in direct conversations.
-func (t *thread) rows() []*row {
+// rows returns the rows of a conversation. It computes them again when events have changed. Changes of members are left
+// out in direct conversations.
+func (t *conversation) rows() []*row {
 	l := &t.layout
 	if l.rows == nil || l.rowsOf != t.version {
 		if events := slices.Concat(t.events, t.window.changes); t.conv.IsEncrypted() {
@@ -75,9 +75,9 @@ func (t *thread) rows() []*row {
 	return l.rows
 }
 
-// lines returns the present lines of the thread.
-func (m *model) lines(t *thread) []line {
-	l, now, width := &t.layout, t.layout.key, m.threadWidth()
+// lines returns the present lines of the conversation.
+func (m *model) lines(t *conversation) []line {
+	l, now, width := &t.layout, t.layout.key, m.conversationWidth()
 	now.version = t.version
 	now.width = width
 	now.cells = m.cells
@@ -139,7 +139,7 @@ func (m *model) localTime(ts int64) time.Time { return time.UnixMilli(ts).In(m.c
 func (m *model) look(r *row) rowLook {
 	v := rowLook{
 		at:     m.localTime(r.saidAt).Format("15:04"),
-		width:  m.threadWidth(),
+		width:  m.conversationWidth(),
 		cells:  m.cells,
 		chosen: r.ID() == m.chosen,
 		isDark: m.dark,
@@ -286,7 +286,7 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 	v := rowLook{
 		at: o.at.In(m.cfg.Location).Format("15:04"), author: m.name(m.user),
 		text:  withFiles(what+paragraphs(m.withNames(o.Text, o.Mentions)), o.files),
-		width: m.threadWidth(), cells: m.cells, hasEndLine: true,
+		width: m.conversationWidth(), cells: m.cells, hasEndLine: true,
 	}
 	switch {
 	case o.state == answered:

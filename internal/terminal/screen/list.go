@@ -11,7 +11,7 @@ import (
 // entry returns the line of a conversation in a list: a sign for the user's status or for a room, the name, and the
 // number of unread messages.
 func (m *model) entry(conv event.Conv, width int, chosen bool) string {
-	t := m.threads[conv]
+	t := m.conversations[conv]
 	sign, name := m.presence.sign(m.directPartner(t)), m.title(conv)
 	if room, ok := strings.CutPrefix(name, "#"); ok && !t.isDirect() {
 		sign, name = "#", room

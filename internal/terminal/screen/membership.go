@@ -15,7 +15,7 @@ import (
 // leave makes this user leave the open conversation. The server announces that for a room. A direct conversation
 // comes back with the next message, and the other user is not notified.
 func (m *model) leave([]string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, errNoConversation
 	}
@@ -49,7 +49,7 @@ func (m *model) announceAddition(join *event.Event) tea.Cmd {
 			})
 		}
 		return func(m *model) tea.Cmd {
-			if t := m.threads[join.Conv]; isWanted && t != nil && !t.hasLeft {
+			if t := m.conversations[join.Conv]; isWanted && t != nil && !t.hasLeft {
 				m.showNote("%s added you to %s.", m.name(join.From), m.title(join.Conv))
 			}
 			return nil
@@ -65,14 +65,14 @@ func lacksBlockList(err error) bool {
 
 // applyDMSettings applies this user's settings of a direct conversation, which another device may have changed. Nil
 // changes nothing.
-func (t *thread) applyDMSettings(settings *wire.DMSettings) {
+func (t *conversation) applyDMSettings(settings *wire.DMSettings) {
 	if settings != nil {
 		t.hasLeft = settings.Left
 		t.setBlocked(settings.Blocked)
 	}
 }
 
-func (t *thread) setBlocked(blocked bool) {
+func (t *conversation) setBlocked(blocked bool) {
 	if t.info != nil {
 		about := *t.info
 		about.Blocked = blocked
@@ -88,7 +88,7 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 		return nil, err
 	}
 	user := ""
-	if t := m.thread(); t != nil {
+	if t := m.currentConversation(); t != nil {
 		user = m.directPartner(t)
 	}
 	if len(users) > 0 {
@@ -99,7 +99,7 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 	}
 	both := []event.Conv{event.Direct(m.user, user), event.EncryptedDirect(m.user, user)} // a block holds in both
 	conv := both[0]
-	if m.threads[conv] == nil && m.threads[both[1]] != nil {
+	if m.conversations[conv] == nil && m.conversations[both[1]] != nil {
 		conv = both[1]
 	}
 	change, done := m.client.Unblock, "Unblocked %s."
@@ -114,7 +114,7 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 				return nil
 			}
 			for _, conv := range both {
-				if t := m.threads[conv]; t != nil {
+				if t := m.conversations[conv]; t != nil {
 					t.setBlocked(blocks)
 				}
 			}

@@ -34,7 +34,7 @@ func TestMessageThatOvertakesTheResponseToLeaveReopensTheConversation(t *testing
 			response := leave().(answerMsg)
 			m.handleEvent(bob(trio.ID, 1, "wait"))
 			response(m)
-			require.False(t, m.thread().hasLeft)
+			require.False(t, m.currentConversation().hasLeft)
 		})
 	})
 }

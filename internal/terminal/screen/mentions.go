@@ -22,7 +22,7 @@ var (
 )
 
 // mentionsIn returns whom a text mentions. Display names count if all members of the conversation are known.
-func (m *model) mentionsIn(t *thread, text string) []string {
+func (m *model) mentionsIn(t *conversation, text string) []string {
 	if users, areAll := m.members(t); areAll {
 		text = m.replaceMentions(text, users, func(user, after string) string {
 			if usernameStart.FindString(after) != "" {

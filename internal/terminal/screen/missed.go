@@ -13,7 +13,7 @@ import (
 const delayedAfter = 2 * time.Second
 
 // noteDelay labels a message as delayed if it has arrived well after one with the given stamp.
-func (t *thread) noteDelay(id event.ID, stamp, after event.Stamp) {
+func (t *conversation) noteDelay(id event.ID, stamp, after event.Stamp) {
 	if stamp.Compare(after) < 0 && after.TS-stamp.TS >= delayedAfter.Milliseconds() && t.known[id] && !t.delayed[id] {
 		t.delayed[id] = true
 		t.version++
@@ -21,7 +21,7 @@ func (t *thread) noteDelay(id event.ID, stamp, after event.Stamp) {
 }
 
 // missed returns the unseen messages above the screen: the late ones, or else the others.
-func (m *model) missed(t *thread) (above []*unreadEvent, areLate bool) {
+func (m *model) missed(t *conversation) (above []*unreadEvent, areLate bool) {
 	above = t.reading.unseen()
 	if len(above) == 0 || !t.hasNewestPage || t.scroll.seek {
 		return nil, false
@@ -37,8 +37,8 @@ func (m *model) missed(t *thread) (above []*unreadEvent, areLate bool) {
 	return slices.DeleteFunc(above, func(u *unreadEvent) bool { return !t.reading.isLate(u) }), true
 }
 
-// missedBar returns the line that covers the top of a thread while there are unseen messages above it, or "".
-func (m *model) missedBar(t *thread, width int) string {
+// missedBar returns the line that covers the top of a conversation while there are unseen messages above it, or "".
+func (m *model) missedBar(t *conversation, width int) string {
 	above, areLate := m.missed(t)
 	if len(above) == 0 {
 		return ""
@@ -67,14 +67,14 @@ func (m *model) missedBar(t *thread, width int) string {
 }
 
 // mayHaveMore reports whether unlisted messages may follow those above the screen.
-func (t *thread) mayHaveMore(above []*unreadEvent) bool {
+func (t *conversation) mayHaveMore(above []*unreadEvent) bool {
 	unseen := t.reading.unseen()
 	return len(t.reading.unread) >= maxUnread && !t.isListed() && above[len(above)-1] == unseen[len(unseen)-1]
 }
 
 // jumpToUnseen starts scrolling to the first unseen message, and draws the divider there.
 func (m *model) jumpToUnseen() {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil || len(t.reading.unseen()) == 0 {
 		m.showNote("No unread messages in this conversation.")
 		return
@@ -84,7 +84,7 @@ func (m *model) jumpToUnseen() {
 }
 
 // seekUnseen scrolls to the first unseen message. Until that is loaded it scrolls to the top, which loads older pages.
-func (m *model) seekUnseen(t *thread) {
+func (m *model) seekUnseen(t *conversation) {
 	unseen := t.reading.unseen()
 	switch {
 	case t.hasLeft:
@@ -92,7 +92,7 @@ func (m *model) seekUnseen(t *thread) {
 		return
 	case len(unseen) == 0:
 	case !t.isLoadedFrom(unseen[0].Place):
-		t.scroll.setTop(m.lines(t), m.threadHeight(), 0, false)
+		t.scroll.setTop(m.lines(t), m.conversationHeight(), 0, false)
 		t.scroll.seek = true
 		return
 	default:
@@ -101,19 +101,19 @@ func (m *model) seekUnseen(t *thread) {
 		if i := slices.IndexFunc(rows, func(r *row) bool { return !r.Place().Before(unseen[0].Place) }); i >= 0 {
 			top = slices.IndexFunc(lines, func(l line) bool { return l.id == rows[i].ID() })
 		}
-		t.scroll.setTop(lines, m.threadHeight(), top-1, !t.window.isCut)
+		t.scroll.setTop(lines, m.conversationHeight(), top-1, !t.window.isCut)
 	}
 	t.scroll.seek = false
 }
 
 // isLoadedFrom reports whether the pages of history reach back to a place. Late events may be loaded before them.
-func (t *thread) isLoadedFrom(at event.Place) bool {
+func (t *conversation) isLoadedFrom(at event.Place) bool {
 	i := slices.IndexFunc(t.events, func(e *event.Event) bool { return e.ID() == t.oldest })
 	return t.hasFirstPage || (i >= 0 && !at.Before(t.events[i].Place()))
 }
 
 // dismissMissed marks the messages in the bar as read. It reports whether there were any.
-func (m *model) dismissMissed(t *thread) bool {
+func (m *model) dismissMissed(t *conversation) bool {
 	above, areLate := m.missed(t)
 	if len(above) == 0 {
 		return false
@@ -129,7 +129,7 @@ func (m *model) dismissMissed(t *thread) bool {
 }
 
 // jumpToLatest scrolls to the end. The messages on the way count as read, unless they are late.
-func (m *model) jumpToLatest(t *thread) {
+func (m *model) jumpToLatest(t *conversation) {
 	if !t.scroll.follow {
 		first, _ := m.visible(t, 0)
 		for _, u := range t.reading.unseen() {
@@ -140,7 +140,7 @@ func (m *model) jumpToLatest(t *thread) {
 }
 
 // unreadBelow returns the number of unread messages that aren't above the screen.
-func (m *model) unreadBelow(t *thread) int {
+func (m *model) unreadBelow(t *conversation) int {
 	above := 0
 	if r := t.row(t.scroll.id); r != nil { // the height of the screen depends on the result, so visible can't tell
 		for _, u := range t.reading.unseen() {

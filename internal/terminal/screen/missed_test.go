@@ -174,7 +174,7 @@ func TestLongBacklogIsNeitherLoadedNorMarkedRead(t *testing.T) {
 }
 
 func TestTrimmingLateEventsLeavesNoHole(t *testing.T) {
-	th, page := newThread(room.ID), written("us-east", 51, 60, 50)
+	th, page := newConversation(room.ID), written("us-east", 51, 60, 50)
 	th.addEarlierPage(page, true)
 	for _, e := range written("eu-west", 1, 5, 0) {
 		th.addDelivered(e, "alice")

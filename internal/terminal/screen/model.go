@@ -77,7 +77,7 @@ type model struct {
 
 	encryption encryption
 
-	threads        map[event.Conv]*thread
+	conversations  map[event.Conv]*conversation
 	order          []event.Conv // the latest is first
 	open           event.Conv   // zero if none is open
 	hasOpenedFirst bool         // the first conversation to open was selected
@@ -132,7 +132,7 @@ func newModel(cfg Config, in *inbox) *model {
 		dark:          true,
 		cells:         cells{ansi.WcWidth},
 		styles:        newStyles(true),
-		threads:       make(map[event.Conv]*thread),
+		conversations: make(map[event.Conv]*conversation),
 		presence:      newPresence(),
 		input:         newInput(),
 		lastKeyAt:     time.Now(),
@@ -172,7 +172,7 @@ func (m *model) cancelled() tea.Msg {
 type tickMsg struct{}
 
 func (m *model) tick() tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if m.ticking || (m.online && (t == nil || len(t.typingUsers(time.Now())) == 0)) {
 		return nil
 	}
@@ -180,8 +180,8 @@ func (m *model) tick() tea.Cmd {
 	return tea.Tick(time.Second, func(time.Time) tea.Msg { return tickMsg{} })
 }
 
-// thread returns the open conversation, or nil.
-func (m *model) thread() *thread { return m.threads[m.open] }
+// currentConversation returns the open conversation, or nil.
+func (m *model) currentConversation() *conversation { return m.conversations[m.open] }
 
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
@@ -261,7 +261,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case client.Violation:
 		m.showError(errViolation)
 	case *wire.Error:
-		if t := m.threads[msg.Conv]; t != nil && msg.Code == wire.CodeNotFound {
+		if t := m.conversations[msg.Conv]; t != nil && msg.Code == wire.CodeNotFound {
 			if t.deletedBy != "" {
 				return m.forgetRoom(t.conv, t.deletedBy)
 			}
@@ -275,12 +275,12 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case *wire.Outage:
 		m.outage.Convs = msg.Convs
 	case *wire.MarkNotice:
-		if t := m.threads[msg.Conv]; t != nil && msg.From == m.user {
+		if t := m.conversations[msg.Conv]; t != nil && msg.From == m.user {
 			t.readUpTo(msg.Upto)
 			t.applyDMSettings(msg.DMSettings)
 		}
 	case *wire.TypingNotice:
-		if t := m.threads[msg.Conv]; t != nil && msg.From != m.user {
+		if t := m.conversations[msg.Conv]; t != nil && msg.From != m.user {
 			t.typing[msg.From] = time.Now()
 			m.people.want(msg.From)
 		}
@@ -291,7 +291,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 }
 
 func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
-	t := m.threadOf(e.Conv)
+	t := m.conversationOf(e.Conv)
 	t.addDelivered(e, m.user)
 	t.noteDeletion(e)
 	m.noteArrival(t, e)
@@ -299,10 +299,10 @@ func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 	if e.ServerMade() {
 		t.hasMemberChanges, t.roster.isCurrent, t.sealed.checkedAt = true, false, 0
 		switch {
-		case t == m.thread() && t.hasLeft:
+		case t == m.currentConversation() && t.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(t.conv))
 		case e.IsVoluntaryJoin():
-		case t == m.thread() || t.lastOwnChange != e || t.hasLeft || t.isDirect():
+		case t == m.currentConversation() || t.lastOwnChange != e || t.hasLeft || t.isDirect():
 		case string(e.Data) == event.Undo:
 			m.showNote("You were added back to %s.", m.title(t.conv))
 		case e.From != m.user:
@@ -326,10 +326,10 @@ func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 	return cmd
 }
 
-// trim removes events if a thread holds too many.
-func (m *model) trim(t *thread) {
+// trim removes events if a conversation holds too many.
+func (m *model) trim(t *conversation) {
 	switch {
-	case t != m.thread():
+	case t != m.currentConversation():
 		t.trim(maxClosed)
 	case t.scroll.follow:
 		t.trim(m.maxOpenEvents)
@@ -338,13 +338,13 @@ func (m *model) trim(t *thread) {
 	}
 }
 
-// threadOf returns the thread of a conversation, and creates it if necessary.
-func (m *model) threadOf(conv event.Conv) *thread {
-	t := m.threads[conv]
+// conversationOf returns the state of a conversation, and creates it if necessary.
+func (m *model) conversationOf(conv event.Conv) *conversation {
+	t := m.conversations[conv]
 	if t == nil {
-		t = newThread(conv)
+		t = newConversation(conv)
 		t.me = m.user
-		m.threads[conv] = t
+		m.conversations[conv] = t
 		m.order = append(m.order, conv)
 	}
 	return t
@@ -353,16 +353,16 @@ func (m *model) threadOf(conv event.Conv) *thread {
 // updateConversation applies the server's description of a conversation.
 func (m *model) updateConversation(about *wire.Conversation) {
 	delete(m.deleted, about.ID) // it was restored
-	m.threadOf(about.ID).describe(about)
+	m.conversationOf(about.ID).describe(about)
 	m.moveInOrder(about.ID)
-	m.people.want(m.othersIn(m.threads[about.ID])...)
+	m.people.want(m.othersIn(m.conversations[about.ID])...)
 }
 
 // moveInOrder moves a conversation to its place in the list, which has the latest first.
 func (m *model) moveInOrder(conv event.Conv) {
 	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })
-	last := m.threads[conv].last
-	i := slices.IndexFunc(m.order, func(c event.Conv) bool { return m.threads[c].last.CompareTime(last) < 0 })
+	last := m.conversations[conv].last
+	i := slices.IndexFunc(m.order, func(c event.Conv) bool { return m.conversations[c].last.CompareTime(last) < 0 })
 	if i < 0 {
 		i = len(m.order)
 	}
@@ -425,7 +425,7 @@ func (m *model) openFirst() tea.Cmd {
 
 // title returns the name of a conversation: a user, the others in a group, or a room as #NAME.
 func (m *model) title(conv event.Conv) string {
-	t := m.threads[conv]
+	t := m.conversations[conv]
 	switch {
 	case t == nil || t.info == nil:
 		return "#" + conv.String()[:8]
@@ -446,7 +446,7 @@ func (m *model) title(conv event.Conv) string {
 }
 
 // directPartner returns the other user of a one-to-one conversation, which may be this user, and otherwise "".
-func (m *model) directPartner(t *thread) string {
+func (m *model) directPartner(t *conversation) string {
 	if !t.isOneToOne() {
 		return ""
 	}

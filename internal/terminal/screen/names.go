@@ -56,7 +56,7 @@ func (m *model) usersNamed(names, users []string) (found []string, err error) {
 
 // directPartners returns the other users of the direct conversations.
 func (m *model) directPartners() (users []string) {
-	for _, t := range m.threads {
+	for _, t := range m.conversations {
 		users = append(users, m.othersIn(t)...)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(users)))

@@ -19,7 +19,7 @@ type draft struct {
 // previous one.
 func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	m.panel = nil
-	if t := m.thread(); t != nil {
+	if t := m.currentConversation(); t != nil {
 		t.draft = draft{m.input.Value(), m.target, m.savedDraft}
 		t.unreadFrom = nil
 		t.leaveView()
@@ -28,8 +28,8 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 		}
 		t.trim(maxClosed)
 	}
-	t := m.threadOf(conv)
-	if m.thread() == nil { // unsent text belongs to the first conversation that is opened
+	t := m.conversationOf(conv)
+	if m.currentConversation() == nil { // unsent text belongs to the first conversation that is opened
 		t.draft.text = m.input.Value()
 	}
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
@@ -57,11 +57,11 @@ func (m *model) openAdjacent(by int) tea.Cmd {
 
 // choose moves the choice to another message. Without one, it chooses the lowest visible message.
 func (m *model) choose(by int) tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil || len(t.rows()) == 0 {
 		return nil
 	}
-	rows, height := t.rows(), m.threadHeight()
+	rows, height := t.rows(), m.conversationHeight()
 	at := slices.IndexFunc(rows, func(r *row) bool { return r.ID() == m.chosen }) + by
 	if m.chosen.IsZero() {
 		lines := m.lines(t)
@@ -85,15 +85,15 @@ func (m *model) focusInput() tea.Cmd {
 }
 
 func (m *model) chosenRow() *row {
-	if t := m.thread(); t != nil && !m.chosen.IsZero() {
+	if t := m.currentConversation(); t != nil && !m.chosen.IsZero() {
 		return t.row(m.chosen)
 	}
 	return nil
 }
 
 func (m *model) scrollBy(n int) {
-	if t := m.thread(); t != nil {
-		lines, height := m.lines(t), m.threadHeight()
+	if t := m.currentConversation(); t != nil {
+		lines, height := m.lines(t), m.conversationHeight()
 		t.scroll.setTop(lines, height, t.scroll.top(lines, height)+n, !t.window.isCut)
 	}
 }

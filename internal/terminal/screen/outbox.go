@@ -23,7 +23,7 @@ func (m *model) post(kind, text string, ref event.ID) error {
 
 // postWith is post with local files.
 func (m *model) postWith(files attachments, kind, text string, ref event.ID) error {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return errNoConversation
 	}
@@ -75,7 +75,7 @@ func (m *model) send(o *outgoing) error {
 // handleOutcome handles the answer to a sent event.
 func (m *model) handleOutcome(o outcomeMsg) tea.Cmd {
 	m.ending.lastAnswerAt = time.Now()
-	t := m.threads[o.conv]
+	t := m.conversations[o.conv]
 	if t == nil { // the room was deleted
 		return m.quitIfAnswered()
 	}
@@ -97,7 +97,7 @@ func (m *model) handleOutcome(o outcomeMsg) tea.Cmd {
 // unanswered returns the number of sent events without an answer.
 func (m *model) unanswered() int {
 	n := 0
-	for _, t := range m.threads {
+	for _, t := range m.conversations {
 		for _, o := range t.outgoing {
 			if o.state == unanswered {
 				n++
@@ -109,7 +109,7 @@ func (m *model) unanswered() int {
 
 // retry sends refused events again. Their keys stay the same, so that none is accepted twice.
 func (m *model) retry([]string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, errNoConversation
 	}
@@ -131,7 +131,7 @@ func (m *model) retry([]string) (tea.Cmd, error) {
 
 // drop discards refused events.
 func (m *model) drop([]string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, errNoConversation
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// panel temporarily replaces the thread.
+// panel temporarily replaces the conversation.
 type panel struct {
 	kind  panelKind
 	title string
@@ -79,7 +79,7 @@ func (m *model) help() *panel {
 }
 
 func (m *model) confirm(r *row) *panel {
-	lines := m.cells.wrapTo(m.name(r.From)+": "+paragraphs(m.rowText(r)), m.threadWidth()-4, 4)
+	lines := m.cells.wrapTo(m.name(r.From)+": "+paragraphs(m.rowText(r)), m.conversationWidth()-4, 4)
 	lines = append(lines, "", "Press y to delete or n to cancel.")
 	return &panel{kind: panelConfirm, title: "Delete this message?", id: r.ID(), lines: lines}
 }
@@ -108,11 +108,11 @@ func (m *model) move(p *panel, by int) {
 		p.selected = max(min(p.selected+by, len(p.choices)-1), 0)
 		return
 	}
-	p.top = max(min(p.top+by, len(p.body(m.threadWidth(), m.cells))-m.threadHeight()+1), 0)
+	p.top = max(min(p.top+by, len(p.body(m.conversationWidth(), m.cells))-m.conversationHeight()+1), 0)
 }
 
 func (m *model) panelKey(name string, k tea.KeyPressMsg) tea.Cmd {
-	p, height := m.panel, m.threadHeight()
+	p, height := m.panel, m.conversationHeight()
 	by := map[string]int{"up": -1, "down": 1, "pgup": 1 - height, "pgdown": height - 1}[name]
 	if by != 0 && p.kind != panelWaiting {
 		m.move(p, by)
@@ -157,7 +157,7 @@ func (m *model) panelKey(name string, k tea.KeyPressMsg) tea.Cmd {
 }
 
 // panelHints returns the line with the keys of a panel, and whether there is more to read. It is always a single
-// line, because threadHeight depends on it.
+// line, because conversationHeight depends on it.
 func (m *model) panelHints(p *panel) string {
 	switch p.kind {
 	case panelSwitcher:
@@ -171,7 +171,7 @@ func (m *model) panelHints(p *panel) string {
 	case panelText:
 	}
 	height := m.height - 3 - m.input.Height()
-	rest := max(len(p.body(m.threadWidth(), m.cells))-height+1, 0)
+	rest := max(len(p.body(m.conversationWidth(), m.cells))-height+1, 0)
 	switch {
 	case p.top < rest:
 		return "PgDn for more · Esc to close"

@@ -72,7 +72,7 @@ func namedIn(events ...*event.Event) (users []string) {
 	return slices.DeleteFunc(users, func(name string) bool { return !hasProfile(name) })
 }
 
-// learn stores profiles, and draws the threads again with their names.
+// learn stores profiles, and draws the conversations again with their names.
 func (m *model) learn(profiles ...wire.Profile) {
 	p := &m.people
 	for _, x := range profiles {
@@ -87,7 +87,7 @@ func (m *model) learn(profiles ...wire.Profile) {
 			p.holders[name]++
 		}
 	}
-	for _, t := range m.threads {
+	for _, t := range m.conversations {
 		t.version++
 	}
 }
@@ -201,7 +201,7 @@ func (m *model) fetchProfiles() tea.Cmd {
 }
 
 func (m *model) fetchRoster() tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil || t.hasLeft || t.roster.isCurrent || t.roster.isFetching || t.isDirect() {
 		return nil
 	}
@@ -234,7 +234,7 @@ func retryLater(err error, again func()) tea.Cmd {
 }
 
 // members returns the known members of a conversation, and whether those are all.
-func (m *model) members(t *thread) (users []string, areAll bool) {
+func (m *model) members(t *conversation) (users []string, areAll bool) {
 	if others := m.othersIn(t); len(others) > 0 {
 		return slices.Compact(append(others, m.user)), true
 	}
@@ -243,7 +243,7 @@ func (m *model) members(t *thread) (users []string, areAll bool) {
 
 // knownMembers returns members of the open conversation, those who wrote last first, and whether those are all.
 func (m *model) knownMembers() (users []string, areAll bool) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, true
 	}

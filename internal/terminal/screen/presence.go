@@ -30,7 +30,7 @@ func (m *model) watch() tea.Cmd {
 	}
 	var users []string
 	for _, conv := range m.order {
-		for _, user := range m.othersIn(m.threads[conv]) {
+		for _, user := range m.othersIn(m.conversations[conv]) {
 			hasRoom := len(users) < wire.MaxUsers && len(users)+len(m.presence.watched) < maxWatched
 			if hasRoom && user != m.user && !m.presence.watched[user] && !slices.Contains(users, user) {
 				users = append(users, user)

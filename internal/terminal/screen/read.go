@@ -16,14 +16,14 @@ import (
 // message is there for an instant.
 const settleTime = 300 * time.Millisecond
 
-// isWatching reports whether the user can see a thread.
-func (m *model) isWatching(t *thread) bool {
-	return t == m.thread() && t.hasNewestPage && !t.scroll.seek && !m.hasLostFocus && m.panel == nil &&
+// isWatching reports whether the user can see a conversation.
+func (m *model) isWatching(t *conversation) bool {
+	return t == m.currentConversation() && t.hasNewestPage && !t.scroll.seek && !m.hasLostFocus && m.panel == nil &&
 		m.width >= leastWidth && m.height >= leastHeight
 }
 
 // noteArrival makes a message that arrives before the user's eyes wait for settleTime.
-func (m *model) noteArrival(t *thread, e *event.Event) {
+func (m *model) noteArrival(t *conversation, e *event.Event) {
 	if u := t.reading.find(e.ID()); u != nil && m.isWatching(t) {
 		u.settlesAt = time.Now().Add(settleTime)
 	}
@@ -31,7 +31,7 @@ func (m *model) noteArrival(t *thread, e *event.Event) {
 
 // markInView records which messages are on the screen, and moves the read mark as far as that allows.
 func (m *model) markInView() tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil
 	}
@@ -68,8 +68,8 @@ func (m *model) markInView() tea.Cmd {
 	})
 }
 
-// leaveView records that none of a thread's messages are on the screen.
-func (t *thread) leaveView() {
+// leaveView records that none of a conversation's messages are on the screen.
+func (t *conversation) leaveView() {
 	for i := range t.reading.unread {
 		t.reading.unread[i].isInView = false
 	}
@@ -77,8 +77,8 @@ func (t *thread) leaveView() {
 
 // visible returns the places of the first and the last row on the screen, below a number of covered lines. Both are
 // zero if there is none.
-func (m *model) visible(t *thread, covered int) (first, last event.Place) {
-	lines, height := m.lines(t), m.threadHeight()
+func (m *model) visible(t *conversation, covered int) (first, last event.Place) {
+	lines, height := m.lines(t), m.conversationHeight()
 	top := t.scroll.top(lines, height)
 	shown := slices.Clone(lines[top:min(top+height, len(lines))])
 	if len(shown) == height {
@@ -91,9 +91,9 @@ func (m *model) visible(t *thread, covered int) (first, last event.Place) {
 	return t.row(shown[0].id).Place(), t.row(shown[len(shown)-1].id).Place()
 }
 
-// fetchUnread lists the unread events of the open thread that its pages don't have.
+// fetchUnread lists the unread events of the open conversation that its pages don't have.
 func (m *model) fetchUnread() tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil || t.hasLeft || !t.hasNewestPage || !m.online || !t.hasMoreToList() || t.reading.isListing {
 		return nil
 	}
@@ -109,7 +109,7 @@ func (m *model) fetchUnread() tea.Cmd {
 				return nil
 			}
 			if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
-				return nil // until the thread is opened again
+				return nil // until the conversation is opened again
 			}
 			return tea.Tick(retryPage, func(time.Time) tea.Msg {
 				return answerMsg(func(*model) tea.Cmd {
@@ -124,14 +124,14 @@ func (m *model) fetchUnread() tea.Cmd {
 // unread returns the number of unread messages in all conversations.
 func (m *model) unread() int {
 	n := 0
-	for _, t := range m.threads {
+	for _, t := range m.conversations {
 		n += t.unread(m.user)
 	}
 	return n
 }
 
 // setReadMark raises the read mark of a conversation, and sends it.
-func (m *model) setReadMark(t *thread, upto event.Cursor) {
+func (m *model) setReadMark(t *conversation, upto event.Cursor) {
 	if t.read.Covers(upto) {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 // maxUnread is how many unread events of a conversation are listed. The read mark never passes the listed ones.
 const maxUnread = 1000
 
-// reading lists the events that a thread's read mark doesn't cover, loaded or not. The mark has one position per
+// reading lists the events that a conversation's read mark doesn't cover, loaded or not. The mark has one position per
 // origin, so it can't pass a message that the user has yet to see.
 type reading struct {
 	unread    []unreadEvent // in order
@@ -61,13 +61,15 @@ func (r *reading) passed(at event.Place) {
 }
 
 // isListed reports whether all unread events are listed.
-func (t *thread) isListed() bool { return t.reading.listed.Covers(t.head) }
+func (t *conversation) isListed() bool { return t.reading.listed.Covers(t.head) }
 
 // hasMoreToList reports whether there are unlisted events, and room for them. They may sort before the listed ones.
-func (t *thread) hasMoreToList() bool { return !t.isListed() && len(t.reading.unread) < maxUnread }
+func (t *conversation) hasMoreToList() bool {
+	return !t.isListed() && len(t.reading.unread) < maxUnread
+}
 
 // noteReading updates the list with a received event. One that follows unlisted events is left to fetchUnread.
-func (t *thread) noteReading(e *event.Event) {
+func (t *conversation) noteReading(e *event.Event) {
 	r := &t.reading
 	switch {
 	case e.Seq <= t.read.Get(e.Origin):
@@ -79,7 +81,7 @@ func (t *thread) noteReading(e *event.Event) {
 }
 
 // noteRemoval stops waiting for a message that e deletes, or that has turned out to be a duplicate.
-func (t *thread) noteRemoval(e *event.Event) {
+func (t *conversation) noteRemoval(e *event.Event) {
 	id := e.ID()
 	if e.Kind == event.KindDelete {
 		id = e.Ref
@@ -92,7 +94,7 @@ func (t *thread) noteRemoval(e *event.Event) {
 }
 
 // listUnread lists the next unread event of an origin.
-func (t *thread) listUnread(e *event.Event) {
+func (t *conversation) listUnread(e *event.Event) {
 	r := &t.reading
 	isCopy := func(x *event.Event) bool { // two regions have accepted the message
 		return x.Key == e.Key && x.From == e.From && x.Origin != e.Origin && x.Seq <= r.listed.Get(x.Origin)
@@ -109,7 +111,7 @@ func (t *thread) listUnread(e *event.Event) {
 }
 
 // addUnreadPage lists a page of the events after the listed ones. head is the head from before the request.
-func (t *thread) addUnreadPage(events []*event.Event, more bool, head event.Cursor) {
+func (t *conversation) addUnreadPage(events []*event.Event, more bool, head event.Cursor) {
 	for _, e := range events {
 		if e.Seq > t.reading.listed.Get(e.Origin) {
 			t.listUnread(e)
@@ -122,7 +124,7 @@ func (t *thread) addUnreadPage(events []*event.Event, more bool, head event.Curs
 }
 
 // readUpTo raises the read mark, which another device may have set.
-func (t *thread) readUpTo(c event.Cursor) {
+func (t *conversation) readUpTo(c event.Cursor) {
 	if t.read.Covers(c) {
 		return
 	}
@@ -146,7 +148,7 @@ func (t *thread) readUpTo(c event.Cursor) {
 
 // nextMark returns how far the read mark may move. An unseen message holds back everything after it, or only its own
 // origin if it is late.
-func (t *thread) nextMark() event.Cursor {
+func (t *conversation) nextMark() event.Cursor {
 	r, mark := &t.reading, t.read
 	if t.hasMoreToList() && !t.hasLeft { // passing unlisted messages would make them look late
 		return mark

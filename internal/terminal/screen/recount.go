@@ -19,9 +19,9 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 	if !m.online {
 		return nil
 	}
-	var direct, rooms []*thread
+	var direct, rooms []*conversation
 	for _, conv := range m.order {
-		switch t := m.threads[conv]; {
+		switch t := m.conversations[conv]; {
 		case !t.isCountCut || t.hasLeft:
 		case t.hasNewestPage || t.isListed(): // it doesn't use the server's count
 		case t.isDirect():
@@ -38,8 +38,8 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// recount requests the unread count of a thread.
-func (m *model) recount(t *thread) tea.Cmd {
+// recount requests the unread count of a conversation.
+func (m *model) recount(t *conversation) tea.Cmd {
 	t.isCountCut = false
 	m.recounts++
 	return m.request(func(ctx context.Context) answerMsg {
@@ -62,7 +62,7 @@ func (m *model) recount(t *thread) tea.Cmd {
 }
 
 // recountLater ends a failed recount after a delay. Update then requests it again.
-func recountLater(t *thread, delay time.Duration) tea.Cmd {
+func recountLater(t *conversation, delay time.Duration) tea.Cmd {
 	return tea.Tick(delay, func(time.Time) tea.Msg {
 		return answerMsg(func(m *model) tea.Cmd {
 			t.isCountCut = true

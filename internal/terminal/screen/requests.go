@@ -39,7 +39,7 @@ func (m *model) request(f func(ctx context.Context) answerMsg) tea.Cmd {
 // fetchNearby fetches missing events close to the visible ones: the previous page, the next page, or the latest
 // events if the user goes to the end.
 func (m *model) fetchNearby() tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil || t.hasLeft || t.loading || !m.online {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (m *model) fetchNearby() tea.Cmd {
 	if !t.hasNewestPage {
 		return m.fetchEarlier(t)
 	}
-	lines, height := m.lines(t), m.threadHeight()
+	lines, height := m.lines(t), m.conversationHeight()
 	top := t.scroll.top(lines, height)
 	switch {
 	case top < height && !t.hasFirstPage:
@@ -60,8 +60,8 @@ func (m *model) fetchNearby() tea.Cmd {
 	return nil
 }
 
-// fetchEarlier fetches the newest page of a thread, or the page before the loaded events.
-func (m *model) fetchEarlier(t *thread) tea.Cmd {
+// fetchEarlier fetches the newest page of a conversation, or the page before the loaded events.
+func (m *model) fetchEarlier(t *conversation) tea.Cmd {
 	before := t.oldest
 	return m.history(t, wire.History{Before: before}, func(page *wire.Page) {
 		if t.oldest == before { // otherwise the events that follow the page were removed
@@ -71,7 +71,7 @@ func (m *model) fetchEarlier(t *thread) tea.Cmd {
 }
 
 // fetchLater fetches the page after the loaded events.
-func (m *model) fetchLater(t *thread) tea.Cmd {
+func (m *model) fetchLater(t *conversation) tea.Cmd {
 	after := t.window.upto
 	return m.history(t, wire.History{After: after, Onward: true}, func(page *wire.Page) {
 		if t.window.isCut && t.window.upto.Equal(after) {
@@ -80,8 +80,8 @@ func (m *model) fetchLater(t *thread) tea.Cmd {
 	})
 }
 
-// history fetches a page of a thread, one at a time.
-func (m *model) history(t *thread, f wire.History, take func(*wire.Page)) tea.Cmd {
+// history fetches a page of a conversation, one at a time.
+func (m *model) history(t *conversation, f wire.History, take func(*wire.Page)) tea.Cmd {
 	t.loading = true
 	f.Conv, f.Limit = t.conv, wire.DefaultPage
 	return m.request(func(ctx context.Context) answerMsg {
@@ -114,7 +114,7 @@ func (m *model) history(t *thread, f wire.History, take func(*wire.Page)) tea.Cm
 
 // fetchMemberCount requests the number of members of the open room after it has changed.
 func (m *model) fetchMemberCount() tea.Cmd {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil || !t.hasMemberChanges || t.hasLeft || t.counting || !m.online {
 		return nil
 	}

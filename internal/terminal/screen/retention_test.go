@@ -16,7 +16,7 @@ func TestExpiredMessagesAreHiddenAndEndTheHistory(t *testing.T) {
 		e.From, e.Key = "ann", e.ID().String()
 		return e
 	}
-	th := newThread(conv)
+	th := newConversation(conv)
 	th.describe(&wire.Conversation{ID: conv, Kind: event.ConvRoom, RetentionDays: 30, ExpiredBefore: 100})
 	th.addEarlierPage([]*event.Event{message(9, 100)}, true)
 	require.False(t, th.hasFirstPage)

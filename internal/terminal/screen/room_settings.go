@@ -39,7 +39,7 @@ func (m *model) setAnnouncement(words []string) (tea.Cmd, error) {
 
 // deleteRoom deletes the open room if words are its name, which confirms it.
 func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	switch {
 	case t == nil:
 		return nil, errNoConversation
@@ -65,7 +65,7 @@ func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
 
 // noteDeletion records who has deleted the room. The room stays until the server says that it is gone, because a
 // replay may continue with the event that restored it.
-func (t *thread) noteDeletion(e *event.Event) {
+func (t *conversation) noteDeletion(e *event.Event) {
 	switch {
 	case e.Kind != event.KindSetting:
 	case e.Text == event.SettingDeleted:
@@ -87,7 +87,7 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 	m.showNote("%s deleted %s.", who, m.title(conv))
 	m.stopTransfers(func(x *transfer) bool { return x.conv == conv })
 	m.deleted[conv] = true
-	delete(m.threads, conv)
+	delete(m.conversations, conv)
 	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })
 	if p := m.panel; p != nil && p.kind == panelSwitcher {
 		m.showMatches(p, p.matches)
@@ -103,7 +103,7 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 }
 
 // checkWritable returns why the room's settings don't let this user send an event of a kind, or nil.
-func (t *thread) checkWritable(kind string) error {
+func (t *conversation) checkWritable(kind string) error {
 	switch {
 	case t.info == nil || kind == event.KindDelete:
 	case t.info.Archived:

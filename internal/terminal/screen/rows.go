@@ -44,7 +44,7 @@ type reactor struct {
 // maxAliases bounds the length of a chain of duplicates.
 const maxAliases = 16
 
-// visibleEvents has the events of a thread without duplicates.
+// visibleEvents has the events of a conversation without duplicates.
 type visibleEvents struct {
 	events []*event.Event
 	alias  map[event.ID]event.ID // from a duplicate to the event that replaces it

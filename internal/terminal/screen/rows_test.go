@@ -11,14 +11,14 @@ import (
 
 func TestMessageWithAFutureTimestampIsShownInPlace(t *testing.T) {
 	const year = 365 * 24 * 60 * 60 * 1000
-	thread := newThread(event.NewRoom())
+	conv := newConversation(event.NewRoom())
 	for i, stamp := range []event.Stamp{{TS: 1_000}, {TS: year}, {TS: 3_000, Epoch: 1}, {TS: year, N: 1}} {
 		seq := uint64(i + 1)
-		thread.addEvent(&event.Event{Origin: "us-east.a", Seq: seq, Stamp: stamp, From: "bob", Key: string(rune('a' + i)), Kind: event.KindMessage, Text: "x"})
+		conv.addEvent(&event.Event{Origin: "us-east.a", Seq: seq, Stamp: stamp, From: "bob", Key: string(rune('a' + i)), Kind: event.KindMessage, Text: "x"})
 	}
 	var seqs []uint64
 	var times []int64
-	for _, r := range rowsOf(thread.events) {
+	for _, r := range rowsOf(conv.events) {
 		seqs, times = append(seqs, r.Seq), append(times, r.saidAt)
 	}
 	require.Equal(t, []uint64{1, 2, 4, 3}, seqs)

@@ -88,7 +88,7 @@ func (s *Screen) Run(ctx context.Context) error {
 func (m *model) result() error {
 	n := 0
 	for _, conv := range m.order {
-		t := m.threads[conv]
+		t := m.conversations[conv]
 		for _, o := range t.outgoing {
 			if o.state == answered {
 				continue

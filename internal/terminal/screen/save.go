@@ -20,7 +20,7 @@ func (r *row) hasFiles() bool { return r != nil && !r.deleted && len(r.Files) > 
 
 // saveLatest saves the files of the latest loaded message that has any, in the folder that the input names.
 func (m *model) saveLatest([]string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, errNoConversation
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // A conversation with all that there can be in one.
-func TestThreadMatchesGoldenScreens(t *testing.T) {
+func TestConversationMatchesGoldenScreens(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		old := bob(room.ID, 1, "yesterday's word")
 		old.Stamp.TS -= 24 * time.Hour.Milliseconds()
@@ -38,7 +38,7 @@ func TestThreadMatchesGoldenScreens(t *testing.T) {
 		settle()
 		p.in.put(&wire.TypingNotice{Conv: room.ID, From: "carol"})
 		p.in.put(&wire.Presence{User: "bob", Status: wire.Away})
-		p.golden("thread")
+		p.golden("conversation")
 		p.write("being written")
 		p.keys("alt+enter")
 		p.write("on two lines")
@@ -98,7 +98,7 @@ func FuzzDraw(f *testing.F) {
 		m := newModel(Config{Location: time.UTC}, newInbox())
 		m.width, m.height, m.online = int(width)+1, 24, true
 		m.resize()
-		th := m.threadOf(room.ID)
+		th := m.conversationOf(room.ID)
 		th.describe(&wire.Conversation{ID: room.ID, Kind: event.ConvRoom, Name: name})
 		e := bob(room.ID, 1, text)
 		e.From = name

@@ -2,8 +2,8 @@ package screen
 
 import "github.com/parley-chat/parley/region/event"
 
-// scroll is the visible position in a thread: its end, which follows new events, or a line of a message at the top,
-// which stays in place.
+// scroll is the visible position in a conversation: its end, which follows new events, or a line of a message at the
+// top, which stays in place.
 type scroll struct {
 	follow bool
 	seek   bool // the position moves to the first unseen message, once that is loaded

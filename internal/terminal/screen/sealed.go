@@ -18,7 +18,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A thread holds the events of an encrypted conversation as the server has sent them. Its rows are made only from what
+// An encrypted conversation holds its events as the server has sent them. Its rows are made only from what
 // decrypting them has yielded.
 
 const (
@@ -30,7 +30,7 @@ const (
 	errDecrypting = userError("Decrypting…")
 )
 
-// sealedState is the part of a thread that concerns encryption.
+// sealedState is the part of a conversation that concerns encryption.
 type sealedState struct {
 	opened    map[event.ID]openedEvent
 	warning   string
@@ -47,7 +47,7 @@ type openedEvent struct {
 }
 
 // openNext decrypts, in order, loaded events that are new or may have become readable.
-func (m *model) openNext(t *thread) tea.Cmd {
+func (m *model) openNext(t *conversation) tea.Cmd {
 	s, changes := &t.sealed, m.encryption.changes
 	if s.isOpening {
 		return nil
@@ -87,7 +87,7 @@ func (m *model) openAll(ctx context.Context, events []*event.Event, changes int)
 }
 
 // addOpened stores results of decryption, and drops those of events that are no longer loaded.
-func (t *thread) addOpened(results map[event.ID]openedEvent) {
+func (t *conversation) addOpened(results map[event.ID]openedEvent) {
 	before := t.sealed.opened
 	t.sealed.opened = maps.Clone(results)
 	for _, e := range slices.Concat(t.events, t.window.changes) {
@@ -215,7 +215,7 @@ func warnOncePerRun(rows []*row) {
 func joinRemarks(a, b string) string { return strings.TrimSpace(a + " " + b) }
 
 // draftOf returns what is to be encrypted of an outgoing event, without its new files.
-func (t *thread) draftOf(o *outgoing) (*e2e.Draft, error) {
+func (t *conversation) draftOf(o *outgoing) (*e2e.Draft, error) {
 	d := &e2e.Draft{Conv: o.Conv, Key: o.Key, Kind: o.Kind, Text: o.Text, InThread: o.InThread, Mentions: o.Mentions}
 	if o.Ref.IsZero() {
 		return d, nil
@@ -231,8 +231,8 @@ func (t *thread) draftOf(o *outgoing) (*e2e.Draft, error) {
 	return d, nil
 }
 
-// sealNext encrypts and sends a thread's first event that waits for that. One at a time keeps them in order.
-func (m *model) sealNext(t *thread) tea.Cmd {
+// sealNext encrypts and sends a conversation's first event that waits for that. One at a time keeps them in order.
+func (m *model) sealNext(t *conversation) tea.Cmd {
 	i := slices.IndexFunc(t.outgoing, func(o *outgoing) bool { return o.awaitsSeal })
 	if i < 0 || t.sealed.isSealing {
 		return nil
@@ -260,7 +260,7 @@ func (m *model) sealNext(t *thread) tea.Cmd {
 }
 
 // searchSealed searches the open conversation on this device, so that the server never sees the query.
-func (m *model) searchSealed(t *thread, words []string) tea.Cmd {
+func (m *model) searchSealed(t *conversation, words []string) tea.Cmd {
 	m.showNote("Searching on this device…")
 	return m.request(func(ctx context.Context) answerMsg {
 		var events []*event.Event

@@ -29,7 +29,7 @@ func (m *model) listLine(e *event.Event, where string) string {
 
 // showPins shows the pinned messages, the latest pinned first.
 func (m *model) showPins([]string) (tea.Cmd, error) {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return nil, errNoConversation
 	}
@@ -58,7 +58,7 @@ func (m *model) showPins([]string) (tea.Cmd, error) {
 
 // search shows messages that match a query, the latest first.
 func (m *model) search(words []string) (tea.Cmd, error) {
-	if t := m.thread(); t != nil && t.conv.IsEncrypted() {
+	if t := m.currentConversation(); t != nil && t.conv.IsEncrypted() {
 		return m.searchSealed(t, words), nil
 	}
 	query := strings.Join(words, " ")

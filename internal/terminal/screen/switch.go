@@ -40,7 +40,7 @@ func (m *model) listChoices(p *panel) {
 	name := strings.TrimSpace(p.filter)
 	partners := make(map[string]bool)
 	for _, conv := range m.order {
-		t := m.threads[conv]
+		t := m.conversations[conv]
 		partner := m.directPartner(t)
 		if t.isDirect() && strings.HasPrefix(name, "#") {
 			continue // a display name may start with # too
@@ -70,7 +70,7 @@ func (m *model) listChoices(p *panel) {
 // rank orders the conversations that match a name: exact matches come first. Among those, a username wins, because
 // anyone can choose a display name or the name of a room.
 func (m *model) rank(conv event.Conv, name string) int {
-	switch partner := m.directPartner(m.threads[conv]); {
+	switch partner := m.directPartner(m.conversations[conv]); {
 	case partner != "" && fold.Text(partner) == fold.Text(strings.TrimPrefix(name, "@")):
 		return 0
 	case name != "" && fold.Name(m.title(conv)) == fold.Name(name):

@@ -73,7 +73,7 @@ func (m *model) stopTransfers(which func(*transfer) bool) {
 			return false
 		}
 		x.cancel()
-		if t := m.threads[x.conv]; t != nil {
+		if t := m.conversations[x.conv]; t != nil {
 			t.outgoing = slices.DeleteFunc(t.outgoing, func(o *outgoing) bool { return o == x.message })
 			t.version++
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// The list is shown beside the thread if the terminal has at least wideEnough columns.
+	// The list is shown beside the conversation if the terminal has at least wideEnough columns.
 	wideEnough       = 64
 	minList, maxList = 18, 30
 	// maxHints is the maximum number of lines for hints and messages to the user.
@@ -29,22 +29,22 @@ func (m *model) listWidth() int {
 	return min(max(m.width/4, minList), maxList)
 }
 
-func (m *model) threadWidth() int {
+func (m *model) conversationWidth() int {
 	if w := m.listWidth(); w > 0 {
 		return m.width - w - 1
 	}
 	return m.width
 }
 
-// threadHeight returns the height that the title, the hints, the input and the status leave.
-func (m *model) threadHeight() int {
-	return max(m.height-2-len(m.hints(m.threadWidth()))-m.input.Height(), 1)
+// conversationHeight returns the height that the title, the hints, the input and the status leave.
+func (m *model) conversationHeight() int {
+	return max(m.height-2-len(m.hints(m.conversationWidth()))-m.input.Height(), 1)
 }
 
 // resize fits the input to the terminal.
 func (m *model) resize() {
 	m.input.MaxHeight = max(min(maxInputLines, m.height/3), 1)
-	m.input.SetWidth(max(m.threadWidth(), leastWidth))
+	m.input.SetWidth(max(m.conversationWidth(), leastWidth))
 }
 
 // View implements tea.Model.
@@ -57,7 +57,7 @@ func (m *model) View() tea.View {
 		Cursor:      cursor,
 		WindowTitle: "Parley",
 	}
-	if t := m.thread(); t != nil {
+	if t := m.currentConversation(); t != nil {
 		v.WindowTitle = markedTitle(t.conv, m.title(t.conv)) + " - Parley"
 	}
 	if unread := m.unread(); unread > 0 {
@@ -75,12 +75,12 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 		}
 		return out[:max(m.height, 0)], nil
 	}
-	list, width, height := m.listWidth(), m.threadWidth(), m.threadHeight()
+	list, width, height := m.listWidth(), m.conversationWidth(), m.conversationHeight()
 	out := []string{m.cells.fit(m.header(width), width)}
 	if m.panel != nil {
 		out = append(out, m.panelView(m.panel, width, height)...)
 	} else {
-		out = append(out, m.threadView(width, height)...)
+		out = append(out, m.conversationView(width, height)...)
 	}
 	for _, text := range m.hints(width) {
 		out = append(out, m.cells.fit(text, width))
@@ -111,7 +111,7 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 
 // header returns the title of the conversation and the users who are online, or details of the chosen message.
 func (m *model) header(width int) string {
-	t := m.thread()
+	t := m.currentConversation()
 	if t == nil {
 		return " " + m.styles.strong.Render("Parley")
 	}
@@ -151,9 +151,9 @@ func (m *model) header(width int) string {
 	return m.cells.ends(" "+name, m.styles.dim.Render(oneLine(right))+" ", width)
 }
 
-func (m *model) threadView(width, height int) []string {
+func (m *model) conversationView(width, height int) []string {
 	var out []string
-	if t := m.thread(); t != nil {
+	if t := m.currentConversation(); t != nil {
 		lines := m.lines(t)
 		top := t.scroll.top(lines, height)
 		for _, l := range lines[top:min(top+height, len(lines))] {
@@ -216,7 +216,7 @@ func (m *model) hints(width int) []string {
 
 // outageText says what is unavailable while a part of the region is down.
 func (m *model) outageText() string {
-	if t := m.thread(); t != nil && slices.Contains(m.outage.Convs, t.conv) {
+	if t := m.currentConversation(); t != nil && slices.Contains(m.outage.Convs, t.conv) {
 		return "This conversation is temporarily unavailable. Your messages will be sent when it's back."
 	}
 	return "Some conversations are temporarily unavailable."
@@ -225,7 +225,7 @@ func (m *model) outageText() string {
 // hint returns the keys of a panel, the reference of the input, the users who are typing, or the number of events
 // below.
 func (m *model) hint(width int) string {
-	t, text := m.thread(), ""
+	t, text := m.currentConversation(), ""
 	switch {
 	case m.panel != nil:
 		if m.panel.kind != panelConfirm {

@@ -6,8 +6,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// eventWindow is the range of loaded events in a thread whose latest events were removed because the user reads far
-// back. New events are not loaded either, until the user scrolls to them.
+// eventWindow is the range of loaded events in a conversation whose latest events were removed because the user reads
+// far back. New events are not loaded either, until the user scrolls to them.
 type eventWindow struct {
 	isCut bool
 	// upto covers the loaded events and those before them. All other events sort after the last loaded one.
@@ -20,7 +20,7 @@ type eventWindow struct {
 
 // trimAround removes events beyond limit, at the end that is further from the visible ones. It removes an eighth
 // more, so that it does not run for each event.
-func (t *thread) trimAround(limit int) {
+func (t *conversation) trimAround(limit int) {
 	if len(t.events) <= limit {
 		return
 	}
@@ -60,7 +60,7 @@ func (s *eventWindow) addChange(e *event.Event) {
 }
 
 // skipBeyondWindow handles an event after the loaded ones. It reports whether the event is one.
-func (t *thread) skipBeyondWindow(e *event.Event) bool {
+func (t *conversation) skipBeyondWindow(e *event.Event) bool {
 	s := &t.window
 	if !s.isCut {
 		return false
@@ -77,7 +77,7 @@ func (t *thread) skipBeyondWindow(e *event.Event) bool {
 }
 
 // addLaterPage adds the page of history after the loaded events.
-func (t *thread) addLaterPage(events []*event.Event, more bool) {
+func (t *conversation) addLaterPage(events []*event.Event, more bool) {
 	upto := t.window.upto
 	t.window.isCut = false // these events are loaded
 	for _, e := range events {
@@ -94,7 +94,7 @@ func (t *thread) addLaterPage(events []*event.Event, more bool) {
 }
 
 // clear removes all events, to start again from the latest.
-func (t *thread) clear() {
+func (t *conversation) clear() {
 	t.forget(t.events)
 	t.events, t.window = nil, eventWindow{}
 	t.hasNewestPage, t.hasFirstPage, t.oldest = false, false, event.ID{}

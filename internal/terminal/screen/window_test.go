@@ -39,7 +39,7 @@ func TestScrolledBackViewStaysAndIsBounded(t *testing.T) {
 		p.look(func(m *model) { m.maxOpenEvents = 150 })
 		p.join(room)
 		holds := func() {
-			p.look(func(m *model) { require.LessOrEqual(t, len(m.thread().events), 2*m.maxOpenEvents) })
+			p.look(func(m *model) { require.LessOrEqual(t, len(m.currentConversation().events), 2*m.maxOpenEvents) })
 		}
 		for !slices.Contains(p.numbers(), 1) {
 			p.keys("pgup")
@@ -83,7 +83,7 @@ func TestEventWindowHasNoHoles(t *testing.T) {
 		var log []*event.Event
 		seqs, last := map[string]uint64{}, map[string]int64{}
 		now := int64(0)
-		th := newThread(event.Conv{})
+		th := newConversation(event.Conv{})
 		deliver := func() {
 			origin := rapid.SampledFrom([]string{"eu-west", "us-east", "ap-south"}).Draw(t, "origin")
 			seqs[origin]++
@@ -164,7 +164,7 @@ func TestRowsDoNotDependOnArrival(t *testing.T) {
 			}
 			events = append(events, e)
 		}
-		want, got := newThread(event.Conv{}), newThread(event.Conv{})
+		want, got := newConversation(event.Conv{}), newConversation(event.Conv{})
 		for _, e := range events {
 			want.addEvent(e)
 		}

@@ -20,8 +20,8 @@ const (
 // typingTime is how long a user counts as typing after the latest notice.
 const typingTime = 6 * time.Second
 
-// thread is the state of a conversation.
-type thread struct {
+// conversation is what the screen knows about a room or a direct conversation.
+type conversation struct {
 	conv             event.Conv
 	me               string             // this user
 	info             *wire.Conversation // nil if the server has not described it
@@ -39,7 +39,7 @@ type thread struct {
 	// start.
 	head, delivered event.Cursor
 	read            event.Cursor // this user's read mark
-	unreadFrom      event.Cursor // the read mark when the thread was opened; nil if everything was read
+	unreadFrom      event.Cursor // the read mark when the conversation was opened; nil if everything was read
 	reading         reading
 	delayed         map[event.ID]bool // loaded messages that arrived well after later ones
 
@@ -84,26 +84,26 @@ const (
 	refused
 )
 
-func newThread(conv event.Conv) *thread {
-	return &thread{
+func newConversation(conv event.Conv) *conversation {
+	return &conversation{
 		conv: conv, known: make(map[event.ID]bool), typing: make(map[string]time.Time), scroll: scroll{follow: true},
 		counted: struct{ version, unread int }{version: -1}, delayed: make(map[event.ID]bool),
 	}
 }
 
-// isDirect reports whether the thread is known to be a direct conversation, which may be a group.
-func (t *thread) isDirect() bool { return t.isOneToOne() || t.isGroup() }
+// isDirect reports whether the conversation is known to be a direct conversation, which may be a group.
+func (t *conversation) isDirect() bool { return t.isOneToOne() || t.isGroup() }
 
-// isGroup reports whether the thread is known to be a group. An encrypted one never is, whatever the server says.
-func (t *thread) isGroup() bool { return t.info != nil && t.info.Group && !t.conv.IsEncrypted() }
+// isGroup reports whether the conversation is known to be a group. An encrypted one never is, whatever the server says.
+func (t *conversation) isGroup() bool { return t.info != nil && t.info.Group && !t.conv.IsEncrypted() }
 
-// isOneToOne reports whether the thread is known to be a direct conversation with one user.
-func (t *thread) isOneToOne() bool {
+// isOneToOne reports whether the conversation is known to be a direct conversation with one user.
+func (t *conversation) isOneToOne() bool {
 	return t.info != nil && (t.conv.IsEncryptedDirect() || (t.info.Kind == event.ConvDM && !t.conv.IsEncrypted()))
 }
 
 // describe applies the server's description of the conversation.
-func (t *thread) describe(about *wire.Conversation) {
+func (t *conversation) describe(about *wire.Conversation) {
 	if t.info == nil {
 		t.delivered = t.delivered.Max(about.Head)
 	}
@@ -118,7 +118,7 @@ func (t *thread) describe(about *wire.Conversation) {
 }
 
 // addEvent adds an event.
-func (t *thread) addEvent(e *event.Event) {
+func (t *conversation) addEvent(e *event.Event) {
 	id := e.ID()
 	t.last = t.last.Max(e.Stamp)
 	t.noteReading(e)
@@ -143,7 +143,7 @@ func (t *thread) addEvent(e *event.Event) {
 }
 
 // addDelivered adds an event that was delivered. me is this user.
-func (t *thread) addDelivered(e *event.Event, me string) {
+func (t *conversation) addDelivered(e *event.Event, me string) {
 	t.addEvent(e)
 	t.noteDelay(e.ID(), e.Stamp, t.lastArrived)
 	t.lastArrived = t.lastArrived.Max(e.Stamp)
@@ -160,7 +160,7 @@ func (t *thread) addDelivered(e *event.Event, me string) {
 }
 
 // removeOutgoing removes the outgoing event that was received.
-func (t *thread) removeOutgoing(e *event.Event, me string) {
+func (t *conversation) removeOutgoing(e *event.Event, me string) {
 	if e.From == me && len(t.outgoing) > 0 {
 		t.outgoing = slices.DeleteFunc(t.outgoing, func(o *outgoing) bool { return o.Key == e.Key })
 		t.version++
@@ -168,7 +168,7 @@ func (t *thread) removeOutgoing(e *event.Event, me string) {
 }
 
 // addEarlierPage adds a page of history that ends where the loaded events begin.
-func (t *thread) addEarlierPage(events []*event.Event, more bool) {
+func (t *conversation) addEarlierPage(events []*event.Event, more bool) {
 	for _, e := range events {
 		t.addEvent(e)
 	}
@@ -182,12 +182,12 @@ func (t *thread) addEarlierPage(events []*event.Event, more bool) {
 }
 
 // hasExpired reports whether an event is older than the conversation's retention period.
-func (t *thread) hasExpired(e *event.Event) bool {
+func (t *conversation) hasExpired(e *event.Event) bool {
 	return t.info != nil && e.Stamp.TS < t.info.ExpiredBefore
 }
 
 // trim removes the oldest events beyond limit.
-func (t *thread) trim(limit int) {
+func (t *conversation) trim(limit int) {
 	n := len(t.events) - limit
 	if n <= 0 {
 		return
@@ -202,7 +202,7 @@ func (t *thread) trim(limit int) {
 	t.version++
 }
 
-func (t *thread) forget(events []*event.Event) {
+func (t *conversation) forget(events []*event.Event) {
 	for _, e := range events {
 		delete(t.known, e.ID())
 		delete(t.delayed, e.ID())
@@ -210,7 +210,7 @@ func (t *thread) forget(events []*event.Event) {
 }
 
 // unread returns the number of unread messages from others.
-func (t *thread) unread(me string) int {
+func (t *conversation) unread(me string) int {
 	if t.isListed() {
 		return len(t.reading.unseen())
 	}
@@ -233,7 +233,7 @@ func (t *thread) unread(me string) int {
 }
 
 // unreadSinceInfo returns the number of unread messages by the server's count, and those that have arrived since.
-func (t *thread) unreadSinceInfo(me string) int {
+func (t *conversation) unreadSinceInfo(me string) int {
 	n, upto := t.info.Unread.Messages, t.info.Unread.Upto
 	if upto == nil {
 		upto = t.info.Head
@@ -247,7 +247,7 @@ func (t *thread) unreadSinceInfo(me string) int {
 }
 
 // row returns the row of an event.
-func (t *thread) row(id event.ID) *row {
+func (t *conversation) row(id event.ID) *row {
 	for _, r := range t.rows() {
 		if r.ID() == id {
 			return r
@@ -257,7 +257,7 @@ func (t *thread) row(id event.ID) *row {
 }
 
 // typingUsers returns the users who are typing, sorted.
-func (t *thread) typingUsers(now time.Time) []string {
+func (t *conversation) typingUsers(now time.Time) []string {
 	var who []string
 	for user, at := range t.typing {
 		if now.Sub(at) < typingTime {
