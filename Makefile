@@ -2,9 +2,8 @@
 
 TOOLS := $(CURDIR)/.tools
 
-# Packages and images are built with the newest Go, for its security fixes. go.mod has the minimum, which builds the rest.
-# RELEASE_GO=local uses the installed Go instead of downloading this one.
-export RELEASE_GO ?= go1.27.5
+# The Go that builds packages and images. For a release, set it to the newest version, for its security fixes.
+export RELEASE_GO ?= local
 
 # The tools whose versions go.mod does not give.
 GOLANGCI_VERSION := v2.15.0
