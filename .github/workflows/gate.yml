@@ -19,7 +19,7 @@ jobs:
     # As root on Debian, the gate installs what it needs. Tests keep their files in /dev/shm if it has 4 GiB free
     # and allows programs, which Docker's own mount doesn't.
     container:
-      image: golang:1.26-trixie
+      image: golang:1.26-bookworm
       options: --init --tmpfs /dev/shm:rw,exec,size=6g
     env:
       GOTOOLCHAIN: auto

@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 300
     # The checks of disks, links and packages create namespaces, mounts and loop devices.
     container:
-      image: golang:1.26-trixie
+      image: golang:1.26-bookworm
       options: --init --privileged --tmpfs /dev/shm:rw,exec,size=6g
     env:
       GOTOOLCHAIN: auto
