@@ -25,6 +25,19 @@ test('a room’s name is linked wherever a mention would be, in any case', () =>
   assert.deepEqual(['詳細は#ge', '"#ge', 'a#ge'].map((text) => BEGUN_ROOM.exec(text)?.[1]), ['ge', 'ge', undefined]);
 });
 
+test('a name with brackets is suggested, linked and edited like any other', async () => {
+  const id = '17e0b3e9-151b-5c3e-9734-9d6ad2162f4e';
+  const list = () => [{ id, name: '[EU] Sales' }, { id: 'r1', name: 'a]b' }]
+    .map((room) => ({ ...room, member: true, isPublic: true }));
+  const names = new RoomNames({ list });
+  const typed = 'Ask #[EU] Sales, not #a]b';
+  const sent = names.linked(typed);
+  assert.equal(sent, `Ask [#[EU] Sales](https://parley.test/#conv=${id}), not #a]b`);
+  assert.equal(plain(sent, 'alice'), typed);
+  assert.equal(names.unlinked(sent), typed);
+  assert.deepEqual((await names.find('eu', { isEncrypted: true })).map(({ label }) => label), ['#[EU] Sales']);
+});
+
 test('a link is the service’s own under each of its GeoDNS names', () => {
   const regions = ['us-east', 'eu-west'].map((name) => ({ name, url: `https://${name}.chat.example.net` }));
   const origins = ['https://chat.example.net', ...regions.map(({ url }) => url)];

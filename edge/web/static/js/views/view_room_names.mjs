@@ -52,7 +52,7 @@ export class RoomNames {
     /** @type {Room[]} */
     const rooms = [...new Map([...this.#own, ...others].map((room) => [room.id, room])).values()];
     const begun = fold(word);
-    const fits = (/** @type {string} */ name) => [name, ...name.split(/[\s_-]+/)].some((part) => part.startsWith(begun));
+    const fits = (/** @type {string} */ name) => [name, ...name.split(/[\s_([-]+/)].some((part) => part.startsWith(begun));
     return rooms.filter(({ name }) => isLinkable(name) && fits(fold(name)))
       .map(({ id, name }) => ({ text: `#${name} `, label: `#${name}`, onPick: () => this.picked.set(name, id) }));
   }
@@ -101,7 +101,7 @@ export class RoomNames {
    */
   unlinked(text) {
     const picked = new Map(this.picked);
-    const short = text.replace(/\[#([^\]]+)\]\([^\s)]+#conv=([\da-f-]{36})\)/g, (_, name, id) => {
+    const short = text.replace(/\[#((?:[^[\]]|\[[^[\]]*\])+)\]\([^\s)]+#conv=([\da-f-]{36})\)/g, (_, name, id) => {
       this.picked.set(name, id);
       return `#${name}`;
     });
@@ -111,8 +111,11 @@ export class RoomNames {
   }
 }
 
-/** @param {string} name */
-const isLinkable = (name) => !/[[\]\\`]/.test(name);
+/**
+ * Reports whether a name can be the text of a link, in which brackets must come in pairs.
+ * @param {string} name
+ */
+const isLinkable = (name) => !/[[\]\\`]/.test(name.replace(/\[([^[\]]*)\]/g, '$1'));
 
 /**
  * Returns the name that each spelling after a # in a text means: exactly that one, or else the only one that differs
