@@ -85,7 +85,7 @@ test('a link never leads elsewhere than its words say, and only to the web', () 
 
 test('one line has the words without their marks', () => {
   assert.equal(plain('**Numbers**:\n- `one`\n- two\n> and [more](https://example.org)'), 'Numbers: one two and more');
-  assert.equal(plain('~~gone~~'), 'gone');
+  assert.equal(plain('will ~not~ ship ~~**today**~~'), 'will ~not~ ship ~today~');
   assert.equal(plain('24. a\n31. b\n```ls\n-l\n```'), '24. a 31. b ls -l');
   assert.equal(plain('\\*Disk\\*', 'alice:ci'), '*Disk*');
 });

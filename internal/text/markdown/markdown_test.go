@@ -54,6 +54,10 @@ func TestPlainTextKeepsLinesAndMarkers(t *testing.T) {
 	assert.Equal(t, []string{"Disk", " is ", "a\nb", "d"}, Prose(text))
 }
 
+func TestPlainTextStillMarksStruckWords(t *testing.T) {
+	assert.Equal(t, "will ~not~ ship ~today~", Plain("will ~not~ ship ~~**today**~~", "alice"))
+}
+
 func TestOnlyDelimitersDisappear(t *testing.T) {
 	pieces := []string{
 		"a", "js", "7", "24. ", "語", "🔥", " ", " ", "\n", "\n", "*", "**", "_", "__", "~~", "`", "```", "~~~", "> ",

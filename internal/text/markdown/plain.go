@@ -3,7 +3,7 @@ package markdown
 import "strings"
 
 // Plain returns a message without its delimiters and escapes. A link becomes its text. Quotes and items keep their
-// markers. author is the user who wrote it: for a forwarded message, the original one.
+// markers, and struck text its tildes. author is the user who wrote it: for a forwarded message, the original one.
 func Plain(text, author string) string { return write(parse(text, author), false) }
 
 // Readable is Plain with the URL of each link after its text.
@@ -37,6 +37,8 @@ func write(nodes []node, hasURLs bool) string {
 			} else if hasURLs && text != n.attr {
 				text += " (" + n.attr + ")"
 			}
+		case "s":
+			text = "~" + text + "~" // otherwise the sentence could mean the opposite
 		case "pre":
 			if n.attr != "" {
 				text = n.attr + "\n" + text

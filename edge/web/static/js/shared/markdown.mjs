@@ -131,13 +131,15 @@ export function parse(text, author = '') {
 }
 
 /**
- * Returns a text without its marks, in one line. The numbers of a list are kept.
+ * Returns a text without its marks, in one line. It keeps the numbers of a list, and the tildes of struck text,
+ * without which it could mean the opposite.
  * @param {string} text
  * @param {string} [author] as for `parse`
  */
 export function plain(text, author) {
   const line = ({ tag, text: words, nodes, marker = '', language = '' }) => {
     const inside = words ?? nodes.map(line).join('');
+    if (tag === 's') return `~${inside}~`;
     return BLOCKS.has(tag) ? `${marker.length > 1 ? marker : language} ${inside} ` : inside;
   };
   return parse(text, author).map(line).join('').replace(/\s+/g, ' ').trim();
