@@ -9,15 +9,15 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// absences records since when voters of the pool are missing from gossip. Every node does that, so a new leader of
-// shard 0 does not start from zero.
+// absences records how long each voter in the pool has been missing from gossip. Every node tracks this, so a new
+// leader of shard 0 does not start from zero.
 type absences struct {
 	mu    sync.Mutex
 	since map[string]time.Time
 }
 
-// update records which voters are present. A node that sees no majority of the pool may be cut off itself, and forgets
-// all absences. Absent voters that are leaving or have no shards do not count against that majority.
+// update records which voters are present. A node that cannot see a majority of the pool may be cut off itself, and
+// forgets all absences. Absent voters that are leaving or have no shards do not count against that majority.
 func (a *absences) update(table *logpb.Placement, present []gossip.Node, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -41,7 +41,7 @@ func (a *absences) update(table *logpb.Placement, present []gossip.Node, now tim
 	}
 }
 
-// isLost reports whether a voter has been absent for replaceAfter, unless that is 0.
+// isLost reports whether a voter has been absent for replaceAfter. If replaceAfter is 0, no voter is ever lost.
 func (a *absences) isLost(name string, replaceAfter time.Duration, now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -18,15 +18,14 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// Access decides which calls another node may make on the peer port, by its certificate:
+// Access decides which calls another node may make on the peer port, based on its certificate:
 //
 //   - Calls between the nodes of a region, including Raft, are only for nodes of that region.
-//   - Among these, Raft, changes of the voters and restarts are only for nodes whose certificate allows them to be
-//     voters.
+//   - Among these, Raft, voter changes and restarts are only for nodes whose certificate allows them to be voters.
 //   - A caller that names itself or its region needs a certificate with that name.
 //
-// If a certificate names no region, its node counts as one of this region if gossip or Voters lists it, unless another
-// region's authority has signed it. Without TLS all calls are allowed.
+// If a certificate names no region, its node is considered part of this region when gossip or Voters lists it, unless
+// another region's certificate authority signed the certificate. Without TLS all calls are allowed.
 type Access struct {
 	Region  string
 	Members *gossip.Members
@@ -43,7 +42,7 @@ var regionOnly = []string{
 // raftCall is the method name for a Raft connection, which is not a gRPC call.
 const raftCall = "/parley.cluster.v1.Node/Raft"
 
-// restartCall asks a node to restart. Its package is above this one.
+// restartCall asks a node to restart. The admin service's package is in a higher layer, so it can't be imported.
 const restartCall = "/parley.admin.v1.Node/Restart"
 
 // isForVoters reports whether only nodes that may be voters can make a call: Raft, the bootstrap of a log, changes of
@@ -109,7 +108,7 @@ func (a Access) refuse(code codes.Code, method string, err error) error {
 	return status.Errorf(code, "region %s: %v", a.Region, err)
 }
 
-// adminCall is the request of the admin service, whose package is above this one.
+// adminCall matches the admin service's request type, whose package is in a higher layer and can't be imported.
 type adminCall interface {
 	GetRegion() string
 	GetJson() []byte

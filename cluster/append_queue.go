@@ -16,8 +16,8 @@ import (
 // appendQueue sends the commands of this node to the leader of a shard, in order. When the leader is lost, it sends
 // all unanswered commands to the next leader, in the same order. Idempotency keys prevent duplicates.
 //
-// While the leader keeps up, callers send their own commands. A goroutine runs only for what may have to wait: finding
-// a leader, the first commands to it, and a backlog.
+// While the leader keeps up, callers send their own commands. A goroutine runs only for work that may block: finding a
+// leader, the first commands to it, and a backlog.
 type appendQueue struct {
 	leaders  leaderFinder
 	onResult commitlog.ResultFunc // handleResult, allocated once
@@ -27,7 +27,7 @@ type appendQueue struct {
 
 	mu            sync.Mutex
 	commands      []queuedCommand    // unanswered commands, in order
-	bytes         int64              // their size
+	bytes         int64              // total size of commands
 	sentCount     int                // number of commands that the leader has received
 	hasSender     bool               // run or a caller of append is sending
 	leader        shard.Client       // nil while it has to be found
@@ -58,8 +58,8 @@ type queuedCommand struct {
 const (
 	// maxQueueBytes bounds the unanswered commands of a node for one shard.
 	maxQueueBytes = 32 << 20
-	// maxDirectBytes bounds the unanswered commands up to which a caller sends its own. A gRPC stream buffers that
-	// much, so a leader that hangs blocks no caller.
+	// maxDirectBytes is how many bytes may be unanswered before callers stop sending their own commands. A gRPC stream
+	// buffers that much, so a hung leader never blocks a caller.
 	maxDirectBytes = 64 << 10
 	// commandOverhead is the approximate memory of a command besides its content.
 	commandOverhead = 1 << 10
@@ -123,7 +123,7 @@ func (q *appendQueue) reserve(ctx context.Context, size int64) error {
 	return errQueueFull
 }
 
-// finish returns the result of a command and releases its space.
+// finish passes a command's result to its callback and releases its space.
 func (q *appendQueue) finish(c queuedCommand, r state.Result, err error) {
 	q.space.Release(c.size)
 	c.answer(r, err)
@@ -142,7 +142,7 @@ func (q *appendQueue) startLocked() {
 	}
 }
 
-// run sends commands to one leader after the other, until all are sent. Each step releases the mutex while it waits.
+// run sends commands to each successive leader until all are sent. Each step releases the mutex while it waits.
 func (q *appendQueue) run() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -161,7 +161,7 @@ func (q *appendQueue) run() {
 	q.hasSender = false
 }
 
-// sendNextLocked sends the first command that the leader lacks.
+// sendNextLocked sends the first command that has not been sent to the leader yet.
 func (q *appendQueue) sendNextLocked(ctx context.Context) {
 	leader, command := q.leader, q.commands[q.sentCount].command
 	q.sentCount++
@@ -175,7 +175,8 @@ func (q *appendQueue) sendNextLocked(ctx context.Context) {
 	}
 }
 
-// handleSendErrorLocked makes sendErr the result of its command, after the results of the earlier ones.
+// handleSendErrorLocked waits for the results of earlier commands, and then reports sendErr as the result of the
+// command that could not be sent.
 func (q *appendQueue) handleSendErrorLocked() {
 	err := q.sendErr
 	q.sendErr = nil

@@ -17,9 +17,10 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// A sign-in needs the user's conversations from every shard, each at a known place among the rows of that shard's feed.
-// Attach gets them with one request and one response for each node: the feeds divert the batches with the results into
-// the response. Batches are numbered, so the reader applies them in the order of the feed, whichever way they came.
+// A sign-in needs the user's conversations from every shard, each at a known position among the rows of that shard's
+// feed. Attach gets them with one request and one response for each node: the feeds divert the batches with the results
+// into the response. Batches are numbered, so the reader applies them in the order of the feed, whichever way they
+// came.
 
 const (
 	// attachTimeout is how long a call of Attach may make no progress.
@@ -30,7 +31,8 @@ const (
 	maxDivertedBytes = 128 << 10
 )
 
-// attachWait is how long a response waits for more results once it has one. Later rows of that feed wait as long.
+// attachWait is how long a response waits for more results after the first. Later rows of the feed that produced the
+// first result are delayed by the same amount.
 var attachWait = 5 * time.Millisecond
 
 // Node implements shard.RemoteFeed.
@@ -49,10 +51,10 @@ func (f *remoteFeed) RequestFromAll(all []shard.RemoteFeed, user string) {
 	if len(feeds) == 0 {
 		return
 	}
-	go func() { // ends with the call and the feeds at the latest
+	go func() { // exits at the latest when the call and the feeds have ended
 		if attach(f.client, feeds, user) != nil {
 			for _, feed := range feeds {
-				feed.Close() // it may lack a batch, so its reader opens another one and asks again
+				feed.Close() // a batch may be missing, so the reader must open a new feed and ask again
 			}
 		}
 	}()
@@ -104,7 +106,7 @@ func (o *batchOrder) stop() {
 	o.changed.Broadcast()
 }
 
-// apply waits for the turn of a batch, and passes it on. A batch without a number does not wait for others.
+// apply waits until a batch is next in order, and passes it to onBatch. An unnumbered batch does not wait for others.
 func (o *batchOrder) apply(x *clusterpb.Batch) error {
 	b, err := toBatch(x)
 	if err != nil {
@@ -124,12 +126,12 @@ func (o *batchOrder) apply(x *clusterpb.Batch) error {
 	return nil
 }
 
-// servedFeeds has the open feeds for the clients of other nodes. The zero value is empty.
+// servedFeeds holds the open feeds that serve the clients of other nodes. The zero value is empty.
 type servedFeeds struct{ byID sync.Map }
 
 // add gives a feed its ID, and returns the function that removes it.
 func (s *servedFeeds) add(f *servedFeed) (remove func()) {
-	f.id = rand.Uint64() | 1 //nolint:gosec // not a secret; differs from those of an earlier process
+	f.id = rand.Uint64() | 1 //nolint:gosec // not a secret; differs from an earlier process's IDs
 	s.byID.Store(f.id, f)
 	return func() { s.byID.Delete(f.id) }
 }
@@ -141,7 +143,7 @@ func (s *servedFeeds) find(id uint64) *servedFeed {
 	return f
 }
 
-// servedFeed is a feed that this node sends to another one.
+// servedFeed is a feed that this node sends to another node.
 type servedFeed struct {
 	feed    *commitlog.Feed
 	id      uint64 // 0 if Attach cannot use it
@@ -151,14 +153,14 @@ type servedFeed struct {
 	waiting map[string][]*attachSlot // by user
 }
 
-// attachSlot is the place of one feed in the response to Attach.
+// attachSlot holds one feed's part of the response to Attach.
 type attachSlot struct {
 	from     *servedFeed
 	answered chan<- struct{}  // has room for a signal from each slot of the call
 	batch    *clusterpb.Batch // guarded by from.mu; nil unless the result was diverted here
 }
 
-// request requests a user's conversations. take must follow.
+// request asks the feed for a user's conversations. The caller must call take afterward.
 func (s *attachSlot) request(user string) {
 	f := s.from
 	f.mu.Lock()
@@ -182,8 +184,8 @@ func (s *attachSlot) take(user string) *clusterpb.Batch {
 	return s.batch
 }
 
-// divert numbers the next batch of the feed. It reports whether a response to Attach has taken it. A batch with results
-// for several calls goes to the first one.
+// divert numbers the next batch of the feed. It reports whether a response to Attach has taken the batch. A batch with
+// results for several calls goes to the first of these calls.
 func (f *servedFeed) divert(b *clusterpb.Batch) (isDiverted bool) {
 	if f.id == 0 {
 		return false
@@ -208,7 +210,8 @@ func (f *servedFeed) divert(b *clusterpb.Batch) (isDiverted bool) {
 	return isDiverted
 }
 
-// Attach implements the gRPC service. It skips feeds that have ended: their readers ask again on the next ones.
+// Attach implements the gRPC service. It skips feeds that have ended: their readers ask again on the feeds that they
+// open next.
 func (s *service) Attach(ctx context.Context, q *clusterpb.AttachRequest) (*clusterpb.AttachReply, error) {
 	if n := len(q.GetFeeds()); n > maxAttachFeeds {
 		return nil, status.Errorf(codes.InvalidArgument, "feeds: %d: want at most %d", n, maxAttachFeeds)

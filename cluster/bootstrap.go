@@ -21,7 +21,8 @@ import (
 // bootstrapPollInterval is how often a voter without a log asks the others.
 const bootstrapPollInterval = 200 * time.Millisecond
 
-// Founders returns the voters that bootstrap a new log, by name: all of them, or the first replicas if that is not 0.
+// Founders returns the voters that bootstrap a new log, sorted by name. If replicas is not 0, it returns at most that
+// many. Otherwise it returns all voters.
 func Founders(voters []string, replicas int) []string {
 	sorted := slices.Sorted(slices.Values(voters))
 	if replicas > 0 && replicas < len(sorted) {
@@ -38,7 +39,7 @@ func (c *Cluster) isRegionPlaced() bool {
 	return c.IsPlaced() || slices.ContainsFunc(c.cfg.Members.Nodes(), hasPlacedLog)
 }
 
-// awaitsFirstShard reports whether this node is a configured voter that is no founder and has no log. It checks the
+// awaitsFirstShard reports whether this node is a configured voter that is not a founder and has no log. It checks the
 // disk, because the log may not be open yet.
 func (c *Cluster) awaitsFirstShard() bool {
 	return slices.Contains(c.cfg.Voters, c.cfg.Node) &&
@@ -144,7 +145,7 @@ func (p raftPeers) poll(
 	nodes := slices.Clone(voters)
 	for _, n := range p.cluster.cfg.Members.Nodes() {
 		if n.Voter && !slices.Contains(nodes, n.Name) {
-			nodes = append(nodes, n.Name) // a later voter, which has a log
+			nodes = append(nodes, n.Name) // a voter that was added later, and has a log
 		}
 	}
 	for _, name := range nodes {
@@ -192,7 +193,7 @@ func (f *shardBootstrap) writeMark() error {
 	return errors.Join(file.Sync(), file.Close())
 }
 
-// Found implements the gRPC service. It tells another voter whether this one has a log, or is ready to bootstrap one.
+// Found implements the gRPC service. It tells another voter whether this node has a log, or is ready to bootstrap one.
 // If Begin is set, this voter starts the bootstrap.
 func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterpb.FoundReply, error) {
 	number := int(q.GetShard())
@@ -206,9 +207,9 @@ func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterp
 	f := s.cluster.bootstrapping[number]
 	s.cluster.mu.Unlock()
 	if s.cluster.IsPlaced() {
-		return &clusterpb.FoundReply{}, nil // others have the shard
+		return &clusterpb.FoundReply{}, nil // other voters store the shard
 	}
-	if f == nil { // this node is no founder, or has not started to open the shard
+	if f == nil { // this node is not a founder, or has not started to open the shard
 		return &clusterpb.FoundReply{Ready: !q.GetBegin() && s.cluster.awaitsFirstShard()}, nil
 	}
 	if q.GetBegin() {

@@ -24,29 +24,29 @@ const (
 	// checksPerRegionCheck is how often a node without a majority in its region asks other regions: at every fifth
 	// check. While its clock is wrong, or after the clock was set, the node asks them at every check.
 	checksPerRegionCheck = 5
-	// clockTimeout bounds the time for the answers of other nodes.
+	// clockTimeout is how long to wait for other nodes to answer.
 	clockTimeout = time.Second
-	// recoveredOffset is the offset at which a wrong clock counts as right again. It is below clock.MaxOffset, so
-	// that leadership does not change with each comparison.
+	// recoveredOffset is the offset within which a wrong clock is considered correct again. It is below
+	// clock.MaxOffset, so that leadership does not flap from one comparison to the next.
 	recoveredOffset = clock.MaxOffset * 4 / 5
 )
 
-// RegionClocksFunc returns the clocks of other regions, as far as they answer.
+// RegionClocksFunc returns the clocks of the other regions that answer.
 type RegionClocksFunc func(context.Context) []clock.Offset
 
-// clocks compares this node's clock with those of other nodes in the region. If these have no majority, or there are
-// none, it includes the clocks of other regions.
+// clocks compares this node's clock with the clocks of other nodes in the region. If no majority of them agrees, or
+// there are no other nodes, it includes the clocks of other regions.
 type clocks struct {
 	cluster *Cluster
 	now     func() time.Time
 	steady  *clock.Steady                 // stamps the events of this node
-	wrong   atomic.Pointer[wrongClock]    // nil while the clock is right, as far as known
-	offset  atomic.Pointer[time.Duration] // of this node's clock from the majority's; nil if there is no majority
+	wrong   atomic.Pointer[wrongClock]    // nil unless the clock is known to be wrong
+	offset  atomic.Pointer[time.Duration] // this node's offset from the majority clock; nil if there is no majority
 
 	regionClocks atomic.Pointer[RegionClocksFunc] // nil until UseRegionClocks
 	answered     atomic.Pointer[map[string]bool]  // the nodes of the latest comparison, and whether each has answered
 
-	// run compares all clocks, those of other regions too, and closes the channel it received.
+	// For each request, run compares all clocks, including other regions', and then closes the channel it received.
 	requests chan chan struct{}
 	ended    chan struct{} // closed when run has ended
 
@@ -60,7 +60,7 @@ type clocks struct {
 // wrongClock is the error while this node's clock differs from the majority's.
 type wrongClock struct {
 	node          string
-	at            time.Time     // when that was found
+	at            time.Time     // when the skew was detected
 	majorityAhead time.Duration // how far the majority was ahead at that time
 }
 
@@ -158,10 +158,10 @@ func (c *clocks) updateVerdict(now time.Time, ahead time.Duration) {
 	}
 }
 
-// updateWithoutMajority updates the verdict if there is no majority. A wrong clock stays wrong until it is set right:
-// each change of the clock corrects the offset that the last majority found. If a right clock is set, the node
-// continues with its previous time until another clock agrees with the new one or, if there is no other clock, for up
-// to a minute.
+// updateWithoutMajority updates the verdict if there is no majority. A wrong clock stays wrong until it is corrected:
+// each change to the clock adjusts the offset that the last majority measured. If a correct clock is set to another
+// time, the node continues with its previous time until another clock agrees with the new one or, if there is no other
+// clock, for up to a minute.
 func (c *clocks) updateWithoutMajority(now time.Time, others []clock.Offset) {
 	if wrong := c.wrong.Load(); wrong != nil {
 		c.updateVerdict(now, wrong.majorityAhead-clock.SetBetween(wrong.at, now))
@@ -180,7 +180,7 @@ func (c *clocks) updateWithoutMajority(now time.Time, others []clock.Offset) {
 	}
 }
 
-// askNodes returns the clocks of other nodes in the region. Nodes that do not answer are away or run an older
+// askNodes returns the clocks of other nodes in the region. Nodes that do not answer are unavailable or run an older
 // version.
 func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
 	compared := make(map[string]*slo.Clock)
@@ -205,7 +205,7 @@ func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
 	return all
 }
 
-// ask compares this node's clock with that of another node, and adds the result to peerClock.
+// ask compares this node's clock with another node's clock, and adds the result to peerClock.
 func (c *clocks) ask(ctx context.Context, node string, peerClock *slo.Clock) error {
 	client, err := c.cluster.client(node)
 	if err != nil {

@@ -36,23 +36,23 @@ type Config struct {
 	Listener net.Listener // for other nodes and regions; the cluster closes it
 	// Server serves gRPC on the port, with all services that are registered with it. The cluster stops it.
 	Server *grpc.Server
-	// Voters are the nodes that bootstrap the log together. Other nodes have no log until they are made voters.
-	// With Replicas, only the Founders among them do, and the others receive shards later.
+	// Voters are the nodes that bootstrap the log together. Other nodes have no log until they are made voters. With
+	// Replicas, only the Founders among them bootstrap it, and the others receive shards later.
 	Voters []string
 	// Replicas is the number of voters of each shard; 0 means that every voter has every shard.
 	Replicas int
 	// ReplaceAfter is how long a voter of a placed region may be down before its shards move to others; 0 means
 	// forever.
 	ReplaceAfter time.Duration
-	// IndexProgress returns the part of a local shard's search index that is built, from 0 to 1. In a placed region, a
-	// voter gets its vote only at 1. It must not block. Nil means that there is no index.
+	// IndexProgress returns the fraction of a local shard's search index that is built, from 0 to 1. In a placed
+	// region, a voter gets its vote only at 1. It must not block. Nil means that there is no index.
 	IndexProgress func(shard int) float64
 	Log           commitlog.Config // without Node and Peers
 	// FinalizeAfter is how long all voters must support a newer version of the log's entries before the leader starts
 	// to write it. 0 means at once.
 	FinalizeAfter time.Duration
-	// MaxEntryVersion limits the version of the entries that this node writes, as a voter with an earlier binary does.
-	// It is for tests; 0 means no limit.
+	// MaxEntryVersion limits the version of the entries that this node writes, as if a voter ran an older binary. It is
+	// for tests; 0 means no limit.
 	MaxEntryVersion uint32
 	// ManageInterval is how often the node checks its clock and its role as a voter; 0 means a second.
 	ManageInterval time.Duration
@@ -81,16 +81,16 @@ type Cluster struct {
 	side           side
 	sharedVersion  atomic.Uint32 // the version of entries that all voters can read
 	clocks         *clocks
-	segments       transport.Segments // of the connections that this node opens to others
+	segments       transport.Segments // counts TCP segments on connections that this node opens to others
 
 	table    atomic.Pointer[logpb.Placement] // see Placement
 	learning sync.Mutex                      // serializes changes of table and its file
 	absences absences
-	moving   chan struct{} // has a signal when the controller waits for this node to receive a shard
+	moving   chan struct{} // signaled when the controller is waiting for this node to receive a shard
 	copied   atomic.Uint64 // bytes of the snapshot that this node has sent to the target of a move
 
 	mu            sync.Mutex
-	log           *commitlog.Log          // of this node, or nil if it is not a voter
+	log           *commitlog.Log          // this node's log, or nil if it is not a voter
 	changed       chan struct{}           // closed and replaced when log or its set of shards changes
 	conns         map[string]*conn        // by name and address
 	windows       map[string]*sendWindow  // by name
@@ -103,8 +103,8 @@ type conn struct {
 	client clusterpb.NodeClient
 }
 
-// Start connects a node to the others, and returns when each shard has a leader. In a placed region, it waits for that
-// only as long as a request would. The caller must close the cluster.
+// Start connects a node to the others, and returns when each shard has a leader. In a placed region, it waits for
+// leaders only as long as a request would. The caller must close the cluster.
 func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	cfg.ManageInterval = cmp.Or(cfg.ManageInterval, defaultManageInterval)
 	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
@@ -228,7 +228,7 @@ func (c *Cluster) awaitShards(ctx context.Context) error {
 	}
 }
 
-// findLeaders adds to shards one after the other, as each has a leader.
+// findLeaders appends the shards to c.shards in order, waiting for each to have a leader.
 func (c *Cluster) findLeaders(ctx context.Context) error {
 	first := newRoutedShard(c, 0)
 	bootstrap, err := first.readBootstrap(ctx)

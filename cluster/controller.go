@@ -19,13 +19,13 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// The controller's times are in units of Config.ManageInterval, which is a second.
+// The controller's durations are in units of Config.ManageInterval, which defaults to a second.
 const (
-	// surveyChecks is how often the shards are compared with the table while neither it nor gossip changes.
+	// surveyChecks is how often the shards are compared with the table while neither the table nor gossip changes.
 	surveyChecks = 5
 	// maxPauseChecks bounds the pause after a move, which is a quarter of the time that the move took.
 	maxPauseChecks = 60
-	// shunChecks is how long a voter that is up gets no shard after a move to it was given up.
+	// shunChecks is how long a running voter is assigned no new shards after a move to it was abandoned.
 	shunChecks = 600
 )
 
@@ -35,8 +35,8 @@ type controller struct {
 	cluster *Cluster
 	local   *commitlog.Shard // shard 0
 
-	watch   moveWatch            // of the move in progress
-	shunned map[string]time.Time // until when a voter gets no shard
+	watch   moveWatch            // watches the move in progress
+	shunned map[string]time.Time // by voter: when it may be assigned shards again
 
 	// The last survey that found nothing to do.
 	surveyedAt       time.Time
@@ -86,7 +86,7 @@ func (p *controller) run(ctx context.Context, deposed <-chan struct{}) {
 	}
 }
 
-// check takes the next step, and returns how long to wait for the one after it.
+// check takes the next step, and returns how long to wait before the following step.
 func (p *controller) check(ctx context.Context) (wait time.Duration, err error) {
 	c := p.cluster
 	ctx, cancel := context.WithTimeout(ctx, c.callTimeout())
@@ -154,7 +154,7 @@ func (p *controller) plan(ctx context.Context, before *logpb.Placement) error {
 	var observed placement.Observed
 	for number, r := range p.survey(ctx) {
 		if r != nil && !slices.Equal(namesOf(r), table.GetShards()[number].GetVoters()) {
-			// This removes the target of a move that was given up, unless it has got its vote.
+			// This removes the target of an abandoned move, unless the target already has its vote.
 			r, _ = p.step(ctx, before, number)
 			if r != nil && !hasStray(r, table.GetShards()[number]) {
 				adoptVoters(table, number, namesOf(r))
@@ -189,9 +189,9 @@ func (p *controller) plan(ctx context.Context, before *logpb.Placement) error {
 	return blocked
 }
 
-// chooseMove sets the table's next move, if there is one. Gossip does not say who has space for a shard, so it asks the
-// target, and plans again if that is unfit. A target that does not answer fails its move instead. chooseMove returns an
-// error if there is no move only because of an unfit target.
+// chooseMove sets the table's next move, if there is one. Gossip does not say who has space for a shard, so chooseMove
+// asks the target, and plans again if the target is unfit. A target that does not answer fails its move instead.
+// chooseMove returns an error if there is no move only because of an unfit target.
 func (p *controller) chooseMove(ctx context.Context, table *logpb.Placement, observed placement.Observed) error {
 	ctx, cancel := context.WithTimeout(ctx, p.cluster.cfg.Log.ElectionTime())
 	defer cancel()
@@ -215,7 +215,7 @@ func (p *controller) chooseMove(ctx context.Context, table *logpb.Placement, obs
 	}
 }
 
-// hasStray reports whether a shard has a member without a vote that the table does not list.
+// hasStray reports whether a shard has a non-voting member that the table does not list.
 func hasStray(r *clusterpb.VotersReply, s *logpb.PlacedShard) bool {
 	return slices.ContainsFunc(r.GetVoters(), func(v *clusterpb.Voter) bool {
 		return !v.GetVotes() && !slices.Contains(s.GetVoters(), v.GetNode())
@@ -235,7 +235,7 @@ func adoptVoters(table *logpb.Placement, number int, members []string) {
 }
 
 // updatePool takes the zones from gossip, and drops the leaving voters that have no shard left. It changes the number
-// of replicas once all present voters agree on another one, so that it does not flip during a rolling restart.
+// of replicas once all present voters agree on a new value, so that the number does not flip during a rolling restart.
 func updatePool(table *logpb.Placement, nodes []gossip.Node) {
 	table.Voters = slices.DeleteFunc(slices.Clone(table.GetVoters()), func(v *logpb.PoolVoter) bool {
 		return v.GetLeaving() && len(table.ShardsOf(v.GetName())) == 0
@@ -253,7 +253,7 @@ func updatePool(table *logpb.Placement, nodes []gossip.Node) {
 	}
 }
 
-// observeVoters returns the health of the voters in the pool. One whose binary cannot read the log counts as down.
+// observeVoters returns the health of the voters in the pool. A voter whose binary cannot read the log counts as down.
 func (p *controller) observeVoters(table *logpb.Placement) map[string]placement.Health {
 	c, now := p.cluster, time.Now()
 	health := make(map[string]placement.Health)

@@ -63,7 +63,7 @@ func fromBatch(b commitlog.Batch) *clusterpb.Batch {
 	x := &clusterpb.Batch{Upto: b.Upto, Tenure: b.Tenure, Rows: make([]*clusterpb.Row, 0, len(b.Rows))}
 	for _, r := range b.Rows {
 		if c, ok := r.Change.(*state.ReadMarksRaised); ok && len(c.Marks) > 1 {
-			// Nodes of earlier versions can read only rows with a single mark.
+			// Older nodes can read only rows with a single mark.
 			for _, m := range c.Marks {
 				x.Rows = append(x.Rows, &clusterpb.Row{
 					N:   r.N,

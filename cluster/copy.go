@@ -15,7 +15,8 @@ import (
 const (
 	// copyChunkBytes is the size of the messages in which a copy is sent.
 	copyChunkBytes = 1 << 20
-	// copyStall is how long a leader that is still connected may send nothing of a copy. It flushes its state first.
+	// copyStall is how long a leader that is still connected may go without sending any data for a copy. The leader has
+	// to flush its state first.
 	copyStall = 2 * time.Minute
 )
 

@@ -15,16 +15,16 @@
 // # Guarantees
 //
 //   - Any node can send a request to the leader of a shard. If the leader is lost, requests wait up to 5 s for the next
-//     one, which first gets the unanswered commands, in their order. A request that a leader cannot process now does
+//     leader, which first receives the unanswered commands, in order. A request that a leader cannot process now does
 //     not affect others.
 //   - The configured voters bootstrap a log only when all of them are present and none has a log. A voter that has lost
 //     its log has no vote until it has caught up.
-//   - If the region was recovered while a voter was away, that voter learns this from another voter, and moves its old
-//     log aside before it serves. A log that has served since the recovery never gives way (superseded.go).
-//   - If the region has two logs, each node belongs to one, and exchanges nothing but gossip with the nodes of the
-//     other (side.go).
+//   - If the region was recovered while a voter was offline, that voter learns this from another voter, and moves its
+//     old log aside before it serves. A log that has served since the recovery never gives way (superseded.go).
+//   - If the region has two logs, each node belongs to one of them, and exchanges nothing but gossip with the nodes of
+//     the other log (side.go).
 //   - In a placed region, replicas move one at a time, and a move survives the crash of any node. A new replica gets
-//     its vote when it has caught up and built its search index. An old one is deleted only after its removal is
+//     its vote when it has caught up and built its search index. An old replica is deleted only after its removal is
 //     committed. Nothing moves while shard 0 has no leader.
 //   - Leaderships are balanced between the present voters.
 //   - A node whose clock is wrong does not lead; CheckHealth returns the reason.
@@ -38,7 +38,7 @@
 // The first voter by name bootstraps a new log (bootstrap.go). Later starts need only a majority. An election takes a
 // second or two, and append_queue.go then resends the unanswered commands. Heartbeats bypass the Raft library's fast
 // path (raft_transport.go), so a leader steps down if the disks of a majority stall for longer than its lease of 600
-// ms. A voter that catches up over a narrow link gets its entries and snapshots as slowly as necessary
+// ms. A voter that catches up over a low-bandwidth link gets its entries and snapshots as slowly as necessary
 // (raft_conn.go), and they leave room for heartbeats (send_window.go).
 //
 // # Placement
@@ -63,7 +63,7 @@
 //   - Each step follows from the table and Raft's configuration, so the next controller can continue after any crash.
 //   - The table changes by compare-and-set, and a shard's leader reads it from shard 0 before each step. So a deposed
 //     controller changes nothing.
-//   - The controller gives up a move after a minute of failures, after ten minutes without progress, or at once if the
+//   - The controller abandons a move after a minute of failures, after ten minutes without progress, or at once if the
 //     target is low on disk. Between moves, it removes members that never got their vote, and makes the table match
 //     Raft.
 //   - After a move, the controller pauses for a quarter of the move's duration, up to a minute.

@@ -7,7 +7,8 @@ import (
 )
 
 // Responding returns the other nodes that should be running, and whether each responds. These are the voters, and the
-// nodes with which this one compares its clock every second. Any other voter responds while gossip lists it.
+// nodes with which this node compares its clock every second. A voter outside that comparison counts as responding as
+// long as gossip lists it.
 func (c *Cluster) Responding() map[string]bool {
 	all := make(map[string]bool)
 	add := func(voter string) { _, all[voter] = c.cfg.Members.Find(voter) }
@@ -42,7 +43,7 @@ func (c *Cluster) DiskError() error {
 // many of them were retransmissions.
 func (c *Cluster) TakeSegments() (sent, retransmitted uint64) { return c.segments.Take() }
 
-// MajorityTime is like Time, but also right on a node whose clock has been wrong since it started.
+// MajorityTime is like Time, but is also correct on a node whose clock has been wrong since it started.
 func (c *Cluster) MajorityTime() time.Time {
 	if wrong := c.clocks.wrong.Load(); wrong != nil {
 		return wrong.at.Add(wrong.majorityAhead + c.clocks.now().Sub(wrong.at))

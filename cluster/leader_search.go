@@ -46,7 +46,7 @@ func (s *routedShard) find(ctx context.Context) (shard.Client, error) {
 	}
 }
 
-// knownLeader returns a client for the shard's leader, or nil if that takes a search.
+// knownLeader returns a client for the shard's leader, or nil if finding the leader would require a search.
 func (s *routedShard) knownLeader() shard.Client {
 	local, leader := s.localLeaderOrHint()
 	if local != nil {
@@ -60,7 +60,7 @@ func (s *routedShard) knownLeader() shard.Client {
 	return nil
 }
 
-// findInTime is find, for leaderTimeout at most.
+// findInTime is like find, but gives up after leaderTimeout.
 func (s *routedShard) findInTime(ctx context.Context) (shard.Client, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cluster.leaderTimeout())
 	defer cancel()
@@ -118,15 +118,15 @@ func (s *routedShard) askVoters(ctx context.Context) (shard.Client, error) {
 	return s.useLeader(found), nil
 }
 
-// askAgainAfter is how long findLeader waits before it asks a voter again that does not lead.
+// askAgainAfter is how long findLeader waits before it repeats the question to a voter that was not the leader.
 const askAgainAfter = 100 * time.Millisecond
 
 // findLeader asks the present voters in parallel whether they lead a shard, and returns the first that does. While it
-// waits for one that is silent, such as a former leader that hangs, it asks the others again. It fails if this node is
+// waits for an unresponsive voter, such as a hung former leader, it asks the others again. It fails if this node is
 // elected.
 //
 // In a placed region it begins with the shard's replicas. The table may be outdated, so it asks the other voters too if
-// none of these leads or one is silent.
+// no replica is the leader or a replica is unresponsive.
 func (c *Cluster) findLeader(ctx context.Context, shardNum int) (string, error) {
 	ctx, cancel := progress.WithTimeout(ctx, c.leaderTimeout()/5)
 	defer cancel()
@@ -164,7 +164,8 @@ func (c *Cluster) findLeader(ctx context.Context, shardNum int) (string, error) 
 	return "", &commitlog.NotLeader{}
 }
 
-// candidates returns the other present nodes that may lead a shard: those that the table names, and the other voters.
+// candidates returns the other present nodes that may lead a shard: the replicas that the table lists, and the other
+// voters.
 func (c *Cluster) candidates(shardNum int) (replicas, others []string) {
 	nodes, listed := c.cfg.Members.Nodes(), replicasOf(c.Placement(), shardNum)
 	self, _ := c.cfg.Members.Find(c.cfg.Node)
@@ -182,8 +183,8 @@ func (c *Cluster) candidates(shardNum int) (replicas, others []string) {
 	return replicas, others
 }
 
-// askIfLeading asks a node until it leads a shard or ctx ends. It sends "" to leaders if the first answer is no, and
-// the node's name if any is yes.
+// askIfLeading polls a node until that node leads the shard or ctx ends. It sends "" to leaders if the first answer is
+// no, and the node's name as soon as an answer is yes.
 func (c *Cluster) askIfLeading(ctx context.Context, node string, shardNum int, leaders chan<- string) {
 	client, err := c.client(node)
 	if err != nil {
@@ -195,7 +196,7 @@ func (c *Cluster) askIfLeading(ctx context.Context, node string, shardNum int, l
 		leaders <- ""
 	}
 	for err != nil && retry.Sleep(ctx, askAgainAfter) {
-		_, err = r.LastRow(progress.Unobserved(ctx)) // or polls on a congested connection would prolong the search
+		_, err = r.LastRow(progress.Unobserved(ctx)) // otherwise, polls on a congested connection prolong the search
 	}
 	if err == nil {
 		leaders <- node

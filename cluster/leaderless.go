@@ -22,9 +22,10 @@ const (
 // lateViewsWait is how long a poll that has enough responses waits for more. Voters that hang never respond.
 const lateViewsWait = 300 * time.Millisecond
 
-// IsLeaderless reports whether a shard of a placed region has no leader for any node: at least half of the voters
-// respond, and none of them leads the shard or follows a leader. With fewer responses, this node may be cut off. In a
-// region that is not placed, all shards share one majority, and the result is false.
+// IsLeaderless reports whether a shard of a placed region has no leader at all, rather than one that this node can't
+// reach: at least half of the voters respond, and none of them leads the shard or follows a leader. With fewer
+// responses, this node may be cut off. In a region that is not placed, all shards share one majority, and the result is
+// false.
 func (c *Cluster) IsLeaderless(ctx context.Context, number int) bool {
 	var voters []string
 	for _, v := range c.Placement().GetVoters() {

@@ -14,11 +14,11 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// A move is given up after these times, in units of Config.ManageInterval.
+// A move is abandoned after these timeouts, in units of Config.ManageInterval.
 const (
-	// maxFailingChecks is how long its target or its shard may be unavailable. A restart takes less.
+	// maxFailingChecks is how long the move's target or shard may be unavailable. A restart takes less time than this.
 	maxFailingChecks = 60
-	// maxStalledChecks is how long it may make no progress.
+	// maxStalledChecks is how long the move may go without progress.
 	maxStalledChecks = 600
 )
 
@@ -27,16 +27,16 @@ type moveProgress struct {
 	stage   logpb.ReplicaMove_Stage
 	copied  uint64  // bytes of the snapshot
 	applied uint64  // entries, until the target has its copy
-	indexed float64 // the part of the search index
+	indexed float64 // the fraction of the search index that is built
 }
 
-// moveWatch decides when a move is given up.
+// moveWatch decides when a move is abandoned.
 type moveWatch struct {
 	began, succeeded, progressed time.Time
-	best                         moveProgress // so that a copy that fails and starts over is no progress
+	best                         moveProgress // high-water mark, so that restarting a failed copy isn't progress
 }
 
-// record records the result of a check. It returns the reason to give up the move, or nil.
+// record records the result of a check. It returns the reason to abandon the move, or nil.
 func (w *moveWatch) record(p moveProgress, err error, now time.Time, interval time.Duration) error {
 	if w.began.IsZero() {
 		w.began, w.succeeded, w.progressed = now, now, now
@@ -62,14 +62,14 @@ func (w *moveWatch) record(p moveProgress, err error, now time.Time, interval ti
 	return nil
 }
 
-// The failures of a move that are due to its target. All but the first end it at once.
+// Move failures that are caused by the target. All except errTarget end the move immediately.
 var (
 	errTarget        = errors.New("the new voter")
 	errTargetUnfit   = fmt.Errorf("%w is low on disk, cannot write, or has a wrong clock", errTarget)
 	errTargetLeaving = errors.New("the new voter is leaving")
 )
 
-// continueMove takes the next step of the table's move, and returns how long to wait for the one after it.
+// continueMove takes the next step of the table's move, and returns how long to wait before the following step.
 func (p *controller) continueMove(ctx context.Context, before *logpb.Placement) (wait time.Duration, err error) {
 	c, move := p.cluster, before.GetMove()
 	interval := c.cfg.ManageInterval
@@ -88,7 +88,7 @@ func (p *controller) continueMove(ctx context.Context, before *logpb.Placement) 
 	case err == nil:
 		table.Move.Stage = progress.stage
 	}
-	// A write that follows a slow step needs time of its own.
+	// The write gets its own timeout, because it may follow a slow step.
 	writeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.leaderTimeout())
 	defer cancel()
 	if err := c.writeTable(writeCtx, p.local, before, table); err != nil {
@@ -103,13 +103,13 @@ func (p *controller) continueMove(ctx context.Context, before *logpb.Placement) 
 			!errors.Is(reason, errTargetLeaving) {
 			p.shunned[move.GetTo()] = time.Now().Add(shunChecks * interval)
 		}
-	default: // a small shard moves quickly, and a large one takes few checks
+	default: // poll often at first, so that a small shard moves quickly, then back off for a large one
 		return min(max(took/20, interval/20), interval), err
 	}
 	return min(took/4, maxPauseChecks*interval), nil
 }
 
-// advance finds out how far a move is, and asks the shard's leader to change the members if that is due. The target
+// advance checks a move's progress, and asks the shard's leader to change the members if that is due. The target
 // requests its vote itself.
 func (p *controller) advance(ctx context.Context, table *logpb.Placement) (_ moveProgress, isDone bool, _ error) {
 	move := table.GetMove()
@@ -122,7 +122,7 @@ func (p *controller) advance(ctx context.Context, table *logpb.Placement) (_ mov
 		return moveProgress{}, false, err
 	}
 	if to != "" {
-		// Even after the target has its vote, it must be well for the old voter to go.
+		// Even after the target has its vote, it must be healthy before the old voter is removed.
 		progress, err := p.askTarget(ctx, table, nil)
 		if err == nil && memberOf(members, to) == nil {
 			if members, err = p.step(ctx, table, number); err != nil && !isLeaderLost(err) {
@@ -143,7 +143,8 @@ func (p *controller) advance(ctx context.Context, table *logpb.Placement) (_ mov
 	return progress, err == nil && memberOf(members, move.GetFrom()) == nil, err
 }
 
-// askTarget returns the progress of a move's target. Unless bytes is nil, it needs space for a shard of that size.
+// askTarget returns the progress of a move's target. Unless bytes is nil, the target must have space for a shard of
+// that size.
 func (p *controller) askTarget(ctx context.Context, table *logpb.Placement, bytes *uint64) (moveProgress, error) {
 	client, err := p.cluster.client(table.GetMove().GetTo())
 	if err != nil {

@@ -35,7 +35,8 @@ func (c *Cluster) changePool(ctx context.Context, request *clusterpb.VotersReque
 	return c.Voters(ctx)
 }
 
-// placedVoters returns the voters of each shard. For a shard without a leader, it returns those of the table.
+// placedVoters returns the voters of each shard. For a shard without a leader, it returns the voters that the table
+// lists.
 func (c *Cluster) placedVoters(ctx context.Context, table *logpb.Placement) []Voters {
 	shards := table.GetShards()
 	ask := func(ctx context.Context, i int) (voters Voters, _ error) {
@@ -123,8 +124,8 @@ func (c *Cluster) readTable(ctx context.Context, local *commitlog.Shard) (*logpb
 // errTableChanged means that the table was written by someone else after it was read.
 var errTableChanged = fmt.Errorf("%w: the placement table has changed", shard.ErrUnavailable)
 
-// writeTable replaces the table before in shard 0, which this node leads, unless the two are equal. It sets the
-// revision of table.
+// writeTable replaces the previous table (before) with table in shard 0, which this node leads, unless the two are
+// equal. It sets table's revision.
 func (c *Cluster) writeTable(ctx context.Context, local *commitlog.Shard, before, table *logpb.Placement) error {
 	if proto.Equal(before, table) {
 		return nil

@@ -70,7 +70,7 @@ func (p *port) run() {
 // dispatch passes a connection to gRPC or to the Raft group of a shard.
 func (p *port) dispatch(conn net.Conn) {
 	first := make([]byte, 1, 2)
-	_ = conn.SetReadDeadline(time.Now().Add(sniffTimeout)) // fails only with the connection, as the read does
+	_ = conn.SetReadDeadline(time.Now().Add(sniffTimeout)) // if this fails, the read fails too
 	_, err := io.ReadFull(conn, first)
 	to := p.grpc
 	if err == nil && first[0] == raftMark {
@@ -111,10 +111,10 @@ type sniffedConn struct {
 	peeked []byte
 }
 
-// NetConn returns the underlying connection, which has the certificates.
+// NetConn returns the underlying connection, which holds the certificates.
 func (c *sniffedConn) NetConn() net.Conn { return c.Conn }
 
-// Read returns the bytes that were read already, and then those of the connection.
+// Read returns the peeked bytes first, and then reads from the connection.
 func (c *sniffedConn) Read(b []byte) (int, error) {
 	if len(c.peeked) > 0 {
 		n := copy(b, c.peeked)

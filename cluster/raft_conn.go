@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Raft gives a whole request one deadline, and none at all to the voter that receives it. The connections in this file
-// fail only when the bytes of a request stop.
+// Raft sets a single deadline for sending a whole request, and no deadline at all for receiving it. The connections in
+// this file instead fail only when a request stalls.
 const (
 	// raftTimeout is how long a request may stall, and how long its response may take. For a snapshot, which the other
 	// voter has to restore first, Raft multiplies it by the size.
@@ -16,7 +16,7 @@ const (
 	snapshotStall = 20 * time.Second
 	// raftPieceBytes is the size of the pieces in which a request is written.
 	raftPieceBytes = 32 << 10
-	// minBulkBytes is the size from which a write waits for the sendWindow. Heartbeats and votes never do.
+	// minBulkBytes is the smallest write that waits for the sendWindow. Heartbeats and votes never wait.
 	minBulkBytes = 8 << 10
 )
 
@@ -26,7 +26,7 @@ type outgoingRaftConn struct {
 
 	window  *sendWindow
 	port    *portListener // closed with the shard
-	timeout time.Duration // of the current request
+	timeout time.Duration // the current request's timeout
 }
 
 // SetDeadline turns the deadline of a request into a timeout for each of its pieces, and for its response.
@@ -44,7 +44,7 @@ func (c *outgoingRaftConn) Write(data []byte) (written int, _ error) {
 			}
 			c.window.reserve(len(piece))
 		}
-		_ = c.SetWriteDeadline(time.Now().Add(min(c.timeout, snapshotStall))) // fails only as the write does
+		_ = c.SetWriteDeadline(time.Now().Add(min(c.timeout, snapshotStall))) // if this fails, the write fails too
 		n, err := c.Conn.Write(piece)
 		written += n
 		if err != nil {
@@ -57,7 +57,7 @@ func (c *outgoingRaftConn) Write(data []byte) (written int, _ error) {
 
 // Read implements net.Conn.
 func (c *outgoingRaftConn) Read(into []byte) (int, error) {
-	_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // fails only as the read does
+	_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // if this fails, the read fails too
 	n, err := c.Conn.Read(into)
 	if err != nil {
 		c.window.forget()
@@ -65,8 +65,8 @@ func (c *outgoingRaftConn) Read(into []byte) (int, error) {
 	return n, err
 }
 
-// incomingRaftConn is a connection on which a voter receives requests. It may be idle between them, but not within one:
-// Raft does nothing else while it reads a snapshot, so the voter could neither vote nor shut down.
+// incomingRaftConn is a connection on which a voter receives requests. It may be idle between requests, but not in the
+// middle of a request: Raft does nothing else while it reads a snapshot, so the voter could neither vote nor shut down.
 type incomingRaftConn struct {
 	net.Conn
 
@@ -83,11 +83,11 @@ func (c *incomingRaftConn) Read(into []byte) (int, error) {
 		}
 		deadline = time.Now().Add(snapshotStall)
 	}
-	_ = c.SetReadDeadline(deadline) // fails only as the read does
+	_ = c.SetReadDeadline(deadline) // if this fails, the read fails too
 	n, err := c.Conn.Read(into)
 	c.isInRequest = true
 	if err != nil {
-		_ = c.Close() // Raft would go on reading, and take the rest of a snapshot for requests
+		_ = c.Close() // otherwise Raft would keep reading, and parse the rest of a snapshot as requests
 	}
 	return n, err
 }

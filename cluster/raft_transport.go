@@ -12,7 +12,7 @@ import (
 
 // raftTransport is Raft's transport. It sends the heartbeats of all shards together, and paces snapshots.
 type raftTransport struct {
-	*raft.NetworkTransport // must be embedded as it is: otherwise Raft does not use pre-votes
+	*raft.NetworkTransport // must be embedded directly: otherwise Raft does not use pre-votes
 
 	pace      func(to string, snapshot io.Reader) io.Reader // see Cluster.paceCopy
 	closeOnce sync.Once
@@ -52,11 +52,12 @@ func (t *raftTransport) InstallSnapshot(
 	return t.NetworkTransport.InstallSnapshot(id, to, q, r, t.pace(string(id), data))
 }
 
-// heartbeatTick is the time between heartbeats. It is the longest that Raft itself waits between two, rounded up.
+// heartbeatTick is the time between heartbeats. It is the longest that Raft itself waits between heartbeats, rounded
+// up.
 const heartbeatTick = 125 * time.Millisecond
 
-// awaitHeartbeats delays a heartbeat until those of the other shards and followers are due, so that a node sends all at
-// once. A heartbeat that has just missed the others is not delayed, because it would be late.
+// awaitHeartbeats delays a heartbeat until the heartbeats for the other shards and followers are due, so that a node
+// sends them all at once. A heartbeat that has just missed the others is not delayed, because it would be late.
 func (t *raftTransport) awaitHeartbeats() {
 	wait := clock.UntilTick(heartbeatTick)
 	if wait > heartbeatTick*2/3 {

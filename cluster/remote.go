@@ -41,7 +41,7 @@ func (r *remoteShard) Append(_ context.Context, cmd *logpb.Command, onResult com
 	if err != nil {
 		return err
 	}
-	// Recv returns an error of Send, and fails all pending commands.
+	// If Send fails, Recv returns the error, which fails all pending commands.
 	_ = stream.Send(&clusterpb.AppendRequest{Shard: r.shard, Commands: []*logpb.Command{cmd}})
 	return nil
 }

@@ -13,18 +13,18 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// maxQueuedRequests bounds the requests that wait to be sent on a feed. Beyond it the feed fails, and the reader opens
-// another one with its whole subscription.
+// maxQueuedRequests bounds the requests that wait to be sent on a feed. If there are more, the feed fails, and the
+// reader opens a new feed with its whole subscription.
 const maxQueuedRequests = 4 << 10
 
-// remoteFeed is a feed of a shard on another node. A goroutine of its own sends the requests, until Close.
+// remoteFeed is a feed of a shard on another node. A dedicated goroutine sends the requests, until Close.
 type remoteFeed struct {
 	stream   grpc.BidiStreamingClient[clusterpb.FeedRequest, clusterpb.Batch]
 	cancel   context.CancelFunc
 	requests chan *clusterpb.FeedRequest
 
 	client clusterpb.NodeClient
-	id     uint64 // for Attach; 0 if the leader does not support that
+	id     uint64 // for Attach; 0 if the leader does not support Attach
 	order  batchOrder
 }
 
@@ -35,7 +35,7 @@ func (r *remoteShard) Feed(ctx context.Context, after uint64, to string) (shard.
 	return r.requestFeed(ctx, &clusterpb.FeedRequest{Shard: r.shard, After: after, Region: to})
 }
 
-// ClientFeed implements shard.Client. A leader of an earlier version ignores subscriptions, and returns all rows.
+// ClientFeed implements shard.Client. A leader that runs an older version ignores subscriptions, and returns all rows.
 func (r *remoteShard) ClientFeed(
 	ctx context.Context, after uint64, subscribed func() commitlog.Subscription,
 ) (shard.ClientFeed, error) {
@@ -202,7 +202,7 @@ func (s *service) Feed(stream grpc.BidiStreamingServer[clusterpb.FeedRequest, cl
 				feed.RequestConversations(user)
 			}
 			if ended, err := toSubscription(q.GetUnsubscribe()); err == nil {
-				// After an invalid request the feed only has more rows than needed.
+				// Ignoring an invalid request is harmless: the feed just sends more rows than needed.
 				feed.Unsubscribe(ended, q.GetBatches())
 			}
 		}

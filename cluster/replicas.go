@@ -12,8 +12,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// This file has the voter manager's work in a placed region: it opens the shards that the table gives to this node, and
-// drops those that Raft has taken from it.
+// This file contains the voter manager's work in a placed region: it opens the shards that the table assigns to this
+// node, and drops the shards whose Raft group has removed this node.
 
 // createIfPlaced creates a log without shards once the table gives this node a shard.
 func (m *voterManager) createIfPlaced(ctx context.Context, table *logpb.Placement) error {
@@ -26,7 +26,7 @@ func (m *voterManager) createIfPlaced(ctx context.Context, table *logpb.Placemen
 	if i < 0 || c.pendingRecovery() != 0 {
 		return nil // no voter of this table's log is up
 	}
-	if commitlog.Exists(c.cfg.Log.Dir) { // what is left of an attempt to join all shards
+	if commitlog.Exists(c.cfg.Log.Dir) { // left over from an attempt to join all shards
 		if _, err := commitlog.MoveAside(c.cfg.Log.Dir, "removed"); err != nil {
 			return err
 		}
@@ -41,7 +41,7 @@ func (m *voterManager) createIfPlaced(ctx context.Context, table *logpb.Placemen
 	return err
 }
 
-// manageReplicas manages all shards. One that is unavailable does not hold up the others.
+// manageReplicas manages all shards. An unavailable shard does not hold up the others.
 func (m *voterManager) manageReplicas(ctx context.Context, log *commitlog.Log, table *logpb.Placement) error {
 	if err := log.MakeSparse(); err != nil {
 		return err
@@ -114,7 +114,7 @@ func (m *voterManager) manageReplica(
 	return nil
 }
 
-// addReplica opens an empty shard, if its leader has this node as a member.
+// addReplica opens an empty shard, if its leader lists this node as a member.
 func (c *Cluster) addReplica(ctx context.Context, log *commitlog.Log, number int) error {
 	if slices.Contains(log.Lost(), number) {
 		// AddShard deletes what is left of the shard, which may be the last copy unless a majority answers.
@@ -141,12 +141,12 @@ func (c *Cluster) requestVote(ctx context.Context, s *commitlog.Shard) error {
 	}
 	_, err := c.admit(ctx, s.Number(), false, p.GetApplied())
 	if errors.Is(err, commitlog.ErrNoVoter) {
-		return nil // the move was given up, as the next table will show
+		return nil // the move was abandoned, as the next table will show
 	}
 	return err
 }
 
-// dropIfRemoved deletes a shard if its leader confirms that this node is no member.
+// dropIfRemoved deletes a shard if its leader confirms that this node is not a member.
 func (c *Cluster) dropIfRemoved(ctx context.Context, log *commitlog.Log, number int) error {
 	r, err := c.askLeaderForVoters(ctx, number, true)
 	if err != nil || memberOf(r, c.cfg.Node) != nil {
@@ -160,7 +160,7 @@ func (c *Cluster) dropIfRemoved(ctx context.Context, log *commitlog.Log, number 
 	return nil
 }
 
-// progressOf returns how far this node has come with a shard.
+// progressOf returns this node's progress in copying and indexing a shard.
 func (c *Cluster) progressOf(s *commitlog.Shard) *clusterpb.ProgressReply {
 	// After a snapshot, the state may be ahead of the log.
 	p := &clusterpb.ProgressReply{Applied: min(s.Status().Applied, s.LastEntry())}

@@ -16,24 +16,25 @@ import (
 )
 
 // sendWindow limits how much the shards of this node have in flight to another voter. TCP alone fills the queue in
-// front of a narrow link. Heartbeats then wait there for longer than a leader's lease, even those to other voters.
+// front of a low-bandwidth link. Heartbeats, even to other voters, then wait in that queue for longer than a leader's
+// lease.
 //
-// Data is sent in rounds. A ping follows each round through the same queue, and so shows when the round has arrived.
-// At most two rounds are in flight, and their size adapts so that each arrives within the target, or within one and a
-// half round trips on a long link.
+// Data is sent in rounds. A ping follows each round through the same queue, and so shows when the round has arrived. At
+// most two rounds are in flight, and their size adapts so that each arrives within the target, or within one and a half
+// round trips on a high-latency link.
 type sendWindow struct {
 	ping   func() bool // waits for a round trip, for a limited time; false if it was not connected
 	target time.Duration
 
-	turn       chan struct{} // has an element while a sender uses the fields below; the others wait in order
-	began      time.Time     // the current round
-	sent, size int           // its bytes so far, and in all
-	nextSize   chan int      // has the size of the next round once the previous one has arrived
+	turn       chan struct{} // full while a sender uses the fields below; other senders wait in order
+	began      time.Time     // when the current round began
+	sent, size int           // bytes sent in the current round, and its total size
+	nextSize   chan int      // receives the size of the next round once the previous round has arrived
 
 	isStale atomic.Bool // see forget
 
 	mu        sync.Mutex
-	roundTrip time.Duration // of the fastest ping
+	roundTrip time.Duration // the duration of the fastest ping
 }
 
 // The limits of a round.
@@ -52,7 +53,7 @@ func (w *sendWindow) start() {
 	w.nextSize <- minRoundBytes
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.roundTrip = 2 * w.target // at most, or pings that all time out would pass for distance
+	w.roundTrip = 2 * w.target // an upper bound; otherwise, pings that all time out would look like a distant peer
 }
 
 // forget discards what is known about the link, because a connection has failed. The voter may return over another
@@ -75,9 +76,9 @@ func (w *sendWindow) reserve(bytes int) {
 	w.sent += bytes
 }
 
-// measure waits until a round has arrived, and sends the size that would have met the target, up to twice its own.
-// Only a slow ping shrinks it, because the sender may have been idle during the round. Only a quick round grows it,
-// because a trickle doesn't show what the link can carry.
+// measure waits until a round has arrived, and sends the size that would have met the target, up to twice the round's
+// size. Only a slow ping shrinks the size, because the sender may have been idle during the round. Only a quick round
+// grows it, because a trickle doesn't show what the link can carry.
 func (w *sendWindow) measure(began time.Time, size int, result chan<- int) {
 	pingedAt := time.Now()
 	if !w.ping() {
@@ -104,10 +105,11 @@ func (c *Cluster) windowTo(node string) *sendWindow {
 	return c.windows[node]
 }
 
-// ping waits for any response from a node, for a lease at most, and reports whether that wait was the link's.
+// ping waits up to one lease for any response from a node. It reports whether the connection was up, in which case the
+// wait measures the link's delay.
 //
-// Raft has reached the node, so ping ends gRPC's backoff. It does wait for the handshake: a voter that has just
-// returned has the largest backlog, which would fill the queue meanwhile.
+// Raft has already reached the node, so ping resets gRPC's backoff. It does wait for the handshake: a voter that has
+// just returned has the largest backlog, which would fill the queue meanwhile.
 func (c *Cluster) ping(node string) bool {
 	conn, err := c.connect(node)
 	if err != nil { // the node has left, but what Raft still writes to it would fill the queue

@@ -58,7 +58,7 @@ type appendResult struct {
 type appendStream struct {
 	slots   chan struct{}
 	pending sync.WaitGroup // answers that the log has yet to return
-	ready   chan struct{}  // has a signal after answers has grown
+	ready   chan struct{}  // signaled after answers has grown
 
 	mu      sync.Mutex
 	answers []appendResult // grows on demand, because most streams carry a single command

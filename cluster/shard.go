@@ -24,7 +24,7 @@ type routedShard struct {
 	queue   *appendQueue
 
 	mu             sync.Mutex
-	remote         *remoteShard  // the shard at another node that leads it; nil if that is unknown
+	remote         *remoteShard  // a client for the leader on another node; nil if the leader is unknown
 	remoteDoubtful bool          // remote may not lead any more
 	search         *leaderSearch // the search for a leader in progress, or nil
 }
@@ -50,7 +50,7 @@ func (s *routedShard) readBootstrap(ctx context.Context) (*logpb.Bootstrap, erro
 	}
 }
 
-// askLeader sends a request to the leader, and to the next one if the leadership changes. It does not repeat a
+// askLeader sends a request to the leader, and to the next leader if the leadership changes. It does not repeat a
 // request that the leader cannot process now.
 func askLeader[T any](ctx context.Context, s *routedShard, request func(shard.Client) (T, error)) (T, error) {
 	searchCtx, cancel := context.WithTimeout(ctx, s.cluster.leaderTimeout())
@@ -102,7 +102,7 @@ func (s *routedShard) Replicate(ctx context.Context, t *logpb.ReplicationBatch) 
 	return askLeader(ctx, s, func(l shard.Client) (state.Result, error) { return l.Replicate(ctx, t) })
 }
 
-// Feed implements shard.Client. The feed fails when its leader is lost; the reader then opens another one at its
+// Feed implements shard.Client. The feed fails when its leader is lost; the reader then opens a new feed at its
 // position.
 func (s *routedShard) Feed(ctx context.Context, after uint64, to string) (shard.Feed, error) {
 	return askLeader(ctx, s, func(l shard.Client) (shard.Feed, error) { return l.Feed(ctx, after, to) })

@@ -20,7 +20,7 @@ func (m *voterManager) updateSharedVersion(log *commitlog.Log) error {
 		lowest = min(lowest, m.sharedVersionOf(voters))
 	}
 	if table := m.cluster.Placement(); table != nil {
-		// Any voter of the pool may receive a shard, but none whose binary predates placement.
+		// Any voter of the pool may receive a shard, unless its binary predates placement.
 		lowest = max(min(lowest, m.sharedVersionOf(poolOf(table))), state.VersionPlacement)
 	}
 	m.cluster.sharedVersion.Store(lowest)

@@ -15,12 +15,12 @@ import (
 
 // A region can end up with two logs: after a recovery that the earlier log has outlived, or if a voter has lost its
 // disk and bootstrapped a new log. So each node is on the side of one log, and gossip lists only the nodes of that
-// side. A voter's side is that of its own log. Any other node chooses one, and remembers it.
+// side. A voter is on the side of its own log. Any other node chooses a side, and remembers it.
 
 const (
-	// sideFile is the file in the log's directory that has the node's side.
+	// sideFile is the file in the log's directory that stores the node's side.
 	sideFile = "side.json"
-	// saveServedEvery is how much of savedSide.ServedAt a crash may lose.
+	// saveServedEvery is how often savedSide.ServedAt is saved, and so how far it may lag after a crash.
 	saveServedEvery = time.Minute
 )
 
@@ -29,7 +29,7 @@ type savedSide struct {
 	Log      int64    `json:"log"`       // commitlog.LogID.BootstrappedAt; 0 before the node has chosen
 	ServedAt int64    `json:"served_at"` // when this node last saw the log serving
 	Outlived int64    `json:"outlived"`  // the latest recovery that the log has outlived
-	Voters   []string `json:"voters"`    // the other nodes that this one has seen with the log
+	Voters   []string `json:"voters"`    // the other nodes that this node has seen storing the log
 }
 
 // side is the log that this node belongs to. The goroutine that opens the cluster owns it, then the voter manager, and
@@ -38,10 +38,10 @@ type side struct {
 	savedSide
 
 	saved savedSide
-	// unconfirmed has ServedAt and Outlived as of the last check, if the log seemed to be serving. They count once the
-	// next check agrees, because a process that was paused still remembers its leaders for a moment.
+	// unconfirmed holds ServedAt and Outlived as of the last check, if the log seemed to be serving. They count once
+	// the next check agrees, because a process that was paused still remembers its leaders for a moment.
 	unconfirmed *savedSide
-	rivals      []string // as last logged
+	rivals      []string // the nodes of other logs, as last logged
 }
 
 // choose puts the node on the side of a log.
@@ -108,7 +108,7 @@ func (c *Cluster) updateSide() error {
 	return c.publishSide()
 }
 
-// noteServing records whether this node's log is serving, and reports it.
+// noteServing records and returns whether this node's log is serving.
 func (c *Cluster) noteServing() bool {
 	s := &c.side
 	if !c.isServing() {
@@ -144,7 +144,7 @@ func (c *Cluster) isServing() bool {
 	return false
 }
 
-// publishSide announces this node's side, adds what the other nodes there know, and saves it.
+// publishSide announces this node's side, merges in what the other nodes on that side know, and saves the result.
 func (c *Cluster) publishSide() error {
 	s, members := &c.side, c.cfg.Members
 	announce := func(n *gossip.Node) { n.Follows, n.Outlived = s.Log, s.Outlived }

@@ -17,7 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// This file has what the leader of a shard does for a move.
+// This file contains the shard leader's part in a move.
 
 // Step implements the gRPC service. The leader reads the table from shard 0 itself, so a controller that was deposed
 // changes nothing, and nothing moves while shard 0 has no leader.
@@ -50,7 +50,7 @@ func (s *service) Step(ctx context.Context, q *clusterpb.StepRequest) (*clusterp
 	return r, toStatus(err)
 }
 
-// step changes the members of a shard as the table asks. Only the last stage of a move removes one that votes.
+// step changes the members of a shard as the table asks. Only the last stage of a move removes a voting member.
 func (s *service) step(ctx context.Context, local *commitlog.Shard, l *commitlog.Leader, table *logpb.Placement) error {
 	voters, err := local.Voters()
 	if err != nil {
@@ -58,7 +58,7 @@ func (s *service) step(ctx context.Context, local *commitlog.Shard, l *commitlog
 	}
 	for _, v := range voters {
 		if !v.Votes && !slices.Contains(replicasOf(table, local.Number()), v.Name) {
-			return l.RemoveVoter(v.Name) // the target of a move that was given up
+			return l.RemoveVoter(v.Name) // the target of an abandoned move
 		}
 	}
 	move := table.GetMove()
@@ -84,8 +84,8 @@ func (s *service) step(ctx context.Context, local *commitlog.Shard, l *commitlog
 	return s.remove(ctx, local.Number(), local, l, from)
 }
 
-// isSurplus reports whether a shard has enough replicas without one of its members. One that is still rebuilding its
-// copy cannot stand in for one that votes.
+// isSurplus reports whether a shard has enough replicas without the named member. A member that is still rebuilding its
+// copy cannot stand in for a voting member.
 func isSurplus(name string, members []commitlog.Voter, replicas int) bool {
 	votes := slices.Contains(members, commitlog.Voter{Name: name, Votes: true})
 	others := 0
@@ -109,7 +109,7 @@ func (c *Cluster) checkVersion(node string, version uint32) error {
 	return nil
 }
 
-// copyBytesPerSecond limits the copy of a shard that moves, so that it leaves the disks and the network to chat.
+// copyBytesPerSecond limits the rate at which a moving shard is copied, to leave disk and network capacity for chat.
 const copyBytesPerSecond = 32 << 20
 
 // paceCopy limits the rate of a snapshot for the target of a move. A lagging voter gets it at full speed.
@@ -124,8 +124,8 @@ func (c *Cluster) paceCopy(shard int, to string, snapshot io.Reader) io.Reader {
 // pacedReader reads at most copyBytesPerSecond.
 type pacedReader struct {
 	from  io.Reader
-	count *atomic.Uint64 // of the bytes that were read
-	due   time.Time      // when these may have been read
+	count *atomic.Uint64 // bytes read so far
+	due   time.Time      // when the rate limit allows the next read
 }
 
 // paceSlack is how far a pacedReader may be ahead or behind, so that it sleeps rarely.

@@ -18,11 +18,11 @@ import (
 // recovered one. But a recovery may be a mistake, such as a backup that was restored beside a working region. So a log
 // that has outlived a recovery, by serving after it, never gives way to it. The two then stay apart: see side.go.
 //
-// A log that is serving when it meets the recovered one has outlived it, whatever the clocks say. Otherwise only clocks
-// can tell whether it served before or after. A recovery begins with six seconds in which no other node answers, so
-// ordinary clock errors don't matter.
+// A log that is serving when it meets the recovered log has outlived the recovery, whatever the clocks say. Otherwise
+// only clocks can tell whether it served before or after. A recovery begins with six seconds in which no other node
+// answers, so ordinary clock errors don't matter.
 
-// CheckCurrent implements commitlog.Peers. It waits for answers of the other nodes, which may know a newer log.
+// CheckCurrent implements commitlog.Peers. It waits for answers from the other nodes, which may know of a newer log.
 func (p raftPeers) CheckCurrent(id commitlog.LogID) error {
 	c := p.cluster
 	c.cfg.Members.AwaitFirstJoin()
@@ -83,8 +83,8 @@ func (c *Cluster) giveWay() error {
 	}
 }
 
-// resolveSuperseded decides about a closed log for which CheckCurrent has failed. It either moves the log aside, or
-// records that the log has outlived the recovery.
+// resolveSuperseded decides what to do with a closed log for which CheckCurrent has failed. It either moves the log
+// aside, or records that the log has outlived the recovery.
 func (c *Cluster) resolveSuperseded(ctx context.Context) error {
 	lastWrite := sync.OnceValues(func() (int64, error) { return commitlog.ReadLastWrite(c.cfg.Log) })
 	if isSuperseded, err := c.mustGiveWay(lastWrite); err != nil || !isSuperseded {
@@ -117,9 +117,9 @@ func (c *Cluster) leaveSide() error {
 	return errors.Join(c.cfg.Members.UpdateSelf(forget), c.updateSide())
 }
 
-// latestRecovery returns the time of the latest recovery among the nodes' logs that came after the bootstrap of a log,
-// or 0. The two need not have a common origin: the region may have been started with an empty log before a backup was
-// found.
+// latestRecovery returns the time of the latest recovery after bootstrappedAt among the nodes' logs, or 0. The
+// recovered log need not share an origin with the log that was bootstrapped then: the region may have been started with
+// an empty log before a backup was found.
 func latestRecovery(bootstrappedAt int64, nodes []gossip.Node) (latest int64) {
 	for _, n := range nodes {
 		if bootstrappedAt != 0 && logIDOf(n).IsRecovered() && n.BootstrappedAt > bootstrappedAt {
@@ -130,14 +130,15 @@ func latestRecovery(bootstrappedAt int64, nodes []gossip.Node) (latest int64) {
 }
 
 // checkOlderBinaries returns an error if a recovered log must not be announced, because it would supersede a log that
-// is serving, and an older binary would follow it regardless. It must be called before this node has a side.
+// is serving, and an older binary would follow the recovered log regardless. The function must be called before this
+// node has a side.
 func (c *Cluster) checkOlderBinaries(id commitlog.LogID) error {
 	nodes := c.cfg.Members.Nodes()
 	older := slices.IndexFunc(nodes, func(n gossip.Node) bool { return n.MaxEntryVersion < state.VersionSides })
 	if !id.IsRecovered() || older < 0 || slices.ContainsFunc(nodes, storesLog(id.BootstrappedAt)) {
 		return nil
 	}
-	name, _ := c.findLeader(context.Background(), 0) // it has a timeout; without a leader, no log is serving
+	name, _ := c.findLeader(context.Background(), 0) // has its own timeout; without a leader, no log is serving
 	if leader, _ := c.cfg.Members.Find(name); leader.BootstrappedAt == 0 || leader.BootstrappedAt > id.BootstrappedAt {
 		return nil
 	}

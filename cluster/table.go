@@ -35,7 +35,7 @@ func bootstrapOf(table *logpb.Placement) int64 {
 	return event.Founded(table.GetOrigin())
 }
 
-// replicasOf returns the voters that a table wants to have a shard, including the target of a move.
+// replicasOf returns the voters to which a table assigns a shard, including the target of a move.
 func replicasOf(table *logpb.Placement, shard int) []string {
 	if shard >= len(table.GetShards()) {
 		return nil
@@ -77,7 +77,7 @@ func (c *Cluster) followTable(ctx context.Context) {
 }
 
 // refreshTable gets the table from the leader of shard 0, and returns that leader. lastLeader may be "". Without a
-// leader, a node that has no table takes that of any voter.
+// leader, a node that has no table fetches it from any voter.
 func (c *Cluster) refreshTable(ctx context.Context, lastLeader string) (leader string, err error) {
 	if lastLeader != "" && c.fetchTable(ctx, lastLeader, true) == nil {
 		return lastLeader, nil
@@ -93,7 +93,7 @@ func (c *Cluster) refreshTable(ctx context.Context, lastLeader string) (leader s
 	return leader, err
 }
 
-// fetchTable learns the table of a node, which must lead shard 0 if asLeader is true.
+// fetchTable fetches the table from a node, which must lead shard 0 if asLeader is true.
 func (c *Cluster) fetchTable(ctx context.Context, node string, asLeader bool) error {
 	client, err := c.client(node)
 	if err != nil {
@@ -122,8 +122,8 @@ func (s *service) Table(ctx context.Context, q *clusterpb.TableRequest) (*cluste
 	return &clusterpb.TableReply{Table: table, BootstrappedAt: s.cluster.logID().BootstrappedAt}, toStatus(err)
 }
 
-// learnTable keeps the table of the log that was bootstrapped at the given time, unless this node knows a newer one or
-// has another log. table is nil if that log has none, as after a recovery.
+// learnTable keeps the table of the log that was bootstrapped at the given time, unless this node knows a newer table
+// or has a different log. table is nil if that log has none, as after a recovery.
 func (c *Cluster) learnTable(table *logpb.Placement, bootstrappedAt int64) error {
 	c.learning.Lock()
 	defer c.learning.Unlock()
@@ -144,7 +144,8 @@ func (c *Cluster) learnTable(table *logpb.Placement, bootstrappedAt int64) error
 	return nil
 }
 
-// saveTable replaces the saved table, or removes it if table is nil. After a crash, it may be an earlier one.
+// saveTable replaces the saved table, or removes it if table is nil. After a crash, the file may still contain an
+// earlier table.
 func saveTable(dir string, table *logpb.Placement) error {
 	name := filepath.Join(dir, commitlog.PlacementFile)
 	if table == nil {
@@ -157,7 +158,7 @@ func saveTable(dir string, table *logpb.Placement) error {
 	return replaceFile(name, data)
 }
 
-// replaceFile replaces a file atomically. After a crash, it may have its earlier content.
+// replaceFile replaces a file atomically. After a crash, the file may still have its previous content.
 func replaceFile(name string, data []byte) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o750); err != nil {
 		return err
@@ -183,7 +184,7 @@ func (c *Cluster) loadTable() {
 	}
 }
 
-// logID returns the identity of this node's log, which is zero without one.
+// logID returns the identity of this node's log, or the zero value if the node has no log.
 func (c *Cluster) logID() commitlog.LogID {
 	if log := c.currentLog(); log != nil {
 		return log.ID()

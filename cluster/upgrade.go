@@ -17,8 +17,8 @@ import (
 	"github.com/parley-chat/parley/region/job"
 )
 
-// FinalizeUpgrade makes all shards use the newest version of entries. After that no node can return to an earlier
-// program. It fails while a voter runs an earlier program, and may be called again.
+// FinalizeUpgrade makes all shards use the newest entry version. After that, no node can be rolled back to an older
+// binary. It fails while a voter runs an older binary, and may be called again.
 func (c *Cluster) FinalizeUpgrade(ctx context.Context) ([]Voters, error) {
 	all, err := c.voters(ctx, func(shard uint32) *clusterpb.VotersRequest {
 		return &clusterpb.VotersRequest{Shard: shard, Upgrade: true}
@@ -28,7 +28,7 @@ func (c *Cluster) FinalizeUpgrade(ctx context.Context) ([]Voters, error) {
 	}
 	for i, v := range all {
 		if v.Format.InUse < state.Version {
-			// An earlier program ignores the field and answers a plain request for voters.
+			// An older binary ignores the Upgrade field, and treats the call as a plain request for the voters.
 			return nil, fmt.Errorf("shard %d: its leader, node %s, runs an older version: upgrade it first",
 				i, v.Leader)
 		}
@@ -36,7 +36,7 @@ func (c *Cluster) FinalizeUpgrade(ctx context.Context) ([]Voters, error) {
 	return all, nil
 }
 
-// upgrade upgrades a shard that this node leads, unless a voter runs an earlier program.
+// upgrade upgrades a shard that this node leads, unless a voter runs an older binary.
 func (s *service) upgrade(ctx context.Context, shard *commitlog.Shard, l *commitlog.Leader) error {
 	if shard.Format().Possible >= state.Version {
 		return l.Upgrade(ctx) // all voters can read the new version
@@ -98,13 +98,13 @@ type finalizer struct {
 	after time.Duration // Config.FinalizeAfter
 	log   *slog.Logger
 
-	// Since when all voters support a newer version, whichever of them has led; zero if they do not.
+	// When all voters began to support a newer version, regardless of which has led since; zero if they do not.
 	possibleSince time.Time
 }
 
 // check upgrades the shards that this node leads, once all voters have supported the new version for long enough. It
-// does not wait if another shard is upgraded, because no voter can go back then anyway. Only this program's version
-// counts: while some voters support only a version in between, the time for a rollback has not begun.
+// does not wait if another shard is upgraded, because no voter can be rolled back then anyway. Only this binary's
+// version counts: while some voters support only an intermediate version, the rollback window has not started.
 func (f *finalizer) check(ctx context.Context, shards []shardVersion) error {
 	if !slices.ContainsFunc(shards, shardVersion.canUpgrade) {
 		f.possibleSince = time.Time{}

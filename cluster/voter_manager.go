@@ -22,7 +22,7 @@ const (
 	// maxLeaderlessChecks is how many checks a voter may be without a leader before it asks whether it still is a
 	// voter.
 	maxLeaderlessChecks = 5
-	// maxLeaderLag is how many entries a voter may lack to become the leader.
+	// maxLeaderLag is how many entries a voter may be behind and still become the leader.
 	maxLeaderLag = 100
 	// minLeaderChecks is how many checks a voter waits before it hands a shard over to the preferred leader: after it
 	// became the leader, and between attempts.
@@ -153,7 +153,7 @@ func (m *voterManager) manageShard(ctx context.Context, number int, s *commitlog
 }
 
 // balanceLeaders hands a shard over to its preferred leader, if that voter is present. This distributes the load, and
-// returns leaderships to a node that was away.
+// returns leaderships to a node that was offline.
 func (m *voterManager) balanceLeaders(
 	ctx context.Context, s *commitlog.Shard, leader *commitlog.Leader, voters []commitlog.Voter, to string,
 ) error {
@@ -191,7 +191,7 @@ func (m *voterManager) transferFromLowDisk(
 			continue
 		}
 		if isReady, err := m.cluster.canLead(ctx, v.Name, number, s); err != nil || !isReady {
-			continue // the next voter may be able to
+			continue // the next voter may be able to lead
 		}
 		s.SetOnlyCandidate(false)
 		if err := leader.TransferTo(v.Name); err != nil {

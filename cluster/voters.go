@@ -52,7 +52,7 @@ func memberOf(r *clusterpb.VotersReply, name string) *clusterpb.Voter {
 }
 
 // askLeaderForVoters asks the leader of a shard for its members, once. If committed is false, a leader that is cut off
-// may return outdated ones.
+// may return an outdated list.
 func (c *Cluster) askLeaderForVoters(ctx context.Context, shard int, committed bool) (*clusterpb.VotersReply, error) {
 	client, err := c.leaderClient(ctx, shard)
 	if err != nil {
@@ -70,10 +70,10 @@ func (c *Cluster) Voters(ctx context.Context) ([]Voters, error) {
 	return c.voters(ctx, func(shard uint32) *clusterpb.VotersRequest { return &clusterpb.VotersRequest{Shard: shard} })
 }
 
-// callTimeout returns how long requests of operators wait for the leader of a shard.
+// callTimeout returns how long operators' requests wait for the leader of a shard.
 func (c *Cluster) callTimeout() time.Duration { return 2 * c.leaderTimeout() }
 
-// changeTimeout is callTimeout for adding or removing a voter. Either may cause an election, which takes long on a busy
+// changeTimeout is callTimeout for adding or removing a voter. Either may cause an election, which is slow on a busy
 // machine.
 func (c *Cluster) changeTimeout() time.Duration { return 6 * c.leaderTimeout() }
 
@@ -144,7 +144,7 @@ func plainError(err error) error {
 	return err
 }
 
-// callLeader sends a request to the leader of a shard, which may be this node, and to the next one if the leadership
+// callLeader sends a request to the leader of a shard, which may be this node, and to the next leader if the leadership
 // changes, until the timeout.
 func (c *Cluster) callLeader(
 	ctx context.Context, timeout time.Duration, shardNum int, ask func(leader clusterpb.NodeClient) error,
@@ -327,7 +327,7 @@ func (s *service) remove(
 }
 
 // declineLeadership keeps other voters from handing a shard to this node for as long as its removal may take. If this
-// node is the preferred leader, the next one would otherwise hand the shard back before it has removed this node.
+// node is the preferred leader, the next leader would otherwise hand the shard back before it has removed this node.
 func (c *Cluster) declineLeadership(shard int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
