@@ -67,14 +67,14 @@ type Manager struct {
 	inUse       atomic.Pointer[logpb.KeysInUse] // nil if the region has never encrypted, or before the first read
 	waiting     atomic.Pointer[string]          // why this node's first key isn't primary
 	keysChanged chan struct{}
-	isOutdated  bool // the keys in use may be those of a backup; only sync uses it
+	isOutdated  bool // the keys in use may come from a backup; only sync uses it
 }
 
 // Start sets the keyring's primary key, unless shard 0 is unavailable. It fails if the node lacks a key in use.
 func Start(ctx context.Context, cfg Config) (*Manager, error) {
 	m := &Manager{cfg: cfg, keysChanged: make(chan struct{}, 1), isOutdated: cfg.IsRestored}
 	m.waiting.Store(new(string))
-	cfg.Keyring.Confirm(time.Now()) // starts the lease; a node with keys has no primary one yet
+	cfg.Keyring.Confirm(time.Now()) // starts the lease; a node with keys has no primary key yet
 	err := m.sync(ctx)
 	if errors.Is(err, keyring.ErrMissingKey) {
 		return nil, err
@@ -226,8 +226,8 @@ func (m *Manager) nodesWithOtherKey() (others []string) {
 	return others
 }
 
-// hasMostVoters reports whether more than half of the pool is running. Without a pool, shard 0 is on all voters, so a
-// change can't be committed otherwise.
+// hasMostVoters reports whether more than half of the pool is running. Without a pool, shard 0 is on all voters, so
+// committing a change already requires a majority.
 func (m *Manager) hasMostVoters() bool {
 	pool, running := m.cfg.Placement().GetVoters(), 0
 	for _, n := range m.cfg.Members.Nodes() {
@@ -238,9 +238,9 @@ func (m *Manager) hasMostVoters() bool {
 	return len(pool) == 0 || 2*running > len(pool)
 }
 
-// dropRetired removes the keys that this node lacks from those in use, and returns the result. A backup names the keys
-// of its time, even after a rotation has rewritten it and they were retired. If a store still needs one of them, its
-// next count shows that.
+// dropRetired removes the keys that this node lacks from the keys in use, and returns the result. A backup lists the
+// keys that were in use when it was taken, even after a rotation has rewritten the backup and those keys were retired.
+// If a store still needs one of them, its next count shows that.
 func (m *Manager) dropRetired(ctx context.Context, inUse *logpb.KeysInUse) (*logpb.KeysInUse, error) {
 	keys := m.cfg.Keyring.Keys()
 	ids := idsOf(inUse)
@@ -302,7 +302,7 @@ func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
 	return ""
 }
 
-// promote makes a key primary. The one that was, which is plaintext at first, stays in use.
+// promote makes a key primary. The previous primary key, which is initially plaintext, stays in use.
 func (m *Manager) promote(ctx context.Context, inUse *logpb.KeysInUse, id keyring.ID) error {
 	previous := append(slices.Clone(inUse.GetPrevious()), inUse.GetPrimary())
 	next := &logpb.KeysInUse{
@@ -320,7 +320,7 @@ func (m *Manager) promote(ctx context.Context, inUse *logpb.KeysInUse, id keyrin
 	return err
 }
 
-// releaseDrained removes the previous keys that no store needs anymore from those in use.
+// releaseDrained removes the previous keys that no store needs anymore from the keys in use.
 func (m *Manager) releaseDrained(ctx context.Context) error {
 	inUse := m.inUse.Load()
 	if len(inUse.GetPrevious()) == 0 {
@@ -341,7 +341,7 @@ func (m *Manager) releaseDrained(ctx context.Context) error {
 	return m.replace(ctx, next)
 }
 
-// replace stores the keys in use. It is no error if another node has changed them first.
+// replace stores the keys in use. It is not an error if another node has changed them first.
 func (m *Manager) replace(ctx context.Context, next *logpb.KeysInUse) error {
 	_, err := m.cfg.Shards[0].Execute(ctx, &logpb.Command{SetKeysInUse: next})
 	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
