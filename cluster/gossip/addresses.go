@@ -34,7 +34,7 @@ type knownAddress struct {
 	Left int64 `json:"left,omitempty"`
 }
 
-// openAddressBook reads the file. A missing or damaged file is like an empty one, because Config.Join suffices as long
+// openAddressBook reads the file. A missing or damaged file is treated as empty, because Config.Join suffices as long
 // as one of its nodes exists.
 func openAddressBook(file string, log *slog.Logger) *addressBook {
 	b := &addressBook{file: file, log: log, nodes: make(map[string]knownAddress)}
@@ -66,7 +66,7 @@ func (b *addressBook) missing(listed []Node) (addresses []string) {
 	return addresses
 }
 
-// nameOf returns the name of the node that had an address last, or the address itself.
+// nameOf returns the name of the node that most recently had an address, or the address itself.
 func (b *addressBook) nameOf(address string) string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -79,7 +79,7 @@ func (b *addressBook) nameOf(address string) string {
 	return name
 }
 
-// update records the present addresses of the other nodes by name, and writes the file if they have changed. Only one
+// update records the current addresses of the other nodes by name, and writes the file if they have changed. Only one
 // goroutine may call it.
 func (b *addressBook) update(present map[string]string, now time.Time) {
 	if b.file == "" {

@@ -11,7 +11,8 @@ import (
 // lookupTimeout limits the search for another machine among the addresses to join.
 const lookupTimeout = 3 * time.Second
 
-// routeFunc returns the address from which this machine reaches a "host:port" on another machine, if it is on one.
+// routeFunc returns the local address from which this machine reaches a "host:port", and whether that host is another
+// machine.
 type routeFunc func(ctx context.Context, address string) (from netip.Addr, isRemote bool)
 
 // route is the routeFunc of the operating system. It sends nothing but DNS queries.
@@ -21,13 +22,13 @@ func route(ctx context.Context, address string) (from netip.Addr, isRemote bool)
 		return from, false
 	}
 	defer conn.Close()
-	local, _ := conn.LocalAddr().(*net.UDPAddr) // a UDP socket has no other
+	local, _ := conn.LocalAddr().(*net.UDPAddr) // a UDP socket's addresses always have this type
 	remote, _ := conn.RemoteAddr().(*net.UDPAddr)
 	return local.AddrPort().Addr().Unmap(), !remote.IP.IsLoopback() && !remote.IP.Equal(local.IP)
 }
 
-// findRemote returns the first of some addresses that is on another machine, and this machine's address toward it. It
-// returns "" if there is none.
+// findRemote returns the first of the given addresses that is on another machine, and the local address that reaches
+// it. It returns "" if there is none.
 func (f routeFunc) findRemote(ctx context.Context, addresses []string) (remote string, from netip.Addr) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// The timing is for nodes with a distance of less than about 20 ms.
+// These timings assume that nodes are less than about 20 ms apart.
 const (
 	// probeInterval is how often a node probes one other node. Each node sends and receives two small packets in that
 	// time.
@@ -18,9 +18,9 @@ const (
 	// take the same time again. They have to arrive before the next probe: otherwise each dead node would make the
 	// others conclude that they are slow themselves.
 	probeTimeout = 150 * time.Millisecond
-	// suspicionProbes is the number of probe intervals in which a node that does not answer can object before it is
-	// declared dead. The resulting 1.2 s tolerate a pause of a busy machine. With a smaller value, a region under
-	// load would repeatedly lose and find its nodes.
+	// suspicionProbes is the number of probe intervals that an unresponsive node has to refute the suspicion before it
+	// is declared dead. The resulting 1.2 s are enough to tolerate a pause on a busy machine. With a smaller value, a
+	// region under load would repeatedly lose and find its nodes.
 	suspicionProbes = 3
 	// unconfirmedFactor multiplies the time until a node is declared dead if no third node confirms the suspicion,
 	// because the suspecting node may itself be disconnected.
@@ -63,7 +63,7 @@ type Config struct {
 	// AddressFile is a file in which the node stores the gossip addresses of the others. It tries these too, so that it
 	// finds the region after all nodes in Join were replaced. "" means that it tries only Join.
 	AddressFile string
-	// Keys encrypt gossip. Each has 16, 24 or 32 bytes. The first one encrypts, and all other nodes must have it in
+	// Keys encrypt gossip. Each is 16, 24 or 32 bytes long. The first key encrypts, and all other nodes must have it in
 	// their list. Without keys, anyone on the network can read and forge gossip.
 	Keys [][]byte
 	// Transport replaces the sockets at Listen, for tests. It may be nil.
@@ -96,10 +96,10 @@ func memberlistConfig(cfg Config, r *roster) (*memberlist.Config, error) {
 	c.ProbeInterval, c.ProbeTimeout, c.AwarenessMaxMultiplier = probeInterval, probeTimeout, maxSlowdown
 	c.SuspicionMult, c.SuspicionMaxTimeoutMult = suspicionProbes, unconfirmedFactor
 	c.GossipInterval, c.TCPTimeout = gossipInterval, streamTimeout
-	c.EnableCompression = false // of each packet: it took a seventh of an idle node's processor time
-	// Another address can use the name of a dead node at once. A replaced container needs this.
+	c.EnableCompression = false // compressing each packet took a seventh of an idle node's CPU time
+	// A node at a new address can reclaim a dead node's name immediately. A replaced container needs this.
 	c.DeadNodeReclaimTime = time.Nanosecond
-	// memberlist logs each lost packet and each refused stream, so its messages have the level Debug. This package
+	// memberlist logs each lost packet and each refused stream, so its messages are logged at debug level. This package
 	// logs the important events.
 	c.LogOutput, c.Logger = nil, slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug)
 	c.Delegate, c.Events, c.Alive, c.Conflict = r, r, r, r

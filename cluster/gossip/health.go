@@ -26,14 +26,14 @@ const (
 	flapReturns, flapWindow, flapQuiet = 5, 5 * time.Minute, time.Minute
 )
 
-// health finds the faults of the network and of addresses that gossip survives, but only badly.
+// health detects network faults and address misconfigurations that degrade gossip without breaking it.
 type health struct {
 	log *slog.Logger
 
 	mu       sync.Mutex
 	silences map[string]time.Duration // by listed node; counted in checks, so that a pause of this node adds nothing
 	joins    map[string][]time.Time   // by node, within flapWindow
-	problems map[string]string        // the details by the message in the logs
+	problems map[string]string        // maps each problem's log message to its details
 }
 
 func newHealth(log *slog.Logger) *health {
@@ -88,8 +88,8 @@ func (h *health) setListed(nodes []string) {
 	}
 }
 
-// check updates the problems, and logs those that have begun or ended. self is this node's address, and unreaching
-// that of another machine which cannot reach it there, or "".
+// check updates the problems, and logs each one that has begun or ended. self is this node's address. unreaching is the
+// address of another machine that cannot reach this node at self, or "".
 func (h *health) check(self, unreaching string) {
 	now := make(map[string]string)
 	if unreaching != "" {

@@ -14,7 +14,7 @@ import (
 )
 
 // keepJoining joins repeatedly until ctx ends. It logs the addresses that do not answer as a FailureLog does, and the
-// nodes with other keys when they change.
+// nodes with different keys when they change.
 func (m *Members) keepJoining(ctx context.Context) {
 	var loggedKeys []string
 	failures := retry.NewFailureLog(m.log,
@@ -57,8 +57,8 @@ func (m *Members) keepJoining(ctx context.Context) {
 	}
 }
 
-// JoinNow contacts the nodes at Config.Join and those known from earlier, waits for all of them, and returns the
-// updated list.
+// JoinNow contacts the nodes at Config.Join and previously known nodes, waits for all of them, and returns the updated
+// list.
 func (m *Members) JoinNow() []Node {
 	if m.IsFixed() {
 		return m.Nodes()
@@ -68,7 +68,7 @@ func (m *Members) JoinNow() []Node {
 	return m.Nodes()
 }
 
-// AwaitFirstJoin waits for the end of the attempt to join that Start has begun, and updates the list.
+// AwaitFirstJoin waits for the join attempt that Start began, and updates the list.
 func (m *Members) AwaitFirstJoin() {
 	if !m.IsFixed() {
 		<-m.joined
@@ -79,8 +79,8 @@ func (m *Members) AwaitFirstJoin() {
 // UseJoin replaces Config.Join.
 func (m *Members) UseJoin(addrs []string) { m.join.Store(&addrs) }
 
-// NodesWithOtherKeys returns the nodes that run but are not in the list, because they and this node cannot decrypt each
-// other's messages. A node that was never in the list is returned by its gossip address.
+// NodesWithOtherKeys returns the nodes that are running but are not in the list, because they and this node cannot
+// decrypt each other's messages. A node that was never in the list is returned by its gossip address.
 func (m *Members) NodesWithOtherKeys() []string {
 	if all := m.withOtherKeys.Load(); all != nil {
 		return *all
@@ -146,6 +146,6 @@ func joinHost(addr string, join func(addr string) error) error {
 	return errors.Join(errs...)
 }
 
-// isKeyError reports whether an exchange has failed because the nodes have different keys, or only one of them has any.
-// memberlist has no type for these errors.
+// isKeyError reports whether an exchange has failed because the nodes have different keys, or only one of them has
+// keys. memberlist has no type for these errors.
 func isKeyError(err error) bool { return err != nil && strings.Contains(err.Error(), "crypt") }

@@ -99,11 +99,11 @@ func Start(cfg Config) (*Members, error) {
 // IsFixed reports whether the list is fixed and there is no gossip.
 func (m *Members) IsFixed() bool { return m.list == nil }
 
-// Nodes returns all nodes but the Rivals, including this one, sorted by name. The caller must not change the list.
+// Nodes returns all nodes except the Rivals, including this node, sorted by name. The caller must not change the list.
 func (m *Members) Nodes() []Node { return m.current.Load().nodes }
 
-// Rivals returns the nodes that belong to another log than this one, sorted by name. The caller must not change the
-// list.
+// Rivals returns the nodes that belong to a different log than this node does, sorted by name. The caller must not
+// change the list.
 func (m *Members) Rivals() []Node { return m.current.Load().rivals }
 
 // Changed returns a channel that is closed at the next change of the list.
@@ -152,7 +152,7 @@ func (m *Members) Leave(ctx context.Context) {
 			wait = min(wait, time.Until(deadline))
 		}
 		if loss, isLost := m.Loss(); isLost {
-			m.announceLoss(loss, wait) // if it left, the others would remove the node that keeps the name
+			m.announceLoss(loss, wait) // leaving would make the others remove the node that keeps the name
 		} else if ctx.Err() == nil && wait > 0 {
 			if err := m.list.Leave(wait); err != nil {
 				m.log.Info("no other node acknowledged that this node is leaving: they will mark it as failed",

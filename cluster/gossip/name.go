@@ -14,9 +14,9 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
-// Two processes have the same name if a node's machine was cloned. A list can't show that, because it also has a name
-// at another address after a restart. So processes introduce themselves whenever they exchange their lists, and only an
-// answer from the other process counts.
+// Two processes have the same name if a node's machine was cloned. The member list can't reveal that, because a name
+// also appears at a new address after a restart. So processes introduce themselves whenever they exchange their lists,
+// and only an answer from the other process counts.
 
 const (
 	// stopTime is how long a process may still answer after it was told to stop.
@@ -29,7 +29,7 @@ const (
 	maxDuplicates = 16
 )
 
-// Duplicate is a process that has stopped because another one had its name.
+// Duplicate is a process that has stopped because another process had its name.
 type Duplicate struct {
 	Name     string `json:"node"`
 	Address  string `json:"address"`  // its gossip address
@@ -53,8 +53,8 @@ type knownDuplicate struct {
 	Remaining time.Duration `json:"remaining"`
 }
 
-// yieldsTo reports whether a process must leave its name to another one: to the one that has served longer. Clocks only
-// decide between two that are both starting.
+// yieldsTo reports whether this process must give up its name to other. The process that has served longer keeps the
+// name. Clocks decide only if both processes are still starting.
 func (i introduction) yieldsTo(other introduction) bool {
 	if i.IsStopping || other.IsStopping {
 		return false
@@ -71,7 +71,7 @@ type nameClaim struct {
 	self         introduction // without Serving and Duplicates
 	servingSince time.Time
 	loss         Duplicate
-	elsewhere    map[string]bool         // other addresses at which lists have had the name, since takeElsewhere
+	elsewhere    map[string]bool         // other addresses at which the name was listed since takeElsewhere
 	echoes       int                     // how often this process has received its own introduction
 	duplicates   map[Duplicate]time.Time // with the time when each is forgotten
 }
@@ -137,7 +137,7 @@ func (c *nameClaim) MergeRemoteState(data []byte, _ bool) {
 	}
 }
 
-// loseLocked leaves the name to the process at an address.
+// loseLocked gives up the name to the process at an address.
 func (c *nameClaim) loseLocked(original string) {
 	if c.self.IsStopping || c.self.Address == "" { // without an address, Start has not returned yet
 		return
@@ -147,7 +147,7 @@ func (c *nameClaim) loseLocked(original string) {
 	close(c.lost)
 }
 
-// noteConflict records that a list has a name at an address where this node doesn't expect it.
+// noteConflict records that a member list shows a name at an address where this node doesn't expect it.
 func (c *nameClaim) noteConflict(name, address string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -156,7 +156,7 @@ func (c *nameClaim) noteConflict(name, address string) {
 	}
 }
 
-// takeElsewhere returns the other addresses at which lists have had this node's name since the last call.
+// takeElsewhere returns the other addresses at which member lists have shown this node's name since the last call.
 func (c *nameClaim) takeElsewhere() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -165,8 +165,8 @@ func (c *nameClaim) takeElsewhere() []string {
 }
 
 // ClaimName returns when this node has looked for other processes with its name, and either none is left or NameLost is
-// closed. It waits for a process that is stopping. One of a released version doesn't say whether it is, and keeps the
-// name if it is still running after stopTime.
+// closed. It waits for a process that is stopping. A process that runs a released version doesn't say whether it is
+// stopping, and keeps the name if it is still running after stopTime.
 func (m *Members) ClaimName(ctx context.Context) error {
 	if m.IsFixed() {
 		return nil
@@ -191,8 +191,8 @@ func (m *Members) ClaimName(ctx context.Context) error {
 	}
 }
 
-// findNamesake exchanges introductions with the addresses at which lists have had this node's name. It returns one at
-// which another process has that name, or "".
+// findNamesake exchanges introductions with the addresses at which member lists have shown this node's name. It returns
+// an address at which another process has that name, or "".
 func (m *Members) findNamesake() string {
 	for _, address := range m.roster.takeElsewhere() {
 		if m.answersToName(address) {
@@ -203,13 +203,13 @@ func (m *Members) findNamesake() string {
 }
 
 // answersToName exchanges introductions with an address, and reports whether another process has this node's name
-// there. The address may also have gone to another node, or lead to this one.
+// there. The address may instead have been reassigned to another node, or lead back to this node.
 func (m *Members) answersToName(address string) bool {
 	to, err := net.ResolveUDPAddr("udp", address)
 	if err != nil {
 		return false
 	}
-	for range 3 { // a ping may be lost, and an echo may be that of another exchange
+	for range 3 { // a ping may be lost, and an echo may come from another exchange
 		var before, after int
 		m.roster.locked(func() { before = m.roster.echoes })
 		if _, err := m.list.Join([]string{address}); err != nil {
@@ -233,14 +233,14 @@ func (m *Members) MarkServing() {
 	}
 }
 
-// MarkStopping records that this process is about to end, so that its successor waits for it and keeps the name.
+// MarkStopping records that this process is about to exit, so that its successor waits for it and keeps the name.
 func (m *Members) MarkStopping() {
 	if !m.IsFixed() {
 		m.roster.locked(func() { m.roster.nameClaim.self.IsStopping = true })
 	}
 }
 
-// NameLost returns a channel that is closed when this process must end, because another one keeps its name.
+// NameLost returns a channel that is closed when this process must exit, because another process keeps its name.
 func (m *Members) NameLost() <-chan struct{} {
 	if m.IsFixed() {
 		return nil
@@ -264,7 +264,7 @@ func (m *Members) announceLoss(loss Duplicate, wait time.Duration) {
 	told := make(chan struct{}, len(addresses))
 	for _, address := range addresses {
 		go func() { // ends with streamTimeout
-			_, _ = m.list.Join([]string{address}) // those that answer tell the others
+			_, _ = m.list.Join([]string{address}) // the nodes that answer tell the others
 			told <- struct{}{}
 		}()
 	}
@@ -278,7 +278,8 @@ func (m *Members) announceLoss(loss Duplicate, wait time.Duration) {
 	}
 }
 
-// Duplicates returns the region's duplicates of the last hour, except those whose address a node of the region has now.
+// Duplicates returns the region's duplicates of the last hour, except those whose address now belongs to a node of the
+// region.
 func (m *Members) Duplicates() (all []Duplicate) {
 	if m.IsFixed() {
 		return nil

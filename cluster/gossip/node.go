@@ -15,17 +15,17 @@ type Node struct {
 	Name    string `json:"-"`               // unique in the region
 	Peer    string `json:"peer"`            // "host:port" at which other nodes reach it
 	Edge    string `json:"edge"`            // URL at which clients reach it
-	Voter   bool   `json:"voter,omitempty"` // of the region's log
-	Version string `json:"version"`         // of the program
+	Voter   bool   `json:"voter,omitempty"` // whether it is a voter of the region's log
+	Version string `json:"version"`         // the binary's version
 	// FirstOrigin is the origin of the first bootstrap of this node's log. BootstrappedAt is the time of the latest
 	// bootstrap, in milliseconds since 1970. If two nodes have the same FirstOrigin but different values of
-	// BootstrappedAt, the later log was recovered after a loss, and supersedes the earlier one.
-	// The JSON names are those of released versions.
+	// BootstrappedAt, the later log was recovered after a loss, and supersedes the earlier one. The JSON names match
+	// what released versions use.
 	FirstOrigin     string `json:"log,omitempty"`
 	BootstrappedAt  int64  `json:"founded,omitempty"`
 	MaxEntryVersion uint32 `json:"reads,omitempty"` // the highest version of log entries that this node can read
-	// Files identifies the node's store for files: nodes that share a store have the same ID. It is empty without a
-	// store, and while the store cannot be reached.
+	// Files identifies the node's file storage: nodes that share their storage have the same ID. It is empty if the
+	// node has no file storage, or cannot reach it.
 	Files string `json:"files,omitempty"`
 	// Key is the ID of the first key in the node's encryption.key_file. It is empty for plaintext.
 	Key string `json:"key,omitempty"`
@@ -34,8 +34,9 @@ type Node struct {
 	Replicas         int    `json:"replicas,omitempty"`
 	// Placed means that the node knows a placement table of the region.
 	Placed bool `json:"placed,omitempty"`
-	// Follows is BootstrappedAt of the log that the node belongs to, also if it doesn't store that log. Outlived is
-	// BootstrappedAt of the latest recovered log to which that log doesn't give way.
+	// Follows is the BootstrappedAt of the log that the node belongs to, even if the node doesn't store that log.
+	// Outlived is the BootstrappedAt of the latest recovered log that the node's log has outlived, and so doesn't give
+	// way to.
 	Follows  int64 `json:"follows,omitempty"`
 	Outlived int64 `json:"outlived,omitempty"`
 }

@@ -44,7 +44,8 @@ func newRoster(region string, self Node) (*roster, error) {
 	}, nil
 }
 
-// nodes returns the nodes that belong to another log than this one as rivals, and all others, each sorted by name.
+// nodes splits the known nodes into rivals, which belong to a different log than this node does, and all others. Both
+// lists are sorted by name.
 func (r *roster) nodes() (nodes, rivals []Node) {
 	r.mu.Lock()
 	own, all := r.self.Side(), slices.AppendSeq([]Node{r.self}, maps.Values(r.others))
@@ -73,7 +74,8 @@ func (r *roster) selfNode() Node {
 	return r.self
 }
 
-// changeSelf changes the description of this node, and reports whether it is another one then. change must not block.
+// changeSelf changes the description of this node, and reports whether the description differs from before. change must
+// not block.
 func (r *roster) changeSelf(change func(*Node)) (isOther bool, err error) {
 	r.update(func() {
 		self, meta := r.self, []byte(nil)
