@@ -4,9 +4,9 @@ import "slices"
 
 // nextToBalance returns the move that brings the voters' loads closer together, if any does.
 //
-// That is usually a move to a voter whose load is at least two lower. If none of those is possible, a chain may be: a
-// gives to b, and b gives to c. The result is then the first move of a shortest chain. Each call therefore either
-// improves the balance or shortens the shortest chain, so repeated calls end, and at the best possible balance.
+// That is usually a move to a voter whose load is at least two lower. If there is no such move, a chain of moves may be
+// possible: a gives to b, and b gives to c. The result is then the first move of a shortest chain. Each call therefore
+// either improves the balance or shortens the shortest chain, so repeated calls terminate at the best possible balance.
 func nextToBalance(loads []int, possible []move) (best move, found bool) {
 	// lowest is, for each voter, the lowest load that it reaches by a chain of the current length.
 	lowest := slices.Clone(loads)

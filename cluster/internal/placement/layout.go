@@ -6,7 +6,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// none stands in for the index of a voter.
+// none is the voter index that means "no voter".
 const none = -1
 
 // layout is a working copy of a table and the observations. It refers to voters by their index in the pool.
@@ -95,7 +95,8 @@ func (l *layout) countUp(s shard) (up int) {
 }
 
 // isSafe reports whether a replica may be moved: the new voter can take it, and the shard has a majority before and
-// after. In between it has one too, because the new voter is up and gets its vote before the old one is removed.
+// after. The shard also has a majority in between, because the new voter is up and gets its vote before the old one is
+// removed.
 func (l *layout) isSafe(m move) bool {
 	s := l.shards[m.shard]
 	if m.to != none && (!l.voters[m.to].canReceive() || slices.Contains(s.voters, m.to)) {

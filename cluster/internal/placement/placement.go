@@ -74,9 +74,9 @@ func Remaining(table *logpb.Placement, observed Observed) (moves int) {
 	return moves
 }
 
-// Leaders returns the preferred leader of each shard. It balances them, and changes those in the table only where that
-// is necessary. A voter that is leaving or lost leads only if the shard has no other. One that is merely down keeps its
-// shards, and gets them back when it returns.
+// Leaders returns the preferred leader of each shard. It balances the leaderships, and changes the table's leaders only
+// where necessary. A voter that is leaving or lost leads only if the shard has no other voter. A voter that is merely
+// down keeps its shards, and gets them back when it returns.
 func Leaders(table *logpb.Placement, observed Observed) []string {
 	l := newLayout(table, observed)
 	l.balanceLeaders()

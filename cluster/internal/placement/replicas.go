@@ -63,7 +63,7 @@ func (l *layout) spreads(n int, propose func(move)) {
 	}
 }
 
-// swaps returns the safe moves that keep a shard's spread over the zones. Those that leave the leader in place come
+// swaps returns the safe moves that keep a shard's spread over the zones. Moves that leave the leader in place come
 // first.
 func (l *layout) swaps() []move {
 	var ofFollowers, ofLeaders []move
@@ -105,7 +105,7 @@ func (l *layout) best(proposals func(shard int, propose func(move))) (best move,
 	return best, found
 }
 
-// rank has the criteria for choosing between moves, the most important first. Lower is better.
+// rank holds the criteria for choosing between moves, the most important first. Lower is better.
 type rank [6]int
 
 func (l *layout) rank(m move) rank {
