@@ -6,7 +6,7 @@
 // # Guarantees
 //
 //   - The same node names result in the same ring, independent of their order and of the process.
-//   - If a node is removed, only its users get another owner. If a node is added, users move only to it.
+//   - If a node is removed, only its users get a new owner. If a node is added, users move only to it.
 //   - The nodes own nearly the same number of users; see pointsPerNode.
 //   - Owner uses no locks and allocates no memory.
 //
