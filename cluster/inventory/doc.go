@@ -2,7 +2,7 @@
 //
 // # Guarantees
 //
-//   - Each region reports what its own log, database and file storage have. No region's answer is inferred from
+//   - Each region reports what its own log, database and file storage contain. No region's answer is inferred from
 //     another's.
 //   - A result names each region that did not answer or could not search all its places.
 //   - Answers contain counts, addresses and file IDs, never content or credentials.

@@ -42,11 +42,11 @@ type OtherRegions interface {
 type Sources struct {
 	Region   *region.Region
 	Others   OtherRegions
-	Database *store.Store // nil without one
+	Database *store.Store // nil without a database
 	Files    *files.Files // nil without file storage
 	// Status returns the region's nodes.
 	Status func(context.Context) report.Region
-	// Storage returns the places beside the log.
+	// Storage returns the storage locations other than the commit log.
 	Storage func() []storage.Place
 	// Zones returns the zones that contain this region.
 	Zones func() []string
@@ -78,13 +78,13 @@ type Subject struct {
 
 // Result lists the places that hold data of a subject.
 type Result struct {
-	Zone           string    `json:"zone,omitempty"`            // to which the room is pinned
-	AllowedRegions []string  `json:"allowed_regions,omitempty"` // of a pinned room
+	Zone           string    `json:"zone,omitempty"`            // the zone to which the room is pinned
+	AllowedRegions []string  `json:"allowed_regions,omitempty"` // the regions that may store a pinned room
 	Places         []Place   `json:"places"`
 	Problems       []Problem `json:"problems,omitempty"` // why places may be missing
 }
 
-// Place holds data of a subject.
+// Place is a location that holds a subject's data.
 type Place struct {
 	Region   string `json:"region"`   // the region that writes to it
 	Kind     string `json:"kind"`     // log, search index, or a storage.Kind
@@ -168,8 +168,8 @@ func (x *Inventory) ask(
 	return answered, files
 }
 
-// add adds the answer of a region. A region also sees the partitions of others in its database. These count only if
-// their own region has not answered, for example because it was removed.
+// add adds the answer of a region. A region also sees other regions' partitions in its database. Those partitions count
+// only if their own region has not answered, for example because it was removed.
 func (r *Result) add(name string, found *inventorypb.Found, answered []string) {
 	if found.GetZone() != "" {
 		r.Zone, r.AllowedRegions = found.GetZone(), found.GetAllowedRegions()
@@ -194,7 +194,7 @@ func noAnswerReason(err error) string {
 	return "no response: " + status.Convert(err).Message()
 }
 
-// begin waits for the turn of a request. Unless it fails, end must be called.
+// begin waits for a free request slot. If it succeeds, the caller must call end.
 func (x *Inventory) begin(ctx context.Context) (s *Sources, end func(), err error) {
 	s = x.sources.Load()
 	if s == nil {

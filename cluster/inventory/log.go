@@ -17,20 +17,20 @@ const (
 	pageSize, pageBytes = 1000, 4 << 20
 )
 
-// holdings is what a region's log has of a subject.
+// holdings is what a region's log contains about a subject.
 type holdings struct {
-	role          string // why the region has it, such as "home" or "standby for eu-west"; "" if it has nothing
-	conversations int    // of a user
+	role          string // why the region stores the data, such as "home" or "standby for eu-west"; "" if it has none
+	conversations int    // only set for a user
 	events        int
-	ownEvents     int // those that this region has accepted, and exports
+	ownEvents     int // the events that this region accepted itself, and therefore exports
 	files         map[string]struct{}
-	view          *state.View // of a room
+	view          *state.View // only set for a room
 
-	read        int // events of any author
+	read        int // number of events read, by any author
 	isTruncated bool
 }
 
-// holdingsOf reads what the log has of a subject.
+// holdingsOf reads what the log contains about a subject.
 func holdingsOf(ctx context.Context, r *region.Region, subject Subject) (*holdings, error) {
 	h := &holdings{files: make(map[string]struct{})}
 	var err error
@@ -118,7 +118,7 @@ func guestRole(r *region.Region, homes []string) string {
 	return "moving from " + strings.Join(homes, ", ")
 }
 
-// addEvents adds the events of a conversation that the log has: those of an author, or all if author is "".
+// addEvents adds a conversation's events from the log. Unless author is "", it adds only that author's events.
 func (h *holdings) addEvents(ctx context.Context, r *region.Region, conv event.Conv, author string) error {
 	for q := (state.Query{Limit: pageSize, Bytes: pageBytes}); ; {
 		if h.read >= maxEvents {

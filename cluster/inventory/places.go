@@ -25,13 +25,13 @@ const (
 	maxFiles, maxLookups = 5000, 32
 	// statusTimeout is how long a node waits for the other nodes of its region.
 	statusTimeout = 2 * time.Second
-	// databaseTimeout is how long it waits for the database, so that it can still report the other places.
+	// databaseTimeout is how long a node waits for the database, so that it can still report the other places.
 	databaseTimeout = 10 * time.Second
 
 	kindLog, kindSearch = "log", "search index"
 )
 
-// kinds are the kinds of places, in the order of a result.
+// kinds are the kinds of places, in the order in which a result lists them.
 var kinds = []string{
 	kindLog, kindSearch, string(storage.Database), string(storage.Files), string(storage.Backup),
 	string(storage.Export),
@@ -83,7 +83,7 @@ func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inve
 	return found, nil
 }
 
-// backupContent describes what the region's backups have.
+// backupContent describes what the region's backups contain.
 func (s *Sources) backupContent() string {
 	if s.Files.IsInFolder() {
 		return "copies of the commit log and files"
@@ -99,7 +99,7 @@ func subjectOf(q *inventorypb.FindRequest) (Subject, error) {
 	return Subject{Room: conv}, err
 }
 
-// addPlace adds a place beside the log.
+// addPlace adds a storage location other than the commit log.
 func (s *Sources) addPlace(found *inventorypb.Found, p storage.Place, holds string) *inventorypb.Place {
 	place := &inventorypb.Place{Region: s.Region.Name(), Kind: string(p.Kind), Location: p.Location, Holds: holds}
 	if p.Zone != "" {
@@ -139,7 +139,7 @@ func (s *Sources) addNodes(ctx context.Context, found *inventorypb.Found, h *hol
 	}
 }
 
-// addPartitions adds the partitions of the database that have data of a subject.
+// addPartitions adds the partitions of the database that contain a subject's data.
 func (s *Sources) addPartitions(ctx context.Context, found *inventorypb.Found, p storage.Place, subject Subject) {
 	ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
 	defer cancel()
@@ -204,7 +204,7 @@ func (x *Inventory) FindFiles(ctx context.Context, q *inventorypb.FindFilesReque
 	return found, nil
 }
 
-// countFiles describes which of some files the region's file storage has. It returns "" for none.
+// countFiles describes how many of the given files the region's file storage contains. It returns "" for none.
 func (s *Sources) countFiles(ctx context.Context, ids []string) (string, error) {
 	var kept, copies atomic.Int64
 	lookups, ctx := errgroup.WithContext(ctx)
