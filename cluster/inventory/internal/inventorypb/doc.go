@@ -1,2 +1,2 @@
-// Package inventorypb defines the requests by which parley admin where asks other regions what they store.
+// Package inventorypb defines the requests that "parley admin where" uses to ask other regions what they store.
 package inventorypb
