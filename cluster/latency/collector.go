@@ -164,10 +164,10 @@ func (c *collector) countReported(nodes []gossip.Node) {
 			c.recorder.metrics.addLate(r.origin)
 		}
 		if !isReported && waited < maxReportWait && len(c.rows)-i <= maxRows {
-			continue // and so do all later rows
+			continue // all later rows keep waiting too
 		}
 		if !isReported {
-			r.deliveredAt = r.acceptedAt + r.commit + r.link + r.write + waited.Microseconds() // at the earliest
+			r.deliveredAt = r.acceptedAt + r.commit + r.link + r.write + waited.Microseconds() // a lower bound
 		}
 		if r.origin != "" {
 			c.countLocked(r, isReported)
@@ -179,7 +179,7 @@ func (c *collector) countReported(nodes []gossip.Node) {
 }
 
 // countLocked counts a row. If no client receives an event, its delivery ends when the region has written it. Rows that
-// were read from disk lack the time of that write, so nothing is known of a local event, and it does not count.
+// were read from disk lack the time of that write, so nothing is known about a local event, and it does not count.
 func (c *collector) countLocked(r *row, isReported bool) {
 	region := c.recorder.cfg.Region
 	parts := duration(r.commit + r.link + r.write)
@@ -204,14 +204,14 @@ func (c *collector) countLocked(r *row, isReported bool) {
 	case !hasAllTimes:
 		known = 1 // only the total
 	case r.origin == region:
-		known = 3 // the event has not passed a link
+		known = 3 // the event has not crossed a link
 	}
 	c.keepExemplarLocked(r, elapsed, isReported)
 	c.aggregator.Add(start, r.origin, region, duration(r.skew+r.deliveredSkew), all[:known]...)
 }
 
-// slowestStageLocked returns the part of a delivery that took the most time, or "" if that is unknown. A link counts
-// only with its excess over the fastest one, because distance is no delay.
+// slowestStageLocked returns the part of a delivery that took the most time, or "" if that is unknown. Only the link
+// time in excess of the fastest seen from that region counts, because latency due to distance is not a delay.
 func (c *collector) slowestStageLocked(r *row, elapsed time.Duration) string {
 	fastest, ok := c.fastestLinks[r.origin]
 	if !ok { // the first events may all be late

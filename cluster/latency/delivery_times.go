@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// maxRows bounds the rows whose delivery times a node keeps, with eight bytes each.
+// maxRows bounds the rows whose delivery times a node keeps, at eight bytes each.
 const maxRows = 1 << 19
 
-// These stand for a delivery time. noClient is also used in reports to the leader.
+// These sentinel values take the place of a delivery time. noClient is also used in reports to the leader.
 const (
 	noClient     = 0  // no client receives the row
 	notDelivered = -1 // a client still waits for it
@@ -25,7 +25,7 @@ type DeliveryTimes struct {
 	pending     int     // number of rows for which a client waits
 }
 
-// RowsRead records that the node has read all rows up to upto. A row counts as one that no client receives, unless
+// RowsRead records that the node has read all rows up to upto. A row is assumed to have no receiving client, unless
 // AddPending was called for it. The node has no times for the rows up to the first call's upto.
 func (d *DeliveryTimes) RowsRead(upto uint64) {
 	if d == nil {
@@ -103,9 +103,9 @@ func (d *DeliveryTimes) forget(upto uint64) {
 }
 
 // timesAfter appends to times the delivery times of the rows after a row. It ends before the first row for which a
-// client waits, and when times has limit elements. The appended times belong to the rows that follow after. This is a
-// later row than the requested one if the node has no times that far back. firstKnown is the first row whose time the
-// node has.
+// client waits, and when times has limit elements. The appended times start just past the returned row after, which is
+// later than the requested row if the node has no times that far back. firstKnown is the first row whose time the node
+// has.
 func (d *DeliveryTimes) timesAfter(row uint64, limit int, times []int64) (firstKnown, after uint64, _ []int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -8,19 +8,23 @@
 // # Guarantees
 //
 //   - An event counts once in each region with a replica, in the minute in which it was accepted.
-//   - Its delivery ends with the last write to a connected client. Clients that are away are not included, nor is the
-//     wait for a slow client, unless all of several users are slow (see package sendqueue).
-//     If no client is connected, it ends when the region has written the event. After a change of the shard's leader,
-//     that time may be unknown: a remote event then counts until it was read, and a local one is left out.
+//   - An event's delivery ends with the last write to a connected client. Clients that are offline are not included,
+//     nor is the wait for a slow client, unless there are several users and all of them are slow (see package
+//     sendqueue). If no client is connected, the delivery ends when the region has written the event. After a change of
+//     the shard's leader, that time may be unknown: a remote event then counts until it was read, and a local one is
+//     left out.
 //   - An event counts with its real delay, however long. If a node does not report it within a minute, it counts with
 //     the time until then. The metrics wait only for MaxDelivery, so that alerts are not delayed.
 //   - Differences between the clocks of nodes are corrected. The remaining uncertainty is stored.
-//   - The slowest deliveries of each minute are stored as exemplars, with times and nodes, and nothing of the event.
-//   - The waits that clients report are bounded in length and number, and one user's count only as far as another
-//     user's confirm them (waitFilter). What a client catches up on after a fault is recorded apart from deliveries.
-//   - A roaming client's message is a send of its home region, and a relayed send of its entry point's region.
+//   - The slowest deliveries of each minute are stored as exemplars, with times and nodes, but nothing about the event
+//     itself.
+//   - The waits that clients report are bounded in length and number, and one user's waits count only to the extent
+//     that another user's waits confirm them (waitFilter). What a client catches up on after a fault is recorded
+//     separately from deliveries.
+//   - A roaming client's message counts as a send in its home region, and as a relayed send in its entry point's
+//     region.
 //   - The leader of shard 0 writes a heartbeat every two seconds. The heartbeat that ends a gap of six seconds or more
-//     records it as an outage. Time before the first heartbeat is none.
+//     records it as an outage. Time before the first heartbeat is not an outage.
 //   - An incident is in the log a second after it is noticed, if the log can be written, and so survives a crash.
 //
 // # Left to others

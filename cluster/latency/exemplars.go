@@ -11,18 +11,19 @@ import (
 )
 
 const (
-	// maxExemplars is how many deliveries a shard keeps for each minute and each region of senders.
+	// maxExemplars is how many deliveries a shard keeps for each minute and each sending region.
 	maxExemplars = 3
-	// maxExemplarNodes bounds the nodes of an exemplar that have delivered its event, and those that have not.
+	// maxExemplarNodes bounds both of an exemplar's node lists: the nodes that have delivered its event, and the nodes
+	// that have not.
 	maxExemplarNodes = 3
 	// maxExemplarKeys bounds the exemplars of one write. A link that was down for days delivers thousands of minutes.
 	maxExemplarKeys = 256
 )
 
-// deliveryPath is what a row needs to become an exemplar. It takes no allocation, because few rows do.
+// deliveryPath is what a row needs to become an exemplar. It avoids allocations, because few rows become exemplars.
 type deliveryPath struct {
 	trace *logpb.DeliveryTrace
-	last  [maxExemplarNodes]nodeDelivery // the latest first; zero for fewer nodes
+	last  [maxExemplarNodes]nodeDelivery // latest first; unused elements are zero
 }
 
 // nodeDelivery says when the last client of a node received a row, in Unix microseconds.
@@ -48,11 +49,11 @@ type exemplarKey struct {
 	from   string
 }
 
-// exemplars has the slowest deliveries that are not written yet, the slowest first.
+// exemplars holds the slowest deliveries that are not written yet, the slowest first.
 type exemplars map[exemplarKey][]*logpb.Exemplar
 
-// keepExemplarLocked keeps the row that is being counted, if it is among the slowest of its minute. Unless isReported,
-// some nodes have not delivered it after elapsed.
+// keepExemplarLocked keeps the row that is being counted, if it is among the slowest of its minute. If isReported is
+// false, some nodes have not delivered it after elapsed.
 func (c *collector) keepExemplarLocked(r *row, elapsed time.Duration, isReported bool) {
 	key, total := exemplarKey{r.acceptedAt / time.Minute.Microseconds(), r.origin}, unsigned(elapsed.Microseconds())
 	kept := c.exemplars[key]
@@ -62,7 +63,7 @@ func (c *collector) keepExemplarLocked(r *row, elapsed time.Duration, isReported
 	if len(kept) == maxExemplars && total <= kept[maxExemplars-1].GetTotal() {
 		return
 	}
-	// Events that were accepted together have the same way, so one stands for all.
+	// Events that were accepted together took the same path, so one exemplar represents them all.
 	same := slices.IndexFunc(kept, func(x *logpb.Exemplar) bool { return x.GetTrace().GetAcceptedAt() == r.acceptedAt })
 	if same >= 0 {
 		if total <= kept[same].GetTotal() {

@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// watchInterval is how often a node checks its health and that of the other nodes.
+	// watchInterval is how often a node checks its own and the other nodes' health.
 	watchInterval = time.Second
-	// hungAfter is how late a check must be until the node counts as hung.
+	// hungAfter is how late a check must be before the node counts as hung.
 	hungAfter = 2 * time.Second
 	// A check finds packet loss if at least minRetransmitted segments, and lossPercent of all, were retransmitted.
 	// That is an incident if lossyChecks of the latest four checks have found it.
 	minRetransmitted, lossPercent, lossyChecks = 2, 2, 3
 )
 
-// patience is how long a condition must hold until it is an incident. One slow answer is none.
+// patience is how long a condition must hold before it becomes an incident. A single slow answer is not an incident.
 var patience = map[string]time.Duration{
 	slo.KindNodeDown:   3 * watchInterval / 2,
 	slo.KindNodeCutOff: 3 * watchInterval / 2,
@@ -50,7 +50,7 @@ type watcher struct {
 // condition is something that was wrong at the last check.
 type condition struct {
 	since time.Time
-	end   func() // ends its incident; nil while it is none
+	end   func() // ends its incident; nil until the condition becomes an incident
 }
 
 // WatchHealth records failures of this node and of the other nodes as incidents, until ctx ends.

@@ -23,8 +23,8 @@ const (
 // heart writes the region's heartbeats while this node leads shard 0.
 type heart struct {
 	recorder *Recorder
-	lastAt   int64     // of this node's last heartbeat
-	lastMade time.Time // the same as a monotonic reading
+	lastAt   int64     // the time of this node's last heartbeat
+	lastMade time.Time // lastAt as a monotonic clock reading
 }
 
 // run writes heartbeats until ctx ends.
@@ -45,7 +45,8 @@ func (h *heart) run(ctx context.Context) {
 }
 
 // write commits a heartbeat as the leader. A request that may be forwarded would have an ID, whose outcome the state
-// would have to look up and store. A refused heartbeat needs no handling, because the next one follows the stored one.
+// would have to look up and store. A refused heartbeat needs no handling, because the next heartbeat continues from
+// whichever one is stored.
 func (h *heart) write(ctx context.Context, m *logpb.Measurements) error {
 	local := commitlog.Find(h.recorder.cluster.LocalShards(), 0)
 	if local == nil {
@@ -58,8 +59,8 @@ func (h *heart) write(ctx context.Context, m *logpb.Measurements) error {
 	return err
 }
 
-// next returns the heartbeat that follows last, which is nil before the first one. A gap between them is an incident
-// in the same command, so no crash can lose it.
+// next returns the heartbeat that follows last, which is nil before the first one. A gap between them is recorded as an
+// incident in the same command, so no crash can lose it.
 func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb.Measurements {
 	at, cfg := now.UnixMilli(), h.recorder.cfg
 	m := &logpb.Measurements{
@@ -68,7 +69,7 @@ func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb
 	}
 	gap := now.Sub(time.UnixMilli(last.GetAt()))
 	if last.GetAt() == h.lastAt {
-		gap = time.Since(h.lastMade) // a clock that was set forward is no outage
+		gap = time.Since(h.lastMade) // a clock that was set forward is not an outage
 	}
 	h.lastAt, h.lastMade = at, time.Now()
 	if last == nil || gap < outageGap {
@@ -83,7 +84,7 @@ func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb
 		i.Kind = slo.KindRecovery // the region may have run long after the backup that it was recovered from
 	}
 	i.Text = i.Describe()
-	// Incidents expire by their start, so a long one is stored day by day.
+	// Incidents expire based on their start time, so a long incident is stored day by day.
 	for began := i.Start; i.End.After(began) && now.Sub(i.End) < slo.Retention; i.End = i.Start {
 		i.Start = i.End.Add(-min(i.End.Sub(began), 24*time.Hour))
 		m.Incidents = append(m.Incidents, slo.PackIncident(i))
@@ -110,8 +111,8 @@ func (rec *Recorder) readHeartbeat() (last *logpb.Heartbeat, origin string, ok b
 	return last, origin, err == nil
 }
 
-// sendHeartbeat passes the last heartbeat that this node knows to handle, if there is one. If the next one is overdue,
-// it adds an outage without an end. That needs no leader.
+// sendHeartbeat calls handle with the last heartbeat that this node knows, if any. If the next heartbeat is overdue, it
+// adds an open-ended outage. This works without a leader.
 func (rec *Recorder) sendHeartbeat(handle func(*logpb.Measurements) error) error {
 	last, _, ok := rec.readHeartbeat()
 	if !ok || last == nil {
@@ -120,8 +121,8 @@ func (rec *Recorder) sendHeartbeat(handle func(*logpb.Measurements) error) error
 	return handle(&logpb.Measurements{Heartbeat: last, Incidents: rec.presentOutage(last, rec.cfg.MajorityTime())})
 }
 
-// presentOutage returns an outage without an end if the heartbeat after last is overdue. It begins no earlier than this
-// node started: after a crash, its replica lacks the latest heartbeats until a majority is back.
+// presentOutage returns an open-ended outage if the heartbeat after last is overdue. The outage begins no earlier than
+// this node started: after a crash, its replica lacks the latest heartbeats until a majority is back.
 func (rec *Recorder) presentOutage(last *logpb.Heartbeat, now time.Time) []*logpb.Incident {
 	gap := min(now.Sub(time.UnixMilli(last.GetAt())), time.Since(rec.createdAt))
 	if gap < outageGap {

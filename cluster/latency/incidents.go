@@ -14,13 +14,13 @@ import (
 const (
 	// maxIncidents bounds the incidents that are kept while the log cannot be written. The oldest are dropped.
 	maxIncidents = 1000
-	// incidentRefresh is how often an incident that continues is written again. If this node crashes, the incident
-	// ends at most that much too early.
+	// incidentRefresh is how often an ongoing incident is written again. If this node crashes, the incident ends at
+	// most that much too early.
 	incidentRefresh = 5 * time.Second
 )
 
-// incident is an incident that continues or is not written yet. Its times are monotonic readings, so that a wall
-// clock that jumps does not change its length.
+// incident is an incident that is ongoing or is not written yet. Its times are monotonic readings, so that a wall clock
+// that jumps does not change its length.
 type incident struct {
 	slo.Incident // Start is set for the first write and never changes, because it identifies the record
 
@@ -28,7 +28,7 @@ type incident struct {
 	writtenAt    time.Time
 }
 
-// AddIncident records an incident that has just ended after some time. A momentary one lasted 0.
+// AddIncident records an incident that has just ended. lasted is its duration, which is 0 for a momentary incident.
 func (rec *Recorder) AddIncident(i slo.Incident, lasted time.Duration) {
 	rec.BeginIncident(i, lasted)()
 }
@@ -72,8 +72,8 @@ func (rec *Recorder) keepWritingIncidents() {
 	}
 }
 
-// writeIncidents writes the incidents that have ended, which it then forgets, and those that continue and are due. The
-// last write before the node stops ends all of them.
+// writeIncidents writes the incidents that have ended, which it then forgets, and the ongoing incidents that are due
+// for a refresh. The last write before the node stops ends all of them.
 func (rec *Recorder) writeIncidents(ctx context.Context, isLast bool) {
 	m := &logpb.Measurements{By: rec.cfg.Node}
 	hasEnded := make(map[*incident]bool)

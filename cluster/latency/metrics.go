@@ -62,8 +62,8 @@ func (c Config) bounds(from string) []float64 {
 	return slices.Compact(all)
 }
 
-// ExportDeliveries exports the histograms for events from this region and others before they have any, so that the
-// first deliveries show as an increase. It may be called again with more regions.
+// ExportDeliveries exports the histograms for events from this region and others while they are still empty, so that
+// the first deliveries show as an increase. It may be called again with more regions.
 func (rec *Recorder) ExportDeliveries(others []string) {
 	rec.metrics.deliveriesFrom(rec.cfg.Region)
 	for _, from := range others {

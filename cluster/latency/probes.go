@@ -18,12 +18,12 @@ func (rec *Recorder) AddProbe(start time.Time, to, what string, elapsed time.Dur
 	rec.requests.Add(start, to, rec.cfg.Region, 0, slo.Timing{What: what, Time: elapsed})
 }
 
-// LatestProbes returns, by target, the kind of the latest probes that this region has stored within a time. If their
-// minute has skipped probes and others, it returns a kind of the others.
+// LatestProbes returns, by target, the kind of the latest probes that this region has stored within the given period.
+// If the latest minute contains both skipped and other probes, it returns the kind of a probe that was not skipped.
 func (rec *Recorder) LatestProbes(ctx context.Context, within time.Duration) (map[string]string, error) {
 	kinds, minutes := make(map[string]string), make(map[string]int64)
 	now := rec.cfg.Now()
-	// A clock that was ahead has left minutes in the future, which would hide all probes since.
+	// A clock that was ahead may have recorded minutes in the future, which would hide all probes made since.
 	from, before := now.Add(-within).Unix()/60, now.Unix()/60+1
 	err := rec.readFromLeader(ctx, 0, from, before, func(part *logpb.Measurements) error {
 		for _, m := range part.GetMinutes() { // in order
@@ -39,8 +39,8 @@ func (rec *Recorder) LatestProbes(ctx context.Context, within time.Duration) (ma
 	return kinds, err
 }
 
-// FailedProbes returns, by target, how many probes that this region has stored within a time have failed. Skipped ones
-// don't count.
+// FailedProbes returns, by target, how many failed probes this region has stored within the given period. Skipped
+// probes don't count.
 func (rec *Recorder) FailedProbes(ctx context.Context, within time.Duration) (map[string]uint64, error) {
 	failed, now := make(map[string]uint64), rec.cfg.Now()
 	err := rec.readFromLeader(ctx, 0, now.Add(-within).Unix()/60, now.Unix()/60+

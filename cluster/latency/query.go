@@ -57,14 +57,14 @@ func receiveRecord(
 }
 
 // ReadLocalMeasurements reads this region's measurements in parts, and calls handle for each part. It reads the minutes
-// from one (inclusive) to another (exclusive), from the leader of one shard after the other.
+// in the range [from, before), from each shard's leader in turn.
 func (rec *Recorder) ReadLocalMeasurements(
 	ctx context.Context, from, before int64, handle func(*logpb.Measurements) error,
 ) error {
 	for shard := range rec.collectors {
 		if err := rec.readFromLeader(ctx, shard, from, before, handle); err != nil {
 			if shard == 0 {
-				_ = rec.sendHeartbeat(handle) // shows since when; the first error is the one that matters
+				_ = rec.sendHeartbeat(handle) // shows when the outage began; the first error is the one that matters
 			}
 			return err
 		}

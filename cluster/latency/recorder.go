@@ -21,9 +21,10 @@ import (
 )
 
 const (
-	// MaxDelivery is how long the metrics wait for the nodes to report a delivery. It then counts above all bounds.
+	// MaxDelivery is how long the metrics wait for the nodes to report a delivery. The delivery then counts above all
+	// bounds.
 	MaxDelivery = 10 * time.Second
-	// maxReportWait is how long the stored measurements wait for it.
+	// maxReportWait is how long the stored measurements wait for that report.
 	maxReportWait = time.Minute
 	// reportInterval is how often a node reports its delivery times.
 	reportInterval = time.Second
@@ -97,7 +98,7 @@ type Recorder struct {
 	reporters     []*reporter
 
 	mu        sync.Mutex
-	incidents []*incident // that continue or are not written yet
+	incidents []*incident // incidents that are ongoing or not written yet
 }
 
 // New returns the recorder of a node, and registers its gRPC service with a server. The service is unavailable until

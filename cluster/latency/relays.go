@@ -16,8 +16,8 @@ func (rec *Recorder) AddSend(receivedAt time.Time, isRoaming bool) {
 	rec.Succeeded(slo.Send, receivedAt)
 }
 
-// AddRelayed counts a message of this node's client that the region home has just acknowledged. roundTrip is the time
-// to that region and back, or 0 if it is unknown.
+// AddRelayed counts a message from one of this node's clients that its home region has just acknowledged. roundTrip is
+// the time to that region and back, or 0 if it is unknown.
 func (rec *Recorder) AddRelayed(home string, roundTrip time.Duration) {
 	switch {
 	case rec == nil:
@@ -30,7 +30,7 @@ func (rec *Recorder) AddRelayed(home string, roundTrip time.Duration) {
 
 // drainRequests returns and removes the measurements of requests, sorted by time. The sends of this region's own
 // clients become slo.LocalSend too, so that each of them is measured only once. A minute may have two aggregates of
-// slo.Send, which readers add up like those of two nodes.
+// slo.Send, which readers add up as if they came from two nodes.
 func (rec *Recorder) drainRequests() []slo.Aggregate {
 	all, more := rec.requests.Drain(), rec.roamingSends.Drain()
 	for i, a := range all {
@@ -44,7 +44,7 @@ func (rec *Recorder) drainRequests() []slo.Aggregate {
 				Times:  a.Times,
 			})
 		case a.What == slo.RelayedSend:
-			all[i].Bursts = nil // distance is no incident
+			all[i].Bursts = nil // latency due to distance is not an incident
 		}
 	}
 	all = append(all, more...)

@@ -25,7 +25,7 @@ type reporter struct {
 	times        []int64
 }
 
-// run sends reports until ctx ends, and then a last one.
+// run sends reports until ctx ends, and then a final report.
 func (r *reporter) run(ctx context.Context) {
 	for {
 		select {
@@ -70,7 +70,7 @@ func (r *reporter) reportOnce(ctx context.Context) (accepted int, err error) {
 	q.First, q.After, r.times = deliveries.timesAfter(r.reportedUpTo, maxReportedRows, r.times[:0])
 	ahead, uncertainty, _ := r.clock.Ahead(r.recorder.cfg.Now())
 	q.Skew = uint64(uncertainty.Microseconds())
-	before := int64(0) // the request has the difference of each time from the previous one
+	before := int64(0) // the request encodes each time as a delta from the previous time
 	for _, at := range r.times {
 		if at != noClient {
 			at += ahead.Microseconds()

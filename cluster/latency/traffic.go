@@ -10,10 +10,10 @@ import (
 // trafficCounts adds a node's counts of the bytes between regions to its measurements.
 type trafficCounts struct {
 	take  func() []*logpb.Traffic // Config.Traffic
-	since time.Time               // when the present counts began
+	since time.Time               // when the current counts began
 }
 
-// addTo adds the counts up to now to m, in the minute that has the middle of their period.
+// addTo adds the counts up to now to m, in the minute that contains the midpoint of their period.
 func (t *trafficCounts) addTo(m *logpb.Measurements, now time.Time) {
 	if t.take == nil {
 		return

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// waitPeriod is how long the waits of users are compared and limited, from the first report on.
+	// waitPeriod is the window within which users' waits are compared and limited. It starts with the first report.
 	waitPeriod = 10 * time.Minute
 	// maxUserWaits is how many waits of one user are recorded in a period. It is the size of the web client's outbox.
 	maxUserWaits = 500
@@ -22,15 +22,16 @@ const (
 	nodeMemory = time.Hour
 )
 
-// wait is the wait of a message for its acknowledgment.
+// wait is the time that a message waited for its acknowledgment.
 type wait struct {
 	start  time.Time
 	lasted time.Duration
 }
 
-// waitFilter decides which of the waits that clients report count. A fault of the service delays several users, and a
-// lying or sleeping client only one. So a user's nth wait of a period counts once another user has reported n too, and
-// nothing of one user alone counts, on any number of sessions and nodes. The zero value is ready.
+// waitFilter decides which client-reported waits count. A fault in the service delays several users, whereas a lying or
+// sleeping client affects only one user. So a user's nth wait in a period counts once another user has also reported n
+// waits. One user's reports never count alone, however many sessions and nodes they use. The zero value is ready to
+// use.
 type waitFilter struct {
 	mu    sync.Mutex
 	nodes map[string]time.Time // when each node of the region was last present
@@ -39,8 +40,8 @@ type waitFilter struct {
 	seed        maphash.Seed
 	reported    map[uint64]int // by the hash of the user, so that no name outlasts an erasure
 	confirmed   int            // the highest number of waits that two users have reported
-	topUser     uint64         // the user who has reported more than that, if unconfirmed has any
-	unconfirmed []wait         // their waits beyond confirmed
+	topUser     uint64         // the user who has reported more than that, unless unconfirmed is empty
+	unconfirmed []wait         // topUser's waits beyond confirmed
 }
 
 // add reports whether a user's wait is within their limit, and returns the waits that count because of it.
@@ -82,7 +83,8 @@ func (f *waitFilter) notePresent(nodes []gossip.Node, now time.Time) {
 	maps.DeleteFunc(f.nodes, func(_ string, at time.Time) bool { return now.Sub(at) > nodeMemory })
 }
 
-// knownNode returns name if that is a recent node of the region, and otherwise "". So no text of a client is stored.
+// knownNode returns name if that is a recent node of the region, and otherwise "". This keeps arbitrary client-supplied
+// text out of storage.
 func (f *waitFilter) knownNode(name string) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -92,7 +94,8 @@ func (f *waitFilter) knownNode(name string) string {
 	return name
 }
 
-// rememberNodes notes the region's nodes until the recorder is closed. Clients name a node after gossip has dropped it.
+// rememberNodes notes the region's nodes until the recorder is closed. Clients may name a node after gossip has dropped
+// it.
 func (rec *Recorder) rememberNodes() {
 	for {
 		rec.waits.notePresent(rec.cfg.Members.Nodes(), rec.cfg.Now())
@@ -126,8 +129,9 @@ func (rec *Recorder) AddWait(user string, ms int64, node string) {
 	}
 }
 
-// AddCatchUp records that a message has reached a client of a user late, because the client was disconnected. That the
-// client wanted to be connected is its own claim, so a user's catch-ups have the same limit as their waits.
+// AddCatchUp records that a message has reached a client of a user late, because the client was disconnected. The
+// server can't verify the client's claim that it wanted to be connected, so a user's catch-ups have the same limit as
+// their waits.
 func (rec *Recorder) AddCatchUp(user string, delay time.Duration) {
 	if rec == nil || delay < slo.MinWait {
 		return
