@@ -1,5 +1,5 @@
-// Package presence tracks which users are online and on which nodes they have sessions. It also delivers signals,
-// such as typing and those that set up calls, to those sessions.
+// Package presence tracks which users are online and on which nodes they have sessions. It also delivers signals, such
+// as typing indicators and call setup, to these sessions.
 //
 // Consistent hashing gives each user an owner among the nodes of their home region. Each node registers with the
 // owners, over a stream, the users who have sessions on it and the users whom its clients watch. The owner combines the
@@ -9,17 +9,17 @@
 //
 // # Guarantees
 //
-//   - Watchers receive the user's status and every lasting change. A reconnect within 5 s, or a new owner, is no
-//     change.
+//   - Watchers receive the user's status and every lasting change. A reconnect within 5 s, or a new owner, doesn't
+//     count as a change.
 //   - A user whose home region cannot be reached is shown as unreachable.
-//   - A session gets a signal once or not at all.
+//   - A session gets a signal at most once.
 //   - Registrations expire with their stream. Streams are renewed every few minutes and start with all registrations.
 //
 // # Calls
 //
 // The signals of a call travel like typing: from the sender's node to each user's owner, and on to the nodes that have
-// the user's sessions. The server keeps no state of a call, so a crash or a failover loses only signals, which clients
-// repeat. The commit log has just the start and the end of the call (edge/internal/request/calls.go), and package
+// the user's sessions. The server keeps no call state, so a crash or a failover loses only signals, which clients
+// resend. The commit log contains only the start and the end of the call (edge/internal/request/calls.go), and package
 // notify rings when it reads the start.
 //
 // # Left to others

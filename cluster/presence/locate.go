@@ -72,7 +72,7 @@ func (tr *Tracker) Online(ctx context.Context, users []string) (map[string]bool,
 		return nil, err
 	}
 	online := make(map[string]bool, len(users))
-	for _, p := range slices.Concat(presences...) { // none from a node of an earlier version
+	for _, p := range slices.Concat(presences...) { // older nodes return none
 		online[p.GetUser()] = p.GetStatus() == Online
 	}
 	return online, nil
@@ -91,8 +91,8 @@ func (tr *Tracker) presencesAt(ctx context.Context, node string, users []string)
 	return reply.GetPresences(), err
 }
 
-// Disconnect closes all sessions of a user in their home region, and returns their number. It asks all nodes there,
-// because registrations may be delayed. The error names the nodes that did not answer.
+// Disconnect closes all sessions of a user in their home region, and returns how many it closed. It asks all nodes
+// there, because registrations may be delayed. The error names the nodes that did not answer.
 func (tr *Tracker) Disconnect(ctx context.Context, home, user string) (int, error) {
 	ctx, cancel := progress.WithTimeout(ctx, callTimeout)
 	defer cancel()

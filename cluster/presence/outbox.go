@@ -17,7 +17,7 @@ const (
 	maxSignalAge = 3 * time.Second
 	// maxBatch bounds the updates and the signals in one message.
 	maxBatch = 512
-	// maxBatchBytes bounds the payloads in one message, apart from the last one.
+	// maxBatchBytes bounds the total size of the payloads in one message, not counting the last payload.
 	maxBatchBytes = 256 << 10
 	// maxPayloads bounds one sender's signals with a payload on one stream, so that they leave room for others.
 	maxPayloads = 32
@@ -26,7 +26,7 @@ const (
 // outbox queues what one stream has to send: the latest update for each user, and signals. So it never has more
 // updates than there are users.
 type outbox[U any] struct {
-	wake    chan struct{}  // has a signal if there is something to take
+	wake    chan struct{}  // signaled when there is something to take
 	dropped *atomic.Uint64 // counts signals that are not sent
 
 	mu      sync.Mutex

@@ -11,10 +11,10 @@ import (
 )
 
 const (
-	// downgradeDelay is how long a change for the worse must last before watchers see it: away, or offline.
+	// downgradeDelay is how long a change to away or offline must last before watchers see it.
 	downgradeDelay = 5 * time.Second
-	// maxLastSeen bounds the offline users whose last-seen time an owner remembers. Beyond that it removes arbitrary
-	// ones.
+	// maxLastSeen bounds the offline users whose last-seen time an owner remembers. Beyond that it evicts arbitrary
+	// entries.
 	maxLastSeen = 1 << 16
 )
 
@@ -81,7 +81,7 @@ func newOwner(log *slog.Logger) *owner {
 	}
 }
 
-// setNodes sets the nodes of the region. Registrations of other nodes are removed.
+// setNodes sets the nodes of the region. Registrations from nodes that aren't listed are removed.
 func (o *owner) setNodes(nodes []string) {
 	present := make(map[string]struct{}, len(nodes))
 	for _, name := range nodes {
@@ -178,7 +178,7 @@ func (o *owner) takeOverStatusLocked(u *ownedUser, from *registrant, known Statu
 		u.shown = known
 		switch {
 		case known.State != Offline:
-			// They were online before, so their last session has just ended unless one is registered.
+			// The user was online before, so unless a session is registered, their last session has just ended.
 			u.lastSessionEnd = now.UnixMilli()
 		case known.Since < u.lastSessionEnd:
 			u.shown.Since = u.lastSessionEnd
@@ -204,7 +204,7 @@ func (u *ownedUser) status() Status {
 	return best
 }
 
-// updateShownLocked updates the status that watchers see. A change for the worse is delayed, and dropped if the
+// updateShownLocked updates the status that watchers see. A downgrade to away or offline is delayed, and dropped if the
 // previous status returns. So watchers do not see a reconnect.
 func (o *owner) updateShownLocked(u *ownedUser, now time.Time) {
 	status := u.status()
@@ -227,7 +227,8 @@ func (o *owner) updateShownLocked(u *ownedUser, now time.Time) {
 	}
 }
 
-// settleShownLocked records that the status shown is up to date. It removes a user without sessions and watchers.
+// settleShownLocked records that the status shown is up to date. It removes a user who has neither sessions nor
+// watchers.
 func (o *owner) settleShownLocked(u *ownedUser) {
 	u.shownUntil = time.Time{}
 	delete(o.delayed, u.user)

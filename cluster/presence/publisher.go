@@ -27,7 +27,7 @@ type publisher struct {
 
 	// Guarded by Tracker.mu.
 	isConnected      bool      // there is a stream
-	disconnectedAt   time.Time // since when there is no stream
+	disconnectedAt   time.Time // when the last stream ended
 	shownUnreachable bool      // watchers have received the status unreachable
 }
 

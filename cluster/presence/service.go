@@ -69,10 +69,10 @@ type streamPeer interface {
 	close()
 }
 
-// acceptedStream is the receiving end of a stream: Send processes a request of the peer, and Recv returns the next
+// acceptedStream is the receiving end of a stream: Send processes a request from the peer, and Recv returns the next
 // reply to it. It implements stream.
 type acceptedStream struct {
-	ctx    context.Context // as a gRPC stream has one
+	ctx    context.Context // stored here, as in a gRPC stream
 	log    *slog.Logger
 	from   streamPeer
 	outbox *outbox[*presencepb.Presence]

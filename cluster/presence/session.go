@@ -47,8 +47,8 @@ func (s *Session) SetAway(away bool) {
 	s.tracker.addSessionsLocked(s.tracker.users[s.user], 0, change)
 }
 
-// Watch makes the session receive a user's status and its changes. If the session watches the user already, it
-// receives the present status again.
+// Watch makes the session receive a user's status and its changes. If the session watches the user already, it receives
+// the current status again.
 func (s *Session) Watch(home, user string) {
 	tr := s.tracker
 	tr.mu.Lock()
@@ -89,7 +89,7 @@ func (s *Session) unwatchLocked(user string) {
 	delete(s.watching, user)
 	delete(u.watchers, s)
 	if len(u.watchers) == 0 {
-		u.lastKnown = Update{} // outdated from now on, without a watcher
+		u.lastKnown = Update{} // without a watcher, it would go stale
 		s.tracker.publishLocked(u)
 	}
 }
@@ -114,7 +114,7 @@ func (s *Session) IsWatching(user string) bool {
 	return s.watching[user] != nil
 }
 
-// Watched returns the users whom the session watches, in no order.
+// Watched returns the users whom the session watches, in no particular order.
 func (s *Session) Watched() []string {
 	s.tracker.mu.Lock()
 	defer s.tracker.mu.Unlock()

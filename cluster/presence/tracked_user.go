@@ -12,7 +12,7 @@ type trackedUser struct {
 	home      string
 	publisher *publisher // sends to the user's owner
 
-	sessions, awaySessions int    // number of sessions here, and of those that are away
+	sessions, awaySessions int    // number of sessions here, and how many of them are away
 	local                  Status // combined status of the sessions here; empty if there are none
 
 	watchers  map[*Session]struct{}
@@ -29,7 +29,7 @@ func (u *trackedUser) registration() *presencepb.Registration {
 	}
 }
 
-// trackedUserLocked returns a user, and adds one if necessary.
+// trackedUserLocked returns a user's entry, creating it if necessary.
 func (tr *Tracker) trackedUserLocked(user, home string) *trackedUser {
 	u := tr.users[user]
 	if u == nil {
@@ -48,7 +48,7 @@ func (tr *Tracker) publishLocked(u *trackedUser) {
 	}
 }
 
-// addSessionsLocked adds to the number of sessions of u, and to the number of those that are away.
+// addSessionsLocked adjusts u's counts of sessions and of away sessions.
 func (tr *Tracker) addSessionsLocked(u *trackedUser, sessions, away int) {
 	u.sessions += sessions
 	u.awaySessions += away

@@ -29,7 +29,7 @@ type ConnFunc func(name string) (grpc.ClientConnInterface, error)
 type SessionHost interface {
 	// Signal passes a signal to the sessions that its users have on this node. It must not block.
 	Signal(s *presencepb.Signal)
-	// Disconnect closes the sessions of a user on this node, and returns their number.
+	// Disconnect closes the sessions of a user on this node, and returns how many it closed.
 	Disconnect(user string) int
 }
 
@@ -48,7 +48,7 @@ type Tracker struct {
 	owner   *owner
 	started chan struct{}
 	running sync.WaitGroup
-	dropped atomic.Uint64 // signals
+	dropped atomic.Uint64 // number of dropped signals
 
 	// Set by Start.
 	ctx     context.Context // ends with Close
@@ -143,13 +143,13 @@ func (tr *Tracker) reassignOwners() {
 	}
 	for t, p := range tr.publishers {
 		if t.region == tr.cfg.Region && !used[p] {
-			p.cancel() // a later registration or signal creates another one
+			p.cancel() // a later registration or signal creates a new publisher
 			delete(tr.publishers, t)
 		}
 	}
 }
 
-// assignPublisherLocked moves the registration of a user to their present owner.
+// assignPublisherLocked moves the registration of a user to their current owner.
 func (tr *Tracker) assignPublisherLocked(u *trackedUser) {
 	p := tr.publisherLocked(u.home, u.user)
 	if p == u.publisher {
@@ -194,7 +194,7 @@ func (tr *Tracker) publisherLocked(home, user string) *publisher {
 	return p
 }
 
-// Signal sends a signal to all sessions of users, wherever they are. users has the names by home region.
+// Signal sends a signal to all sessions of users, wherever they are. users maps each home region to user names.
 func (tr *Tracker) Signal(users map[string][]string, s *presencepb.Signal) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
