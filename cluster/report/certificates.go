@@ -9,19 +9,20 @@ import (
 	"github.com/parley-chat/parley/internal/transport"
 )
 
-// PeerAuthority is the key in Sources.Certificates of the authority that signed the node's certificate for peer.tls.
+// PeerAuthority is the Sources.Certificates key for the certificate authority that signed the node's peer.tls
+// certificate.
 const PeerAuthority = "peer_authority"
 
 // The renewal of a certificate is overdue when less than renewDays and less than renewShare of its lifetime remain.
-// Programs that renew certificates do so when a third remains, or earlier. ParleyCertificateEnds uses the same share.
+// Renewal tools act when a third of the lifetime remains, or earlier. ParleyCertificateEnds uses the same share.
 const renewDays, renewShare = 30, 0.3
 
-// Certificate is the validity of a node's certificate.
+// Certificate is the validity period of a node's certificate.
 type Certificate struct {
 	Setting string    `json:"setting"`         // in the configuration: edge.tls, peer.tls or peer.tls.ca_file
 	Starts  time.Time `json:"starts,omitzero"` // zero if the node runs a version that does not report it
 	Ends    time.Time `json:"ends"`
-	Days    int       `json:"days"` // remaining whole days; 0 or less after the end
+	Days    int       `json:"days"` // remaining whole days; 0 or less once expired
 }
 
 // IsRenewalOverdue reports whether the certificate should have been replaced by now.

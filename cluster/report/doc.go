@@ -1,5 +1,5 @@
 // Package report reports the status of a region to operators. Each node reports its own status, and one node collects
-// the reports of all.
+// all the reports.
 //
 // # Guarantees
 //

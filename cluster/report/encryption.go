@@ -12,7 +12,7 @@ import (
 
 // NodeEncryption is what one node knows about encryption at rest.
 type NodeEncryption struct {
-	Keys, Lost []keyring.ID     // in its configuration
+	Keys, Lost []keyring.ID     // the keys in the node's configuration
 	InUse      *logpb.KeysInUse // nil if the region has never encrypted
 	Waiting    string           // why its first key isn't primary; "" if it is
 	Stores     []keyring.Progress
@@ -30,7 +30,7 @@ type Encryption struct {
 
 // The states of a key.
 const (
-	KeyPrimary = "primary" // it encrypts
+	KeyPrimary = "primary" // encrypts new data
 	KeyPending = "pending" // a node lists it first, but it isn't primary yet
 	KeyInUse   = "in use"  // storage may have data that needs it
 	KeyUnused  = "unused"  // it can be retired
@@ -47,7 +47,7 @@ type Key struct {
 type EncryptedStore struct {
 	Name    string         `json:"store"`
 	Objects keyring.Counts `json:"objects"` // by key, as last counted; null while they are being counted
-	// Settled means that the count began after the last write with another key than the primary one.
+	// Settled means that the count began after the last write that used a non-primary key.
 	Settled bool   `json:"settled"`
 	Why     string `json:"why,omitempty"` // the reason why the rotation is stuck
 }
@@ -99,7 +99,8 @@ func convertIDs[To, From ~uint32](ids []From) (out []To) {
 	return out
 }
 
-// encryptionOf combines the answers of the nodes. It returns nil if none has a key and the region has never encrypted.
+// encryptionOf combines the answers of the nodes. It returns nil if no node has a key and the region has never
+// encrypted.
 func encryptionOf(reports map[string]*reportpb.Node) *Encryption {
 	var (
 		nodes   = slices.Sorted(maps.Keys(reports))

@@ -10,11 +10,11 @@ import (
 	"github.com/parley-chat/parley/region/export"
 )
 
-// ExportBacklog describes what an export target lacks of the region's log.
+// ExportBacklog describes the part of the region's log that an export target has not received yet.
 type ExportBacklog struct {
 	Target  string  `json:"target"`
-	Rows    uint64  `json:"rows"`          // of all shards
-	Seconds float64 `json:"seconds"`       // time since the target last had all events of each shard; 0 if it has them now
+	Rows    uint64  `json:"rows"`          // summed over all shards
+	Seconds float64 `json:"seconds"`       // time since the target was last caught up on each shard; 0 if it is now
 	Why     string  `json:"why,omitempty"` // the reason why no events are sent
 }
 

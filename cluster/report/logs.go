@@ -16,7 +16,7 @@ type CommitLog struct {
 	Nodes     []string  `json:"nodes"`
 }
 
-// commitLogs returns the region's commit logs, the earliest first, or nil if it has only one.
+// commitLogs returns the region's commit logs, the earliest first, or nil if there is only one.
 func commitLogs(members *gossip.Members) (all []CommitLog) {
 	rivals := members.Rivals()
 	if len(rivals) == 0 {

@@ -8,17 +8,17 @@ import (
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
 )
 
-// maxMisroutedNetworks is how many networks the report of a node and that of a region contain.
+// maxMisroutedNetworks is the maximum number of networks in a node's or a region's report.
 const maxMisroutedNetworks = 20
 
-// Misrouted counts clients that GeoDNS has sent to this region although another one is clearly nearer to them, in the
-// last 12 to 24 hours. Clients that do not measure their distances are missing.
+// Misrouted counts the clients that GeoDNS sent to this region in the last 12 to 24 hours although another region is
+// clearly nearer to them. Clients that do not measure their distance to the regions are not counted.
 type Misrouted struct {
 	Clients  int                `json:"clients"`
-	Networks []MisroutedNetwork `json:"networks"` // those with the most clients, in that order
+	Networks []MisroutedNetwork `json:"networks"` // the networks with the most clients, in descending order
 }
 
-// MisroutedNetwork has the misrouted clients of one network.
+// MisroutedNetwork counts the misrouted clients of one network.
 type MisroutedNetwork struct {
 	Network string `json:"network"` // such as 203.0.0.0/16 or 2001:db8::/32
 	Nearest string `json:"nearest"` // the region that is nearest to most of these clients

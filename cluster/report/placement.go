@@ -24,15 +24,15 @@ type PoolVoter struct {
 	Name             string `json:"node"`
 	AvailabilityZone string `json:"availability_zone,omitempty"`
 	Leaving          bool   `json:"leaving,omitempty"`
-	Shards           int    `json:"shards"`  // how many are placed on it
-	Leaders          int    `json:"leaders"` // how many it leads
+	Shards           int    `json:"shards"`  // number of shards placed on it
+	Leaders          int    `json:"leaders"` // number of shards that it leads
 }
 
 // Move is the move of a shard's replica.
 type Move struct {
 	Shard int       `json:"shard"`
 	From  string    `json:"from,omitempty"` // missing if the shard only gains a replica
-	To    string    `json:"to,omitempty"`   // missing if it only loses one
+	To    string    `json:"to,omitempty"`   // missing if the shard only loses a replica
 	Stage string    `json:"stage"`
 	Since time.Time `json:"since"`
 }
@@ -56,7 +56,7 @@ func (r *Reporter) placementTable() *logpb.Placement {
 	return nil
 }
 
-// addUnreported completes the shards with the table's voters of those that no node has reported.
+// addUnreported fills in the shards that no node has reported, taking their voters from the table.
 func addUnreported(shards []Shard, table *logpb.Placement) []Shard {
 	for number, placed := range table.GetShards() {
 		if number == len(shards) {

@@ -12,7 +12,7 @@ type Purge struct {
 	Why            string `json:"why,omitempty"`   // the reason why it is still there, if that is known
 }
 
-// IsOverdue reports whether deleted content has been on the disk for longer than it may be.
+// IsOverdue reports whether deleted content has been on the disk for longer than allowed.
 func (p *Purge) IsOverdue() bool { return p != nil && p.PendingSeconds > p.WithinSeconds }
 
 func encodePurge(s purge.Status) *reportpb.Purge {

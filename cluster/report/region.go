@@ -21,7 +21,8 @@ type Region struct {
 	Encryption *Encryption `json:"encryption,omitempty"`
 	// Misrouted is missing if there are no such clients.
 	Misrouted *Misrouted `json:"misrouted,omitempty"`
-	// CommitLogs is missing if the region has only one. All other fields describe that of the node that was asked.
+	// CommitLogs is missing if the region has only one commit log. All other fields describe the log of the node that
+	// was asked.
 	CommitLogs []CommitLog `json:"commit_logs,omitempty"`
 	// Duplicates are the processes that have recently exited because their name was in use.
 	Duplicates []gossip.Duplicate `json:"duplicates,omitempty"`
@@ -30,7 +31,7 @@ type Region struct {
 // Backup is the status of the scheduled backups.
 type Backup struct {
 	Node  string     `json:"node"`           // the node that makes the next backup
-	Name  string     `json:"name,omitempty"` // the latest complete backup; missing if none is known, like its time and size
+	Name  string     `json:"name,omitempty"` // the latest complete backup; if unknown, missing with Began and Bytes
 	Began *time.Time `json:"began,omitempty"`
 	Bytes uint64     `json:"bytes,omitempty"`
 	Every float64    `json:"every_seconds"`
@@ -48,18 +49,18 @@ func (b *Backup) Late(now time.Time) bool {
 type Node struct {
 	Name     string  `json:"node"`
 	Role     string  `json:"role,omitempty"`    // voter, or edge for a node without a log; missing if unknown
-	Version  string  `json:"version,omitempty"` // of the program
+	Version  string  `json:"version,omitempty"` // the binary's version
 	URL      string  `json:"url,omitempty"`     // the URL for clients
 	Ready    bool    `json:"ready"`             // the node serves clients
 	Why      string  `json:"why,omitempty"`     // the reason why the node is not ready or did not answer
-	Sessions int     `json:"sessions"`          // of users whose home is this region
+	Sessions int     `json:"sessions"`          // sessions of users whose home is this region
 	NoVote   bool    `json:"no_vote,omitempty"` // the node has a log, but no vote yet in at least one shard
 	Ring     float64 `json:"ring,omitempty"`    // the share of the region's users that the node owns, up to 1
 	Disk     *Disk   `json:"disk,omitempty"`    // the disk of the log; missing if the node has no log or did not answer
 
 	Search *Search `json:"search,omitempty"` // missing if the node does not index messages
 	Purge  *Purge  `json:"purge,omitempty"`  // missing if the node did not answer, or runs an earlier version
-	// FailedNotifications are the ways by which the node cannot notify users, with the reasons.
+	// FailedNotifications maps each notification channel that is failing on this node to the reason.
 	FailedNotifications map[string]string `json:"failed_notifications,omitempty"`
 	CertificateProblem  string            `json:"certificate_problem,omitempty"` // why ACME fails
 	SignInProblem       string            `json:"sign_in_problem,omitempty"`     // why nobody can sign in at the node
@@ -75,8 +76,8 @@ type Node struct {
 // Disk is the space on a voter's disk.
 type Disk struct {
 	Free    uint64 `json:"free_bytes"`
-	Reserve uint64 `json:"reserve_bytes"` // below it, other voters lead, or no messages are accepted
-	// SlowPercent is the percentage of the log's writes that took more than 100 ms in the last minutes.
+	Reserve uint64 `json:"reserve_bytes"` // with less free space, other voters lead, or messages are rejected
+	// SlowPercent is the percentage of the log's writes that took more than 100 ms in the last few minutes.
 	SlowPercent uint32 `json:"slow_percent,omitempty"`
 }
 
@@ -92,13 +93,13 @@ type Shard struct {
 	Number int     `json:"shard"`
 	Leader string  `json:"leader,omitempty"` // missing if there is no leader
 	Voters []Voter `json:"voters"`
-	// MostComplete are the voters with the most complete log, of those that answered. It is missing if there is a
-	// leader, or if another voter runs but cannot be asked.
+	// MostComplete lists which of the responding voters have the most complete log. It is missing if there is a leader,
+	// or if another voter is running but cannot be queried.
 	MostComplete []string          `json:"most_complete,omitempty"`
 	Format       *commitlog.Format `json:"format,omitempty"`  // the versions of the log's entries; missing if the voters do not report them
 	Backlog      *Backlog          `json:"backlog,omitempty"` // missing if the region has no database, or if the leader did not answer
 	// Rollback says how the shard knows that its disks were replaced by an earlier copy, or that a second copy has
-	// written. It then accepts nothing.
+	// written. The shard then accepts nothing.
 	Rollback string `json:"rollback,omitempty"`
 }
 
@@ -177,8 +178,8 @@ func backupOf(reports map[string]*reportpb.Node) *Backup {
 	return b
 }
 
-// setClocks sets the offset of each node's clock from the majority's. offsets has, by node, the offset from the clock
-// of the node self.
+// setClocks sets the offset of each node's clock from the majority's. offsets maps each node to its offset from the
+// clock of the node named self.
 func setClocks(nodes []Node, offsets map[string]clock.Offset, self string) {
 	var others []clock.Offset
 	for name, offset := range offsets {
@@ -186,7 +187,7 @@ func setClocks(nodes []Node, offsets map[string]clock.Offset, self string) {
 			others = append(others, offset)
 		}
 	}
-	majority, _ := clock.Majority(others) // 0 without one
+	majority, _ := clock.Majority(others) // 0 if there is no majority
 	for i := range nodes {
 		if offset, known := offsets[nodes[i].Name]; known {
 			nodes[i].Clock = &Clock{

@@ -55,7 +55,7 @@ type Sources struct {
 	// Backlog returns what the leader of a shard has not written to the database yet. It is nil for a region without
 	// a database.
 	Backlog func(ctx context.Context, shard int) (b store.Backlog, known bool)
-	// Exports returns what the export targets lack of a shard that this node leads. It may be nil.
+	// Exports returns each export target's backlog for a shard that this node leads. It may be nil.
 	Exports func(ctx context.Context, shard int) []export.Backlog
 	// Search returns the status of the search indexes on this node, if there are any. It may be nil.
 	Search func() (s search.Status, ok bool)
@@ -66,17 +66,17 @@ type Sources struct {
 	// Backups returns the status of the region's backups if this node makes them. It is nil for a node without a
 	// schedule.
 	Backups func() (b backup.Status, ok bool)
-	// Certificates returns the validity of the node's certificates, by the section of the configuration (edge or peer),
-	// and that of PeerAuthority. It is nil for a node without TLS.
+	// Certificates returns the validity periods of the node's certificates, keyed by configuration section (edge or
+	// peer) or by PeerAuthority. It is nil for a node without TLS.
 	Certificates func() map[string]transport.Validity
-	// Misrouted returns the networks with clients to which another region is clearly nearer, the most clients first. It
-	// may be nil.
+	// Misrouted returns the networks whose clients are clearly nearer to another region, in descending order of client
+	// count. It may be nil.
 	Misrouted func() []MisroutedNetwork
-	// FailedNotifications returns the reason for each way by which users cannot be notified. It may be nil.
+	// FailedNotifications returns the reason for each notification channel that is failing. It may be nil.
 	FailedNotifications func() map[string]string
 	// CertificateProblem returns why the node can't get its certificate by ACME, or nil. It may be nil.
 	CertificateProblem func() error
-	// RestartProblem returns why the node would not return from a restart, or nil. It may be nil.
+	// RestartProblem returns why the node would not come back up after a restart, or nil. It may be nil.
 	RestartProblem func() error
 	// FilesProblem returns why the node can't write to its file storage, or nil. It may be nil.
 	FilesProblem func() error
@@ -256,7 +256,7 @@ func (r *Reporter) Region(ctx context.Context) Region {
 	names, nodes := make([]string, len(members)), make([]Node, len(members))
 	reports := make(map[string]*reportpb.Node, len(members)) // by node that answered
 	clocks := make(map[string]clock.Offset, len(members))    // offsets from this node's clock
-	unread := make(map[string]bool)                          // nodes that run, but whose logs this node cannot read
+	unread := make(map[string]bool)                          // running nodes whose logs this node cannot read
 	for i, m := range members {
 		names[i] = m.Name
 		nodes[i] = Node{Name: m.Name, Role: "edge", Version: m.Version, URL: m.Edge}
@@ -267,7 +267,7 @@ func (r *Reporter) Region(ctx context.Context) Region {
 	for i, a := range fanout.Each(ctx, regionTimeout, names, r.queryNode) {
 		if a.Err != nil {
 			nodes[i].Why = r.noAnswerReason(a.Err)
-			if status.Code(a.Err) == codes.Unavailable { // it runs, because gossip has it
+			if status.Code(a.Err) == codes.Unavailable { // the node is running, because gossip lists it
 				unread[a.From] = true
 			}
 			continue
@@ -329,9 +329,9 @@ func isVoter(shards []Shard, node string) bool {
 	})
 }
 
-// addUnseen adds the nodes that gossip does not list: voters that have another key or do not run. If the log of a
-// running voter could not be read, because the voter is in unread or has another key, that log may be the most complete
-// one. So MostComplete of the shard is cleared.
+// addUnseen adds the nodes that gossip does not list: voters that have a different gossip key or are not running. If a
+// running voter's log could not be read, because the voter is in unread or has a different key, that log may be the
+// most complete, so addUnseen clears the shard's MostComplete.
 func (r *Reporter) addUnseen(nodes []Node, shards []Shard, otherKeys []string, unread map[string]bool) []Node {
 	isListed := func(name string) bool {
 		return slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == name })
@@ -340,7 +340,8 @@ func (r *Reporter) addUnseen(nodes []Node, shards []Shard, otherKeys []string, u
 		if isListed(name) {
 			continue // it has the right key now
 		}
-		// A stranger may have the address of a node that was removed. A node that knows no voters can't tell.
+		// An unrelated node may have taken over a removed node's address. If this node knows no voters, it can't tell
+		// whether that has happened.
 		if len(shards) > 0 && !isVoter(shards, name) {
 			continue
 		}
@@ -368,11 +369,11 @@ func unseenVoter(name string) Node {
 	return Node{Name: name, Role: "voter", Why: "not visible to the other nodes: it is stopped or partitioned"}
 }
 
-// maxUnreportedVersion is for nodes that do not report which version of entries they can read: this is the highest one.
+// maxUnreportedVersion is the highest entry version that a node can read if it does not report its supported version.
 // Such a node reports that it is ready even if it cannot apply the log.
 const maxUnreportedVersion = 2
 
-// isOutdated reports whether a voter runs a program that cannot read the entries of a shard.
+// isOutdated reports whether a voter runs a binary that cannot read the entries of a shard.
 func isOutdated(n *reportpb.Node, shards []Shard) bool {
 	for i, s := range n.GetShards() {
 		if s.GetFormat() == nil && i < len(shards) && shards[i].Format != nil &&
@@ -383,7 +384,7 @@ func isOutdated(n *reportpb.Node, shards []Shard) bool {
 	return false
 }
 
-// noAnswerReason returns the reason why a node did not answer this one.
+// noAnswerReason returns the reason why a node did not answer this node.
 func (r *Reporter) noAnswerReason(err error) string {
 	s := status.Convert(err)
 	if _, refusal, found := strings.Cut(s.Message(), "TLS with "); found && strings.Contains(refusal, "certificate") {

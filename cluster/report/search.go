@@ -10,7 +10,7 @@ type Search struct {
 	Messages    uint64  `json:"messages"`
 	Bytes       uint64  `json:"bytes"`         // on disk
 	MissingRows uint64  `json:"rows"`          // rows of the log that are not indexed yet
-	Built       float64 `json:"built"`         // the part of the earlier messages that is indexed, up to 1
+	Built       float64 `json:"built"`         // the fraction of older messages that is indexed, up to 1
 	Why         string  `json:"why,omitempty"` // the reason why the indexes are not kept up to date
 }
 
