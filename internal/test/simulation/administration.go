@@ -11,7 +11,7 @@ import (
 
 func administrator(user string) fact { return fact{kind: isAdministrator, name: user} }
 
-// adminVerbs are the commands of operators and administrators, apart from those about homes.
+// adminVerbs are the commands of operators and administrators, except for the commands about homes.
 var adminVerbs = []verb{
 	{"promote", topicAccounts, 4, byAdministrator, args(argNewAdmin), func(c *call) error {
 		c.uses(active(c.arg(0)))
@@ -122,7 +122,7 @@ func (r *run) defaultJoins() *decision {
 	return joins
 }
 
-// requiresRole declares that the step is void without the administrator role, unless an operator takes it.
+// requiresRole declares that the step is void without the administrator role, unless an operator performs it.
 func (c *call) requiresRole() {
 	if c.actor() != operator {
 		c.requires(active(c.actor()), administrator(c.actor()))
@@ -136,7 +136,7 @@ func (c *call) changeAccount(path string, response any) error {
 	return c.asAdministrator(path, object{"user": c.arg(0)}, response)
 }
 
-// moderates declares an administrator's decision about the room in the first argument, and returns its ID.
+// moderates declares an administrator's decision about the room in the first argument, and returns the room's ID.
 func (c *call) moderates() string {
 	c.requiresRole()
 	return c.in(c.arg(0)).id.String()
@@ -165,7 +165,7 @@ func erase(c *call) error {
 	var result admin.EraseResult
 	err := c.changeAccount("/erase", &result)
 	for i := range c.needs {
-		c.needs[i].isCertain = false // an erasure stands
+		c.needs[i].isCertain = false // an erasure stands even if its author's rights were withdrawn
 	}
 	if err == nil && result.Error != "" {
 		return fmt.Errorf("incomplete: %s", result.Error)

@@ -9,8 +9,8 @@ import (
 type fact struct {
 	kind factKind
 	room string // "" unless it is about a conversation
-	name string // of a user or a device; "" unless it is about one
-	item string // the name of a message, call, record or foothold; "" unless it is about one
+	name string // a user or device name; "" if the fact is about neither
+	item string // the name of a message, call, record or foothold; "" if the fact is about none of these
 }
 
 // String returns the fact for a report, such as "member tea ann".
@@ -29,7 +29,7 @@ const (
 	isAdministrator factKind = "administrator"
 	isActive        factKind = "active"
 	isSignedIn      factKind = "signed-in"
-	hasCredentials  factKind = "credentials" // a user's sessions haven't been revoked; nobody can look it up
+	hasCredentials  factKind = "credentials" // a user's sessions haven't been revoked; not directly observable
 )
 
 const (
@@ -51,12 +51,12 @@ func (k factKind) isRight() bool {
 	return k.holdsAtFirst() || slices.Contains([]factKind{isMember, isOwner, isPublic, isAdministrator, isSignedIn}, k)
 }
 
-// isFlag reports whether a fact is no until a step sets it.
+// isFlag reports whether a fact has the value no until a step sets it.
 func (k factKind) isFlag() bool {
 	return slices.Contains([]factKind{isPinned, isSaved, isFavorite, isReported, hasRead, hasBlocked, hasBot}, k)
 }
 
-// effect is a value that a decision gives a fact.
+// effect is a value that a decision assigns to a fact.
 type effect struct {
 	fact  fact
 	value string
@@ -64,26 +64,28 @@ type effect struct {
 	isCertain bool
 }
 
-// need is a right that a decision rests on.
+// need is a right that a decision depends on.
 type need struct {
 	fact fact
-	// isCertain is false if the promises leave open whether the decision is void without the right.
+	// isCertain is true if the decision must be void without the right. If it is false, Parley's promises allow the
+	// decision either to stand or to be void.
 	isCertain bool
 }
 
-// authority derives from a history what the facts must be. It states the promise, not the merge rules:
+// authority derives the expected value of each fact from a history. It models what Parley promises, not the merge rules
+// that implement the promise:
 //
 //   - A grant overrides only the restrictions that its region had seen.
 //   - A decision is void if it was concurrent with the withdrawal of a right that it needs, or if only void decisions
 //     granted that right.
-//   - Any other acknowledged decision stands until one that has seen it replaces it.
+//   - Any other acknowledged decision stands until a decision that has seen it replaces it.
 //
-// It claims nothing where the history leaves room for doubt, such as for two owners who remove each other.
+// The model expects no particular value where the history is ambiguous, such as for two owners who remove each other.
 type authority struct {
 	*history
 
 	attempts map[fact][]attempt // in the order of the history
-	firm     map[*decision]bool // the results of stands
+	firm     map[*decision]bool // the result of stands for each decision
 }
 
 // attempt is an effect of a decision that wasn't refused.
@@ -101,9 +103,10 @@ func newAuthority(h *history) *authority {
 		for _, e := range d.effects {
 			a.attempts[e.fact] = append(a.attempts[e.fact], attempt{d, e})
 		}
-		a.firm[d] = a.stands(d) // it depends only on earlier results
+		a.firm[d] = a.stands(d) // stands depends only on the results for earlier decisions
 	}
-	// A later attempt can contest a decision, so the pass above was too hopeful. Each further one only takes back.
+	// A later attempt can contest a decision, so the pass above was too optimistic. Further passes only ever change a
+	// result from true to false.
 	for isChanged := true; isChanged; {
 		isChanged = false
 		for _, d := range h.decisions {
@@ -120,7 +123,8 @@ func (a *authority) stands(d *decision) bool {
 	return d.isSafe() && !slices.ContainsFunc(d.needs, func(n need) bool { return !a.wasHeldFor(d, n.fact) })
 }
 
-// wasHeldFor reports whether a right was certainly held when d was taken, and withdrawn only in the knowledge of d.
+// wasHeldFor reports whether a right was certainly held when d was made, and was withdrawn only by decisions that had
+// seen d.
 func (a *authority) wasHeldFor(d *decision, right fact) bool {
 	isUncontested := func(grant *decision) bool {
 		return !slices.ContainsFunc(a.attempts[right], func(x attempt) bool {
@@ -137,7 +141,7 @@ func (a *authority) wasHeldFor(d *decision, right fact) bool {
 }
 
 // isFirm reports whether an attempt has certainly taken effect. A repeated grant counts on its own. Any other repeated
-// value, such as a name, may have changed nothing, so it is only as good as the earlier ones.
+// value, such as a name, may have changed nothing, so it is firm only if the earlier attempts with that value are.
 func (a *authority) isFirm(x attempt) bool {
 	isDoubtful := func(earlier attempt) bool {
 		return earlier.start < x.start && x.value != no && earlier.value == x.value && !a.firm[earlier.decision]
@@ -146,7 +150,7 @@ func (a *authority) isFirm(x attempt) bool {
 		(x.fact.kind.isRight() || !slices.ContainsFunc(a.attempts[x.fact], isDoubtful))
 }
 
-// knowledge selects the restrictions that count: all of them, or those that a region has seen.
+// knowledge selects the restrictions that count: all of them, or only the ones that a region has seen.
 type knowledge func(*decision) bool
 
 func omniscient(*decision) bool { return true }
@@ -174,9 +178,9 @@ func (a *authority) isVoid(d *decision, knows knowledge) bool {
 	})
 }
 
-// mayBeInherited reports whether a right can be held without a grant: a room that loses its owners gets a new one.
-// That can't happen while only void decisions have touched its creator. by is the decision that needs the right, or
-// nil for the end of the history.
+// mayBeInherited reports whether a right can be held without a grant: a room that loses its owners gets a new owner.
+// That can't happen while only void decisions have touched its creator. by is the decision that needs the right, or nil
+// for the end of the history.
 func (a *authority) mayBeInherited(right fact, by *decision, knows knowledge) bool {
 	if right.kind != isOwner {
 		return false
@@ -201,11 +205,11 @@ type verdict struct {
 	value string
 	// because is the decision that has set the value; nil if the fact has never validly changed.
 	because *decision
-	// despite is why a wrong implementation might disagree.
+	// despite is the reason why a buggy implementation might produce another value.
 	despite cause
 }
 
-// cause tells violations apart by what has competed with the right outcome.
+// cause classifies violations by what competed with the correct outcome.
 type cause string
 
 const (
@@ -214,7 +218,7 @@ const (
 	concurrentRace cause = "after a concurrent grant"
 )
 
-// expect returns the value that a fact must have, or false if it can have several.
+// expect returns the value that a fact must have, or false if more than one value would be correct.
 func (a *authority) expect(f fact, knows knowledge) (verdict, bool) {
 	var valid []attempt
 	despite := noCause
@@ -239,7 +243,7 @@ func (a *authority) expect(f fact, knows knowledge) (verdict, bool) {
 	return verdict{value: initial, despite: despite}, hasInitial && isUntouched && !mayBeInherited
 }
 
-// prevails returns the verdict for an attempt if it certainly wins over all that disagree with it.
+// prevails returns the verdict for an attempt if it certainly wins over all attempts that disagree with it.
 func (a *authority) prevails(x attempt, others []attempt) (v verdict, ok bool) {
 	v = verdict{value: x.value, because: x.decision}
 	for _, other := range others {

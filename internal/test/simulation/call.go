@@ -17,7 +17,7 @@ import (
 // errNotSent is the error of a step that has reached no node.
 var errNotSent = errors.New("not sent")
 
-// call is a step that is being taken.
+// call is a step that is being executed.
 type call struct {
 	*run
 	*decision
@@ -28,7 +28,7 @@ type call struct {
 func (c *call) actor() string    { return c.step.Actor }
 func (c *call) arg(i int) string { return c.step.Args[i] }
 
-// in declares that the decision is about a conversation, and returns that.
+// in declares that the decision is about a conversation, and returns the conversation.
 func (c *call) in(name string) *conversation {
 	c.scope, c.room = inRoom, name
 	return c.convs[name]
@@ -41,14 +41,14 @@ func (c *call) sets(value string, facts ...fact) {
 	}
 }
 
-// maySet is sets for side effects that no promise requires.
+// maySet is like sets, but for side effects that no promise requires.
 func (c *call) maySet(value string, facts ...fact) {
 	for _, f := range facts {
 		c.effects = append(c.effects, effect{fact: f, value: value})
 	}
 }
 
-// setsIf is sets if a condition holds, and otherwise maySet.
+// setsIf calls sets if isCertain is true, and maySet otherwise.
 func (c *call) setsIf(isCertain bool, value string, facts ...fact) {
 	if isCertain {
 		c.sets(value, facts...)
@@ -64,7 +64,7 @@ func (c *call) requires(rights ...fact) {
 	}
 }
 
-// uses is requires for rights whose withdrawal may or may not void the step.
+// uses is like requires, but for rights whose withdrawal may or may not void the step.
 func (c *call) uses(rights ...fact) {
 	for _, f := range rights {
 		c.needs = append(c.needs, need{fact: f})
@@ -119,10 +119,10 @@ func (c *call) overHTTP(method, path, token string, body object, response any) e
 	return c.overHTTPWith(method, path, bearer(token), body, response)
 }
 
-// overHTTPWith is overHTTP with any header.
+// overHTTPWith is like overHTTP, but takes arbitrary headers.
 func (c *call) overHTTPWith(method, path string, header http.Header, body object, response any) error {
 	if c.isSketch() {
-		_ = json.Unmarshal([]byte(`{"token":"any"}`), response) // it may be nil
+		_ = json.Unmarshal([]byte(`{"token":"any"}`), response) // response may be nil
 		return nil
 	}
 	region := c.world.Region(c.step.Region)
@@ -143,11 +143,11 @@ type statusError struct {
 // Error returns the status and the body.
 func (e *statusError) Error() string { return fmt.Sprintf("status %d: %s", e.status, e.body) }
 
-// request sends JSON, and decodes the response unless that is nil.
+// request sends JSON, and decodes the reply into response, unless response is nil.
 func (r *run) request(ctx context.Context, method, url string, header http.Header, body object, response any) error {
 	var content []byte
 	if body != nil {
-		content, _ = json.Marshal(body) // it has only strings, numbers and booleans
+		content, _ = json.Marshal(body) // body contains only strings, numbers and booleans
 	}
 	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(content))
 	if err != nil {

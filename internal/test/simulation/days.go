@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// passingDays is longer than a region keeps rows for another one that is cut off.
+	// passingDays is longer than a region keeps rows for another region that is cut off.
 	passingDays = 8 * 24 * time.Hour
-	// keptDays is the retention period of the verb retention.
+	// keptDays is the retention period that the "retention" verb sets.
 	keptDays = 3
 	// chores is how long a new leader needs to compact its log, and to delete expired messages.
 	chores = 65 * time.Second
@@ -34,7 +34,7 @@ type expiry struct {
 // the other side hasn't read, so that the links must reconcile, and the messages that have expired.
 func passDays(c *call) error {
 	if c.scenario.HasDatabase {
-		return errNotSent // it needs virtual time
+		return errNotSent // skipping days requires virtual time
 	}
 	c.wait(chores) // the age of a row counts from the first compaction that sees it
 	for _, region := range c.world.Regions {
@@ -68,7 +68,7 @@ func (r *run) waitForMorning() {
 	}
 }
 
-// noteExpiries records which posts the days have made expire.
+// noteExpiries records which posts expired while the days passed.
 func (c *call) noteExpiries() {
 	a, settled, period := c.authority(), c.settledBefore(c.now, c.now), fmt.Sprint(keptDays)
 	for _, p := range c.posts {
@@ -97,7 +97,7 @@ func (r *run) isExpiring(p *post) bool {
 	return (p.expiry.isPossible && !r.hasExpired(p)) || isEditOfExpiring
 }
 
-// hasExpiring is isExpiring for any post of a conversation.
+// hasExpiring reports whether isExpiring is true for any post in a conversation.
 func (r *run) hasExpiring(conv string) bool {
 	for _, p := range r.posts {
 		if p.room == conv && r.isExpiring(p) {

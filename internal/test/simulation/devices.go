@@ -97,7 +97,7 @@ func signInTerminal(c *call) error {
 	return c.startsSession(browser.user, "/v1/terminal/token", object{"code": approval.Code, "verifier": verifier})
 }
 
-// changePassword signs out all devices but the one that asks.
+// changePassword signs out all devices but the device that sends the request.
 func changePassword(c *call) error {
 	d, password := c.devices[c.arg(0)], passwordFor(c.arg(1))
 	var proof struct{ Proof string }
@@ -120,7 +120,7 @@ func changePassword(c *call) error {
 }
 
 // tryFirstPassword signs in as someone who knows only the actor's first password. That must fail once all regions have
-// had a later one, unless a region has lost its disks since and has no database.
+// received a newer password, unless a region has lost its disks since and has no database.
 func tryFirstPassword(c *call) error {
 	body := object{"user": c.actor(), "password": firstPassword, "token": true}
 	err := c.overHTTP(http.MethodPost, "/v1/login/password", "", body, nil)

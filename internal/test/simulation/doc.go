@@ -7,9 +7,9 @@
 // # Promises
 //
 // A scenario has three to five regions with their users, owners and administrators, and requests of every kind that
-// changes state. Between the requests come faults: cut and narrow links, isolation in the middle of a request, crashes,
-// wrong clocks, standby takeovers, moves of users, the loss or rollback of a region's disks, a week of downtime, and
-// the removal of a region. A run checks these promises:
+// changes state. Between the requests come faults: cut and low-bandwidth links, isolation in the middle of a request,
+// crashes, wrong clocks, standby takeovers, moves of users, the loss or rollback of a region's disks, a week of
+// downtime, and the removal of a region. A run checks these promises:
 //
 //   - regions-agree: All users and operators see the same members, settings, history and accounts.
 //   - exactly-once: An acknowledged message exists once, with its file, unless only a destroyed disk had it.
@@ -24,19 +24,19 @@
 //   - deleted-for-good: Deleted, erased and expired messages stay empty, in former replicas too.
 //   - only-members-read: Nobody has received a message, name or topic whose region knew that they were excluded,
 //     unless they were readmitted.
-//   - stays-in-zone: No region outside the zone has a pinned room's name, topic, messages, files or reports.
+//   - stays-in-zone: No region outside the zone stores a pinned room's name, topic, messages, files or reports.
 //   - one-name: No two people have the same username, unless a destroyed disk made a region forget the name.
 //   - moves-are-invisible: A move, a failover or the planned removal of a region changes nothing that a user sees,
 //     including unread counts, threads, activity and search.
-//   - homes-follow-users: A user who has connected through only one other region for a period is noticed. Nobody would
-//     move after a short trip, with a device at home, during an outage, while exempt, or to a region without their
-//     standby. A user can return early, but only once, and only a return leaves a zone.
+//   - homes-follow-users: A home notices a user who has connected through only one other region for a period. Nobody
+//     would move after a short trip, with a device at home, during an outage, while exempt, or to a region without
+//     their standby. A user can return early, but only once, and only a return leaves a zone.
 //   - work-finishes: Nodes start, links catch up, requests succeed, deleted rooms are restored or destroyed, and parley
 //     status lists no problem.
 //
 // Each verb declares the facts that it sets, such as a pin or a read mark, and the run compares them with what users
 // get back. It does so at the end, and at each step "check". Each "settle" checks the stores, the zone, the deliveries
-// and the usernames, since a later step could hide a violation of those.
+// and the usernames, since a later step could hide a violation there.
 //
 // In scenarios_test.go, verbsWithoutFacts lists the requests that declare no fact, and excludedCommands lists the
 // commands that the simulation never causes. Both give the reasons.
@@ -44,11 +44,11 @@
 // # Power
 //
 // The checks can only catch what a scenario provokes. Draw therefore narrows each scenario (draw.go), guesses what its
-// steps will do (sketch.go), and prefers those that collide (taste.go). It also lowers internal limits (package knob).
-// Each scenario has only some of the requests and faults, and about one in ten has no faults at all.
-// Most end by filling a room with the data of many features, and then copying or rebuilding it (sequels.go).
-// A run reports each Stake, a situation in which a promise could have been broken. make check-mutants plants the bugs
-// in testdata/mutants, and fails unless the simulation finds each one and every Stake arises.
+// steps will do (sketch.go), and prefers steps that collide (taste.go). It also lowers internal limits (package knob).
+// Each scenario has only some of the requests and faults, and about one in ten has no faults at all. Most scenarios end
+// by filling a room with the data of many features, and then copying or rebuilding it (sequels.go). A run reports each
+// Stake, a situation in which a promise could have been broken. make check-mutants plants the bugs in testdata/mutants,
+// and fails unless the simulation finds each one and every Stake arises.
 //
 // # Read a scenario
 //
@@ -85,8 +85,8 @@
 // # Add a request
 //
 //  1. Add a verb to the table of its feature. Before it sends the request, it declares what that means: which facts it
-//     sets, and which rights it requires. The drawer reads those too, by calling the verb without a world, so the verb
-//     must send its request with asUser, asAdministrator, overHTTP or post.
+//     sets, and which rights it requires. The drawer reads these declarations too, by calling the verb without a world,
+//     so the verb must send its request with asUser, asAdministrator, overHTTP or post.
 //  2. Let a witness look at its facts: an operator in observe.go, or a user in readers.go. If other steps can change
 //     such a fact as a side effect, say when in lapses.go.
 //  3. Use it in testdata/every_request.txt, with a check while its facts still hold.
@@ -95,8 +95,8 @@
 // # What a run knows
 //
 // The expected values follow only from the responses, and from which regions could reach each other at each step
-// (history.go). They owe nothing to stamps or merge rules, and there are none where two outcomes would both be right
-// (authority.go). A run reaches into the nodes only to:
+// (history.go). They don't depend on stamps or merge rules, and no value is expected where two outcomes would both be
+// right (authority.go). A run reaches into the nodes only to:
 //
 //   - check the invariants of what they store (stores.go), and search the disks outside a zone.
 //   - ask which replicas, rows and files they have before it destroys a disk, and which rows they have dropped.

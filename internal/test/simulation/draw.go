@@ -14,10 +14,11 @@ import (
 //
 // A scenario has a few episodes. Each is a fault, some requests on all its sides, and a repair. Bugs are found where
 // requests collide, so each scenario is narrow in its own way, as in Groce et al., "Swarm Testing": it has few users
-// and rooms, a random subset of the requests and faults, some lowered limits, and its own taste. Each request is the
-// winner among several candidates, which mostly react to an earlier one: they are about the same room, user or key.
+// and rooms, a random subset of the requests and faults, some lowered limits, and its own preferences (see taste). Each
+// request is the winner among several candidates, which mostly react to an earlier request: they are about the same
+// room, user or key.
 func Draw(seed uint64, hasDatabase bool) *Scenario {
-	d := &drawer{rand: rand.New(rand.NewPCG(seed, 0))} //nolint:gosec // a seed has to repeat its scenario
+	d := &drawer{rand: rand.New(rand.NewPCG(seed, 0))} //nolint:gosec // a seed must reproduce its scenario
 	d.drawWorld()
 	d.s.Comment, d.s.HasDatabase = []string{fmt.Sprint("seed ", seed)}, hasDatabase
 	d.sketch, d.taste = newSketch(d.s, d.homes), d.drawTaste()
@@ -25,7 +26,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	if d.has("take-name") {
 		d.addFault("registration-only", oneOf(d, "on", "on", "off"))
 	}
-	most := oneOf(d, 6, 9, 12, 20) // requests after a fault; the checks are surest about short episodes
+	most := oneOf(d, 6, 9, 12, 20) // max requests after a fault; checks are most conclusive for short episodes
 	for i := range 2 + d.rand.IntN(1+30/most) {
 		if i == 0 || d.chance(80) {
 			d.drawCast()
@@ -46,11 +47,11 @@ type drawer struct {
 	s                *Scenario
 	sketch           *sketch
 	taste            taste
-	requests, faults []string // the names of verbs, each as often as its weight says
+	requests, faults []string // verb names, each repeated according to its weight
 
 	homes    map[string]string // by user
-	users    []string          // with a token
-	accounts []string          // with a password
+	users    []string          // users with a token
+	accounts []string          // users with a password
 	admins   []string
 	convs    []*drawnConv
 	messages []named
@@ -58,7 +59,8 @@ type drawer struct {
 	devices  []named
 	episode  []Step   // the requests since the latest repair
 	broken   []string // the regions that a fault has touched since the last repair
-	// isCasting makes steps succeed: they are about the latest room or device, and by whoever has made it.
+	// isCasting is set while the drawer sets up rooms and devices. It makes steps succeed: each targets the latest room
+	// or device, and its actor is the creator.
 	isCasting bool
 }
 
@@ -69,7 +71,7 @@ type drawnConv struct {
 	members, owners []string
 }
 
-// named is a message, an invitation or a device, with the user who has made it.
+// named is a message, an invitation or a device, with the user who created it.
 type named struct {
 	name, by string
 	conv     *drawnConv
@@ -77,7 +79,7 @@ type named struct {
 
 func (d *drawer) chance(percent int) bool { return d.rand.IntN(100) < percent }
 
-// oneOf returns a random element, or the zero value of an empty list.
+// oneOf returns a random element, or the zero value for an empty list.
 func oneOf[T any](d *drawer, list ...T) (element T) {
 	if len(list) == 0 {
 		return element
@@ -93,7 +95,7 @@ func (d *drawer) drawWorld() {
 		Standbys: make(map[string]string),
 		Limits:   make(map[string]int32),
 	}
-	if d.chance(6) { // they cost several times as much
+	if d.chance(6) { // three-voter regions cost several times as much to run
 		d.s.Regions, d.s.Voters = d.s.Regions[:3], 3
 	}
 	regions, withStandby := d.s.Regions, oneOf(d, 0, 40, 100, 100)
@@ -131,7 +133,7 @@ func (d *drawer) drawVerbs() {
 		topics = append(topics, d.some(1, topicNetwork, topicNetwork, topicNetwork, topicNetwork, topicNetwork,
 			topicRestarts, topicClocks, topicRecovery)...)
 	}
-	for _, name := range append(d.verbsOf(append(topics, topicTalk)), "say") { // which needs nothing but the cast
+	for _, name := range append(d.verbsOf(append(topics, topicTalk)), "say") { // "say" needs only drawCast's setup
 		if v := findVerb(name); v.by != byNobody || v.topic == topicNames {
 			d.requests = append(d.requests, name)
 		} else if hasFaults {
@@ -143,7 +145,7 @@ func (d *drawer) drawVerbs() {
 	}
 }
 
-// some returns at least n, and usually few, random topics. It may repeat one.
+// some returns at least n random topics, and usually not many more. Topics may repeat.
 func (d *drawer) some(n int, from ...topic) (topics []topic) {
 	for len(topics) < n || d.chance(35) {
 		topics = append(topics, oneOf(d, from...))
@@ -151,7 +153,7 @@ func (d *drawer) some(n int, from ...topic) (topics []topic) {
 	return topics
 }
 
-// verbsOf returns most of the verbs of some topics, each as often as its weight says.
+// verbsOf returns most of the verbs of the given topics, each repeated according to its weight.
 func (d *drawer) verbsOf(topics []topic) (names []string) {
 	for _, v := range verbs {
 		if slices.Contains(topics, v.topic) && d.chance(80) {
@@ -161,18 +163,18 @@ func (d *drawer) verbsOf(topics []topic) (names []string) {
 	return names
 }
 
-// has reports whether the scenario draws a request.
+// has reports whether a verb is among the scenario's requests.
 func (d *drawer) has(verb string) bool { return slices.Contains(d.requests, verb) }
 
-// needs reports whether one of the scenario's requests has an actor or an argument of a kind.
+// needs reports whether one of the scenario's requests has the given kind of actor or argument.
 func (d *drawer) needs(by actor, kind argument) bool {
 	return slices.ContainsFunc(d.requests, func(name string) bool {
 		return findVerb(name).by == by || slices.Contains(findVerb(name).args, kind)
 	})
 }
 
-// drawCast creates what the scenario's requests need in order to have anything to do. Earlier episodes may have used up
-// their rooms, roles and devices.
+// drawCast creates the rooms, roles and other objects that the scenario's requests act on. Earlier episodes may have
+// used up their rooms, roles and devices.
 func (d *drawer) drawCast() {
 	d.add("create")
 	d.isCasting = true
@@ -237,7 +239,8 @@ func (d *drawer) addRequests(least, most int) {
 	}
 }
 
-// addOneOf drafts candidates with some verbs, and adds one with a probability that follows the scenario's taste.
+// addOneOf drafts candidate steps with the given verbs, and adds one of them at random, weighted by the scenario's
+// taste.
 func (d *drawer) addOneOf(names ...string) {
 	var winner *stepDraft
 	for total, drafted := 0.0, 0; drafted < candidates; {
@@ -255,7 +258,8 @@ func (d *drawer) addOneOf(names ...string) {
 	}
 }
 
-// addRetry sends a request again where another region decides it, if there is such a place.
+// addRetry repeats a request through an entry point where a different region will decide it, if there is such an entry
+// point.
 func (d *drawer) addRetry(first *stepDraft) {
 	step := first.Step
 	if i := slices.Index(findVerb(step.Verb).args, argNewMessage); i >= 0 {
@@ -273,8 +277,8 @@ func (d *drawer) addRetry(first *stepDraft) {
 	}
 }
 
-// addUnused adds about half of the scenario's requests that it has not drawn yet, since those that collide with nothing
-// rarely win.
+// addUnused adds about half of the scenario's requests that it has not drawn yet, since requests that collide with
+// nothing are rarely chosen.
 func (d *drawer) addUnused() {
 	for _, name := range slices.Compact(slices.Clone(d.requests)) {
 		if !d.s.has(name) && d.chance(50) {
@@ -283,10 +287,10 @@ func (d *drawer) addUnused() {
 	}
 }
 
-// add adds a step with a verb, unless it finds none that will probably succeed.
+// add adds a step with the given verb, if it finds a step that is likely to succeed.
 func (d *drawer) add(name string) { d.addIf(name, func(*stepDraft) bool { return true }) }
 
-// addIf is add for a step that also meets a condition. It returns the step, or nil.
+// addIf is like add, but the step must also meet a condition. It returns the step, or nil.
 func (d *drawer) addIf(name string, meets func(*stepDraft) bool) *stepDraft {
 	for range candidates {
 		if s := d.draft(name); s != nil && (s.Actor == "" || s.plan.isValid) && meets(s) {
@@ -319,7 +323,7 @@ func (d *drawer) draft(name string) *stepDraft {
 	if s.Actor != "" {
 		s.Region = d.entryOf(s.Actor)
 		if v.by == byAdministrator && d.chance(50) {
-			s.Region = d.entryOf(operator) // any region takes their commands
+			s.Region = d.entryOf(operator) // any region accepts an administrator's commands
 		}
 	}
 	s.plan = d.sketch.try(s.Step)
@@ -331,7 +335,7 @@ func (d *drawer) draftOf(step Step) *stepDraft {
 	return &stepDraft{drawer: d, Step: step, conv: &drawnConv{}, plan: d.sketch.try(step)}
 }
 
-// adopt adds a step that was drafted since the last one was added.
+// adopt adds a step from a draft, which must have been made after the previous step was added.
 func (d *drawer) adopt(s *stepDraft) {
 	d.sketch.adopt(s.plan)
 	s.remember(findVerb(s.Verb))
@@ -355,5 +359,5 @@ func (d *drawer) entryOf(actor string) string {
 	return home
 }
 
-// newName returns a name that no earlier step has. The candidates for one step get the same.
+// newName returns a name that no earlier step uses. All candidates for one step get the same name.
 func (d *drawer) newName(prefix string) string { return fmt.Sprint(prefix, len(d.s.Steps)+1) }

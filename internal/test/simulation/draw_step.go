@@ -12,9 +12,9 @@ type stepDraft struct {
 	*drawer
 	Step
 
-	cause  Step       // the earlier one that it reacts to; may be empty
-	conv   *drawnConv // without a name if the step has none
-	author string     // of its message, invitation or device
+	cause  Step       // the earlier step that this one reacts to; may be empty
+	conv   *drawnConv // unnamed if the step is not about a conversation
+	author string     // who created the step's message, invitation or device
 	plan   *plan
 }
 
@@ -85,7 +85,7 @@ func (s *stepDraft) drawArgument(kind argument) string {
 	return oneOf(s.drawer, choices...)
 }
 
-// namePrefixes has the beginning of the names that an argument introduces.
+// namePrefixes maps each kind of argument that introduces a name to that name's prefix.
 var namePrefixes = map[argument]string{
 	argNewRoom:       "room",
 	argNewDirect:     "dm",
@@ -110,17 +110,17 @@ func (s *stepDraft) usually(names []string, meets func(string) bool) []string {
 	return names
 }
 
-// usuallyWithout is usually for the names that aren't among some others.
+// usuallyWithout calls usually with the condition that a name is not in others.
 func (s *stepDraft) usuallyWithout(names, others []string) []string {
 	return s.usually(names, func(name string) bool { return !slices.Contains(others, name) })
 }
 
-// isRelated reports whether the step's cause has a name.
+// isRelated reports whether name is the actor or an argument of the step's cause.
 func (s *stepDraft) isRelated(name string) bool {
 	return name == s.cause.Actor || slices.Contains(s.cause.Args, name)
 }
 
-// someone returns one of the names, usually one that the step's cause has.
+// someone returns one of the names, usually one that the step's cause mentions.
 func (s *stepDraft) someone(names []string) string {
 	return oneOf(s.drawer, s.usually(names, s.isRelated)...)
 }
@@ -137,7 +137,7 @@ func preferRelated[T any](s *stepDraft, list []T, name func(T) string) T {
 	return oneOf(s.drawer, list...)
 }
 
-// drawActor returns someone who has had a role, or "" if nobody has.
+// drawActor returns someone who has had the given role, or "" if nobody has.
 func (s *stepDraft) drawActor(role actor) string {
 	other := func(names []string) string { return s.someone(s.usuallyWithout(names, s.Args)) }
 	switch {
@@ -196,7 +196,7 @@ func (s *stepDraft) remember(v *verb) {
 	}
 	if v.by == byNobody {
 		for _, name := range s.Args {
-			if region, _, _ := strings.Cut(name, "-"); slices.Contains(s.s.Regions, region) { // or one of its nodes
+			if region, _, _ := strings.Cut(name, "-"); slices.Contains(s.s.Regions, region) { // name may also be a node
 				s.broken = append(s.broken, region)
 			}
 		}

@@ -15,18 +15,18 @@ import (
 
 // faults is what the steps have broken so far, apart from stopped nodes.
 type faults struct {
-	cuts          map[[2]string]bool                // in both orders
+	cuts          map[[2]string]bool                // contains each pair of regions in both orders
 	clocks        map[*worldtest.Node]time.Duration // how far each is ahead
-	backups       map[string]backup                 // the latest of each region
-	snapshots     map[string]snapshot               // likewise
-	isNarrow      bool                              // some links are
+	backups       map[string]backup                 // each region's latest backup
+	snapshots     map[string]snapshot               // each region's latest snapshot
+	isNarrow      bool                              // some links have limited bandwidth
 	held          map[string]bool                   // the regions whose failover an operator has touched
-	evacuated     map[string]bool                   // those that may send their new users elsewhere
+	evacuated     map[string]bool                   // the regions that may send their new users elsewhere
 	interruption  *interruption                     // for the next step; may be nil
 	hasFailedOver bool                              // a standby was made to serve users
 	// hasSteppedClock is set once any clock has been wrong.
 	hasSteppedClock bool
-	// hasMoved is set once any user may have got another home.
+	// hasMoved is set once any user may have moved to another home.
 	hasMoved bool
 	// mayBeMoving is set from a failed move until the regions have settled.
 	mayBeMoving bool
@@ -41,7 +41,7 @@ type interruption struct {
 // backup is a backup of a region.
 type backup struct {
 	dir       string
-	decisions []*decision // those that it certainly has
+	decisions []*decision // the decisions that the backup certainly contains
 }
 
 func newFaults() faults {
@@ -135,7 +135,8 @@ func (r *run) isolate(region string) {
 }
 
 // beginInterruption schedules the pending interruption, if there is one. The caller calls finish once it has recorded
-// the step, for which the region still counts as connected. Any step but a request finds the region isolated at once.
+// the step, for which the region still counts as connected. If the step is not a request, the region is isolated
+// immediately.
 func (r *run) beginInterruption(v *verb) (finish func()) {
 	i := r.faults.interruption
 	if i == nil {
@@ -208,7 +209,7 @@ func (r *run) repair() {
 	}
 }
 
-// repairAll also takes back what operators have decided about regions.
+// repairAll is like repair, but also reverts operators' failovers and evacuations.
 func (r *run) repairAll() {
 	r.repair()
 	for _, region := range r.scenario.Regions {
@@ -246,7 +247,7 @@ func (r *run) hasOutage() bool {
 // settle waits until all regions have everything. That is impossible during a fault.
 func (r *run) settle() error {
 	if r.hasOutage() || r.faults.isNarrow {
-		r.checkZone() // this needs no quiet
+		r.checkZone() // this check doesn't need the regions to be idle
 		return errFaulty
 	}
 	if err := worldtest.Poll(r.t.Context(), r.checkQuiet); err != nil {
@@ -295,7 +296,7 @@ func makeBackup(c *call) error {
 }
 
 // recoverRegion destroys the disks of a region, and brings it back from its latest backup or without one. A
-// recovery without-database uses the backup, and the region can't open its database until the repair.
+// "without-database" recovery uses the backup, and the region can't open its database until the repair.
 func recoverRegion(c *call) error {
 	lost, from := c.world.Region(c.arg(0)), backup{}
 	if c.arg(1) != "without-backup" {
@@ -316,7 +317,7 @@ func recoverRegion(c *call) error {
 	return nil
 }
 
-// loseDisks records that a region is about to lose all that a backup lacks.
+// loseDisks records that a region is about to lose everything that is not in the given backup.
 func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 	c.checkZone()
 	for _, d := range c.decisions {
@@ -326,7 +327,7 @@ func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 		isInDatabase := c.scenario.HasDatabase && d.end <= c.settledBefore(c.now, c.now)
 		d.isAtRisk = d.isAtRisk || (!isElsewhere && !isInDatabase && !slices.Contains(from.decisions, d))
 	}
-	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may have the start of one
+	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may contain an unfinished move
 }
 
 // hasCopy reports whether a region certainly stores a decision. For a conversation, it has to ask whether the region

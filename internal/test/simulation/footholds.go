@@ -15,11 +15,12 @@ import (
 // works is the fact that says whether the foothold in its item still gives access.
 const works factKind = "works"
 
-// foothold is access that needs no session of its user: a bot's token, an invitation, or a token that someone has kept.
+// foothold is access that doesn't depend on its user's sessions: a bot's token, an invitation, or a token that someone
+// has kept.
 type foothold struct {
 	// setUp is the request with which the user has created it. It is nil for a kept token.
 	setUp *decision
-	// use sends a request that succeeds only while the foothold works, to a region's URL.
+	// use sends a request to a region's URL. The request succeeds only while the foothold works.
 	use func(ctx context.Context, url string) error
 }
 
@@ -30,25 +31,25 @@ func (i invitation) fact(name string) fact {
 	return fact{kind: works, room: i.room, name: i.by, item: name}
 }
 
-// usesToken returns a foothold's use for a token.
+// usesToken returns the foothold.use function for a token.
 func (r *run) usesToken(token string) func(context.Context, string) error {
 	return func(ctx context.Context, url string) error {
 		return r.request(ctx, http.MethodGet, url+"/v1/conversations", bearer(token), nil, nil)
 	}
 }
 
-// keepsToken declares that the step ends a token which an application has just issued. Clients get a new one for each
-// connection, so they never show whether an old one is refused.
+// keepsToken declares that the step revokes a token that an application has just issued. Clients get a new token for
+// each connection, so they never reveal whether an old token is refused.
 func (c *call) keepsToken(user string) {
 	if !c.isUser(user) {
 		return
 	}
 	f := fact{kind: works, name: user, item: fmt.Sprint("the token from step ", c.now+1)}
-	c.setsIf(!c.faults.hasSteppedClock, no, f) // a revocation covers tokens by their time
+	c.setsIf(!c.faults.hasSteppedClock, no, f) // a revocation selects tokens by their timestamps
 	c.footholds[f] = foothold{use: c.usesToken(c.token(user))}
 }
 
-// endsBotTokens declares that the step ends the tokens of the actor's bot.
+// endsBotTokens declares that the step revokes the tokens of the actor's bot.
 func (c *call) endsBotTokens() {
 	c.scope = everywhere
 	for f, h := range c.footholds {
@@ -87,8 +88,8 @@ func invite(c *call) error {
 	})
 }
 
-// usesInvitation returns a foothold's use for an invitation. Its creator tries it, since that changes nothing in the
-// room. A member's join succeeds even with a link that is used up, so the room must also list the link.
+// usesInvitation returns the foothold.use function for an invitation. Its creator tries it, since that changes nothing
+// in the room. A member's join succeeds even with a link that is used up, so the room must also list the link.
 func (r *run) usesInvitation(creator string, made *wire.Invitation) func(context.Context, string) error {
 	return func(ctx context.Context, url string) error {
 		var listed struct{ Invitations []struct{ Expires int64 } }
@@ -116,8 +117,8 @@ func (r *run) observeFootholds(ctx context.Context, w witness, url string) error
 	return errors.Join(errs...)
 }
 
-// revocationOf returns the decision that has taken back the account behind a foothold, later or concurrently. It
-// returns nil if there is none, or if the fact isn't about a foothold.
+// revocationOf returns the decision that revoked the credentials of a foothold's creator, after or concurrently with
+// the foothold's creation. It returns nil if there is none, or if the fact isn't about a foothold.
 func (r *run) revocationOf(a *authority, f fact) *decision {
 	setUp := r.footholds[f].setUp
 	if setUp == nil {

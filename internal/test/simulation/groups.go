@@ -21,7 +21,7 @@ func openGroup(c *call) error {
 	return c.asUser(func(u *client.Client) error {
 		_, err := u.Create(c.ctx, f)
 		if err == nil {
-			_ = u.Remove(c.ctx, id, second) // the promises about members notice if it succeeds
+			_ = u.Remove(c.ctx, id, second) // the membership checks catch it if this succeeds
 		}
 		return err
 	})

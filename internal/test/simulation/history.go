@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// never is the end of a decision that may still take effect.
+// never is the end time of a decision that may still take effect.
 const never = math.MaxInt
 
 // outcome is what the actor of a request knows about it.
@@ -25,8 +25,8 @@ type scope int
 
 const (
 	atHome     scope = iota // the regions that serve a user
-	inRoom                  // those with a replica of the room
-	everywhere              // all
+	inRoom                  // the regions with a replica of the room
+	everywhere              // all regions
 )
 
 // decision is a request that was sent, and what it means. Times are the indexes of steps.
@@ -34,7 +34,7 @@ type decision struct {
 	step       Step
 	start, end int
 	outcome    outcome
-	servedBy   string // the region that has taken it, if the actor knows that
+	servedBy   string // the region that made the decision, if the actor knows it
 	scope      scope
 	room       string // if its scope is inRoom
 	content    string // text that it adds to the room, and that no other step has sent; may be ""
@@ -47,20 +47,21 @@ type decision struct {
 // isSafe reports whether the decision was acknowledged, and no destroyed disk excuses its loss.
 func (d *decision) isSafe() bool { return d.outcome == acknowledged && !d.isAtRisk }
 
-// history is what has happened in a run. It answers who can have known what from the network's side alone, without
-// asking the nodes. Both of its answers are conservative, so for many pairs of decisions neither holds.
+// history records what has happened in a run. It works out who could have known what from network connectivity alone,
+// without asking the nodes. hasSeen and cannotHaveSeen are both conservative, so for many pairs of decisions neither is
+// true.
 type history struct {
 	decisions []*decision
-	// sides has, for each step, the groups of regions that could reach each other, directly or not.
+	// sides lists, for each step, the groups of regions that could reach each other, directly or not.
 	sides [][][]string
-	// settled has the steps after which all regions had everything, in order.
+	// settled lists the steps after which all regions had everything, in order.
 	settled []int
-	// recoveries has the steps at which a region lost its disks.
+	// recoveries lists the steps at which a region lost its disks.
 	recoveries []int
 }
 
-// settledBefore returns the latest step before another after which all regions had everything, or -1 if there is none,
-// or if a region has lost its disks between then and upto.
+// settledBefore returns the latest step, earlier than the given step, after which all regions had everything. It
+// returns -1 if there is none, or if a region lost its disks between then and upto.
 func (h *history) settledBefore(step, upto int) int {
 	i, _ := slices.BinarySearch(h.settled, step)
 	if i == 0 || h.hasRecovery(h.settled[i-1], upto) {
@@ -69,12 +70,12 @@ func (h *history) settledBefore(step, upto int) int {
 	return h.settled[i-1]
 }
 
-// hasRecovery reports whether a region has lost its disks after one step, and by another.
+// hasRecovery reports whether a region lost its disks at a step in the range (from, upto].
 func (h *history) hasRecovery(from, upto int) bool {
 	return slices.ContainsFunc(h.recoveries, func(step int) bool { return from < step && step <= upto })
 }
 
-// hasSeen reports whether the region that took b certainly knew of a by then.
+// hasSeen reports whether the region that made decision b certainly knew of decision a at that time.
 func (h *history) hasSeen(b, a *decision) bool {
 	if a.end <= h.settledBefore(b.start, b.end) {
 		return true
@@ -85,7 +86,7 @@ func (h *history) hasSeen(b, a *decision) bool {
 	return a.end < b.start && (isSameRoom || isSameUser) && isSameServer && !h.hasRecovery(a.start, b.end)
 }
 
-// setting returns the decisions that may have given a fact a value.
+// setting returns the decisions that may have set fact f to value.
 func (h *history) setting(value string, f fact) (found []*decision) {
 	isMatch := func(e effect) bool { return e.fact == f && e.value == value }
 	for _, d := range h.decisions {
@@ -111,7 +112,7 @@ func (h *history) declared(kind factKind, user string) (facts []fact) {
 	return facts
 }
 
-// cannotHaveSeen reports whether no news of a can have reached the region that took b by then.
+// cannotHaveSeen reports whether the region that made decision b certainly did not know of decision a at that time.
 func (h *history) cannotHaveSeen(b, a *decision) bool {
 	if b.end < a.start {
 		return true
@@ -130,7 +131,7 @@ func (h *history) cannotHaveSeen(b, a *decision) bool {
 	return !slices.Contains(informed, b.step.Region)
 }
 
-// areConcurrent reports whether two decisions were certainly taken without knowledge of each other.
+// areConcurrent reports whether two decisions were certainly made without knowledge of each other.
 func (h *history) areConcurrent(a, b *decision) bool {
 	return h.cannotHaveSeen(a, b) && h.cannotHaveSeen(b, a)
 }

@@ -49,7 +49,7 @@ var homeVerbs = []verb{
 	}},
 }
 
-// rehome moves all users of a region, and those who are new there later, to another one.
+// rehome moves all users of a region to another region, and sends its future new users there too.
 func (c *call) rehome(ctx context.Context, from, to string) error {
 	api := c.world.Region(from).Admin()
 	users, err := api.MoveCandidates(ctx, admin.RehomeRequest{From: from, To: to})
@@ -85,7 +85,7 @@ func loseRegion(c *call) error {
 // standbyCountAge is how long parley status may go on showing a standby as prepared after a user has moved in.
 const standbyCountAge = 10 * time.Second
 
-// invisibly makes a change that no user must notice.
+// invisibly makes a change that users must not notice.
 func (c *call) invisibly(change func(context.Context) error) error {
 	before := c.recordScreens(func(User) bool { return true })
 	ctx, cancel := context.WithTimeout(c.t.Context(), requestTimeout)

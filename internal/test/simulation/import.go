@@ -47,7 +47,7 @@ func importRoom(c *call) (err error) {
 	if err != nil {
 		return err
 	}
-	_ = c.asUser(func(u *client.Client) error { // without its ID, later steps can't refer to the message
+	_ = c.asUser(func(u *client.Client) error { // later steps need the message's ID to refer to it
 		page, err := u.History(c.ctx, wire.History{Conv: id, Limit: wire.MaxPage})
 		for i := 0; err == nil && i < len(page.Events); i++ {
 			if p.is(page.Events[i]) {

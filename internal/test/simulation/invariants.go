@@ -11,9 +11,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// invariants has a check for each invariant under "Regions" in docs/internals/architecture.md, in the same order.
+// invariants contains a check for each invariant under "Regions" in docs/internals/architecture.md, in the same order.
 var invariants = []struct {
-	beginning string // of its text
+	beginning string // how the invariant's text begins
 	check     func(*audit, *copies)
 }{
 	{"A member's home has a replica", (*audit).checkReplicasExist},
@@ -40,8 +40,8 @@ func (a *audit) breaks(promise Promise, what string, c *copies, region, detail s
 	a.violations = append(a.violations, Violation{Promise: promise, Case: what, Detail: detail})
 }
 
-// checkReplicasExist checks that each member's home has a replica, and that their standby has a complete one. Both must
-// also have the files that the member has sent.
+// checkReplicasExist checks that each member's home has a replica, and that their standby has a complete replica. Both
+// must also have the files that the member has sent.
 func (a *audit) checkReplicasExist(c *copies) {
 	for _, s := range c.replicas {
 		for _, m := range s.members {
@@ -67,8 +67,8 @@ func (a *audit) checkReplicasExist(c *copies) {
 	}
 }
 
-// checkFiles checks that a region has the files that a user has attached. After a move or a recovery, they follow only
-// with the next sweep.
+// checkFiles checks that a region has the files that a user has attached. After a move or a recovery, the files arrive
+// only with the next sweep.
 func (a *audit) checkFiles(c *copies, user, region string) {
 	if a.faults.hasMoved || len(a.recoveries) > 0 {
 		return
@@ -134,7 +134,7 @@ func (a *audit) checkLatestEvents(c *copies) {
 	}
 }
 
-// opposites has the two values of each setting.
+// opposites lists the two values of each setting.
 var opposites = [][2]string{
 	{event.SettingPublic, event.SettingPrivate},
 	{event.SettingAnnouncement, event.SettingDiscussion},
@@ -156,7 +156,7 @@ func (s *stored) claimsOf(e *event.Event, mayLackLeaves bool) map[string]bool {
 		for _, m := range e.Members {
 			agrees := s.hasMember(m.User) == (e.Kind == event.KindJoin)
 			claims["the membership of "+m.User] = agrees || (mayLackLeaves && s.hasLeftAfter(m.User, e.Stamp))
-			claims["the role of "+m.User] = true // a successor needs no event
+			claims["the role of "+m.User] = true // inheriting ownership produces no event
 		}
 	case event.KindRole:
 		for _, m := range e.Members {
@@ -169,7 +169,7 @@ func (s *stored) claimsOf(e *event.Event, mayLackLeaves bool) map[string]bool {
 			claims["the pin of "+e.Text] = slices.Contains(s.pins, id) == (e.Kind == event.KindPin)
 		}
 	case event.KindSetting:
-		if user, isBanned := event.ParseBan(e.Text); user != "" { // lifting an owner's ban may leave an administrator's
+		if user, isBanned := event.ParseBan(e.Text); user != "" { // after an owner's unban, an admin's ban may remain
 			claims["the ban of "+user] = s.isBanned(user) == isBanned || (!isBanned && e.From != event.Administrator)
 		}
 		for _, pair := range opposites {
@@ -188,8 +188,8 @@ func (s *stored) hasOnlyCopy(id event.ID) bool {
 	return slices.ContainsFunc(s.events, isIntact) && !slices.ContainsFunc(s.events, isDuplicate)
 }
 
-// checkDuplicates checks that only the first event with a key stands, and that its thread has the others' edits and
-// replies.
+// checkDuplicates checks that only the first event with a key stands, and that its thread contains the duplicates'
+// edits and replies.
 func (a *audit) checkDuplicates(c *copies) {
 	for _, s := range c.replicas {
 		firsts := make(map[[2]string]*event.Event)
@@ -197,7 +197,7 @@ func (a *audit) checkDuplicates(c *copies) {
 			key := [2]string{e.From, e.Key}
 			first := firsts[key]
 			switch {
-			case e.Kind == event.KindDelete: // a repeated one stays a deletion
+			case e.Kind == event.KindDelete: // a repeated deletion doesn't become a dup
 			case first == nil && e.Kind == event.KindDup && s.isComplete():
 				a.breaks(exactlyOnce, "the first copy is a dup", c, s.region, "for "+e.Key)
 			case first == nil:
@@ -246,7 +246,7 @@ func (a *audit) checkStaleCopies(c *copies) {
 }
 
 // onlyDemotes reports whether a former replica's events beyond a cursor are all demotions. A region that is recovered
-// from a backup can write one for an owner whose ban it learns of, and it then has no member left to show it to.
+// from a backup can write a demotion for an owner whose ban it learns of, and it then has no member left to show it to.
 func (a *audit) onlyDemotes(s *stored, known event.Cursor) bool {
 	for _, e := range s.events {
 		isDemotion := e.Kind == event.KindRole && strings.HasPrefix(e.Text, event.RoleMember)

@@ -6,7 +6,7 @@ import "slices"
 // message, and a favorite with its user's erasure. Those cases are listed here once, instead of in each verb that can
 // cause them.
 
-// expect returns the value that a fact must have, or false if it can have several.
+// expect returns the value that a fact must have, or false if more than one value would be correct.
 func (r *run) expect(a *authority, f fact) (verdict, bool) {
 	if x := r.revocationOf(a, f); x != nil {
 		return verdict{value: no, because: x, despite: concurrentRace}, true
@@ -38,7 +38,7 @@ func (r *run) mayHaveLapsed(a *authority, f fact, v verdict) bool {
 	case isDefault:
 		return isSet && (r.mayHaveBeen(no, public(f.room)) || r.mayHaveBeen(yes, fact{kind: isArchived, room: f.room}))
 	case hasBot:
-		return isSet && r.mayHaveBeen(no, credentials(f.name)) // that suspends it
+		return isSet && r.mayHaveBeen(no, credentials(f.name)) // revoking credentials suspends the bot
 	case works:
 		return isSet && r.mayHaveEnded(a, f, v.because)
 	}
@@ -79,13 +79,13 @@ func (r *run) mayLoseThread(a *authority, f fact) bool {
 	return hasLostMarks || r.mayLack(r.posts[f.item].first()) || mayHaveLeft(a, f.room, f.name)
 }
 
-// mayHaveEnded reports whether a foothold may have ended with whatever it rests on.
+// mayHaveEnded reports whether a foothold may have ended together with something that it depends on.
 func (r *run) mayHaveEnded(a *authority, f fact, setUp *decision) bool {
 	isUnseen := func(x attempt) bool { return x.decision != setUp && !a.hasSeen(setUp, x.decision) }
 	if slices.ContainsFunc(a.attempts[credentials(f.name)], isUnseen) {
 		return true
 	}
-	if f.room != "" { // an invitation, which only one region has
+	if f.room != "" { // an invitation, which only one region stores
 		return mayHaveLeft(a, f.room, f.name) || r.hasRecovery(setUp.start, never)
 	}
 	return slices.ContainsFunc(a.attempts[botOf(f.name)], isUnseen)

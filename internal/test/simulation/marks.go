@@ -13,9 +13,9 @@ import (
 
 // These facts are about a user and the post in their item.
 const (
-	hasRead         factKind = "read"           // their read mark in the room covers it
-	hasReadInThread factKind = "read-in-thread" // their mark in its thread covers it
-	follows         factKind = "follows"        // they follow the thread whose root it is
+	hasRead         factKind = "read"           // the user's read mark in the room covers the post
+	hasReadInThread factKind = "read-in-thread" // the user's mark in the post's thread covers the post
+	follows         factKind = "follows"        // the user follows the thread that the post starts
 )
 
 // markDelay is how long a node may take to write a read mark, which has no response.
@@ -47,8 +47,8 @@ func markRead(c *call) error {
 	})
 }
 
-// awaitMarks waits until the read marks of the latest steps are written, which nodes do for several at once. A mark
-// counts as acknowledged unless a fault may have held it up.
+// awaitMarks waits until the read marks of the latest steps are written, which nodes do in batches. A mark counts as
+// acknowledged unless a fault may have held it up.
 func (r *run) awaitMarks() {
 	if len(r.marks) == 0 {
 		return
@@ -68,7 +68,7 @@ func (r *run) awaitMarks() {
 // isAt reports whether an event has the ID with which the post was acknowledged.
 func (p *post) isAt(e *event.Event) bool { return e.Conv == p.frame.Conv && e.ID() == p.id }
 
-// declareRead declares that the actor reads a post, and the earlier ones from its origin.
+// declareRead declares that the actor reads a post, and the earlier posts from its origin.
 func (c *call) declareRead(upto *post) {
 	for _, p := range c.posts {
 		switch {
@@ -96,8 +96,8 @@ func markThread(c *call) error {
 	return c.asUser(func(u *client.Client) error { return errorOf(u.MarkThread(c.ctx, conv, p.id, p.cursor())) })
 }
 
-// repliesIn declares who follows a thread because of the actor's reply: they do, and so does the root's author unless
-// they have unfollowed it.
+// repliesIn declares who follows a thread because of the actor's reply: the actor, and the root's author unless that
+// author has unfollowed the thread.
 func (c *call) repliesIn(root *post) {
 	c.sets(yes, root.fact(follows, c.actor()))
 	if byAuthor := root.fact(follows, root.step.Actor); !c.mayHaveBeen(no, byAuthor) {
@@ -105,7 +105,8 @@ func (c *call) repliesIn(root *post) {
 	}
 }
 
-// seesReadMark records which posts of a conversation a user's read mark covers. Everybody has read an imported one.
+// seesReadMark records which posts of a conversation a user's read mark covers. It skips imported posts, which count as
+// read for everyone.
 func (r *run) seesReadMark(w witness, conv, user string, mark event.Cursor) {
 	for _, p := range r.postsIn(conv) {
 		if p.step.Verb != "import" {

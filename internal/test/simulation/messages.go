@@ -25,8 +25,8 @@ type post struct {
 
 	frame   wire.Send // its key is the post's name
 	id      event.ID
-	answers chan answer // has the response if it comes after the step
-	// source is the post whose deletion, or whose author's erasure, may take this one's content. It may be nil.
+	answers chan answer // receives the response if it comes after the step
+	// source is the post whose deletion, or whose author's erasure, may remove this post's content. It may be nil.
 	source  *post
 	thread  *post       // the root of a reply; nil for other posts
 	repeats []*decision // the steps that have sent it again
@@ -113,7 +113,7 @@ func onOff[T any](word string, on, off T) T {
 	return off
 }
 
-// root returns the first message of the post's thread, or nothing if that is the post itself.
+// root returns the first message of the post's thread, or the zero ID if that is the post itself.
 func (p *post) root() event.ID {
 	if p.frame.Thread.IsZero() {
 		return p.frame.Ref
@@ -124,7 +124,7 @@ func (p *post) root() event.ID {
 // first returns the root of the post's thread, which may be the post itself.
 func (p *post) first() *post { return cmp.Or(p.thread, p) }
 
-// fact returns a fact about the post. user is "" for one that is the same for everybody.
+// fact returns a fact about the post. user is "" for a fact that is the same for everybody.
 func (p *post) fact(kind factKind, user string) fact {
 	return fact{kind: kind, room: p.room, name: user, item: p.frame.Key}
 }
@@ -139,7 +139,7 @@ func (c *call) message(conv string) wire.Send {
 	return wire.Send{Key: name, Text: c.content}
 }
 
-// deletes declares that the step deletes a message, and returns that.
+// deletes declares that the step deletes a message, and returns the message.
 func (c *call) deletes(name string) *post {
 	p := c.posts[name]
 	c.in(p.room)
@@ -147,7 +147,7 @@ func (c *call) deletes(name string) *post {
 	return p
 }
 
-// resend sends a message again with its idempotency key, as an application does that has missed the response.
+// resend sends a message again with its idempotency key, as an application does after missing the response.
 func resend(c *call) error {
 	p := c.posts[c.arg(0)]
 	if p.step.Actor != c.actor() || p.frame.Kind != "" || len(p.frame.Files) > 0 || p.source != nil {
@@ -159,7 +159,7 @@ func resend(c *call) error {
 	return c.asUser(func(u *client.Client) error { return errorOf(u.Send(c.ctx, p.frame)) })
 }
 
-// overreach tries to delete someone else's message with a participant's token, which not even an owner may.
+// overreach tries to delete someone else's message with a participant's token, which not even an owner may do.
 func overreach(c *call) error {
 	p := c.posts[c.arg(0)]
 	c.in(p.room)
@@ -195,7 +195,7 @@ func attach(c *call) error {
 	return c.post(c.arg(0), nil, f)
 }
 
-// post queues an event in the actor's client, which repeats it until a node answers, if need be many steps later.
+// post queues an event in the actor's client, which retries it until a node answers, possibly many steps later.
 func (c *call) post(conv string, source *post, f wire.Send) error {
 	if c.posts[f.Key] != nil {
 		return errNotSent
@@ -231,7 +231,7 @@ func (p *post) record(a answer) error {
 }
 
 // collectAnswers records the responses that have come late. A late refusal leaves the outcome unknown, because it may
-// answer a repetition.
+// answer a retry.
 func (r *run) collectAnswers() {
 	for _, p := range r.posts {
 		select {
@@ -246,7 +246,7 @@ func (r *run) collectAnswers() {
 	}
 }
 
-// checkAnswered returns an error if the client of one of some users still has a post to deliver.
+// checkAnswered returns an error if the client of any of the given users still has a post to deliver.
 func (r *run) checkAnswered(users []User) error {
 	r.collectAnswers()
 	for _, p := range r.posts {

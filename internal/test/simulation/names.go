@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// holder is a person who has got a contested name.
+// holder is a person who has obtained a contested name.
 type holder struct {
 	*decision
 
@@ -48,7 +48,8 @@ func takeName(c *call) (err error) {
 	return err
 }
 
-// checkNames returns the names that two people have got. All tokens for a name stand for one person.
+// checkNames returns a violation for each name that two people have obtained. All tokens for a name stand for one
+// person.
 func (r *run) checkNames(ctx context.Context) (all []Violation) {
 	isSignedIn := func(h holder) bool {
 		url := r.world.Regions[0].URL() + "/v1/conversations"
@@ -61,7 +62,7 @@ func (r *run) checkNames(ctx context.Context) (all []Violation) {
 			case first.name != second.name:
 			case first.isAccount && second.isAccount:
 				if !first.isAtRisk || (isSignedIn(first) && isSignedIn(second)) {
-					// A disk may have taken the first along.
+					// the first may have been lost with a disk
 					what = "two accounts"
 				}
 			case first.isAccount != second.isAccount:

@@ -8,10 +8,10 @@ import (
 	"github.com/parley-chat/parley/internal/transport/wan"
 )
 
-// drawNarrowLinks narrows links in some scenarios, on top of their other faults. It has its own random numbers, because
-// bandwidth doesn't change which requests collide.
+// drawNarrowLinks limits link bandwidth in some scenarios, on top of their other faults. It has its own random source,
+// because bandwidth doesn't change which requests collide.
 func (d *drawer) drawNarrowLinks(seed uint64) {
-	own := &drawer{rand: rand.New(rand.NewPCG(seed, 3))} //nolint:gosec // a seed has to repeat its scenario
+	own := &drawer{rand: rand.New(rand.NewPCG(seed, 3))} //nolint:gosec // a seed must reproduce its scenario
 	if d.s.HasDatabase || !own.chance(15) {              // a database needs real time
 		return
 	}
@@ -37,8 +37,8 @@ func (d *drawer) drawNarrowLinks(seed uint64) {
 	d.s.Steps = steps
 }
 
-// narrow limits all links of a region, so that no detour is wider. Until the repair, messages have the maximum length,
-// and one of them can take longer to cross than a link may be silent.
+// narrow limits the bandwidth of all of a region's links, so that no detour offers more. Until the repair, messages
+// have the maximum length, and one of them can take longer to cross than a link may be silent.
 func narrow(c *call) error {
 	kbit, err := strconv.Atoi(c.arg(1))
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// observations has the value that each witness, a user or a region's operator, sees for each fact.
+// observations holds the value that each witness, a user or a region's operator, sees for each fact.
 type observations map[fact]map[string]string
 
 // witness records the observations of one witness.

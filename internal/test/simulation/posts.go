@@ -14,9 +14,9 @@ import (
 
 // These facts are about the post in their item.
 const (
-	postState  factKind = "post" // what has become of it
+	postState  factKind = "post" // what has become of the post
 	isPinned   factKind = "pinned"
-	isReported factKind = "reported" // by the fact's user, and the report is open
+	isReported factKind = "reported" // the fact's user has an open report about the post
 )
 
 // The values of a postState.
@@ -45,7 +45,7 @@ func (r *run) observePosts(ctx context.Context, u reader, conv string, events []
 	return nil
 }
 
-// is reports whether an event is the post. A copy that has become a dup isn't.
+// is reports whether an event is the post. A copy that has become a dup doesn't count.
 func (p *post) is(e *event.Event) bool {
 	return e.Conv == p.frame.Conv && e.From == p.step.Actor && e.Key == p.frame.Key && e.Kind != event.KindDup
 }

@@ -44,7 +44,7 @@ func (r *run) checkObservations() error {
 	return nil
 }
 
-// servesForOthers reports whether a region may be serving another one's users as their standby.
+// servesForOthers reports whether a region may be serving another region's users as their standby.
 func (r *run) servesForOthers(region *worldtest.Region) bool {
 	if len(r.faults.held) == 0 {
 		return false // settle has waited for any other failover to end
@@ -155,7 +155,8 @@ func (r *run) checkStatus(ctx context.Context) (all []Violation) {
 	return all
 }
 
-// checkQuiet returns an error unless all work is done, and none begins for as long as news takes to go round.
+// checkQuiet returns an error unless all work is done, and no new work begins within the time that a change takes to
+// reach all regions.
 func (r *run) checkQuiet(ctx context.Context) error {
 	count := func() int {
 		r.mu.Lock()

@@ -38,7 +38,7 @@ func (r *run) observeUser(ctx context.Context, o observations, user User, isForS
 }
 
 // hides reports whether a user's observations leave a conversation out. Screens have no pinned rooms once a standby may
-// be serving their members, because one outside the zone doesn't have them.
+// be serving their members, because a standby outside the zone doesn't have them.
 func (r *run) hides(u reader, conv event.Conv) bool {
 	return u.isForScreens && r.faults.hasFailedOver && conv.IsPinned()
 }
@@ -212,12 +212,12 @@ func (r *run) observeLists(ctx context.Context, u reader, convs []summarized) er
 	for kind, items := range lists {
 		u.sees(fact{kind: kind, name: u.Name}, describeSet(items))
 	}
-	hasBlocks := len(r.declared(hasBlocked, u.Name)) > 0 // they keep mentions out of the user's activity
+	hasBlocks := len(r.declared(hasBlocked, u.Name)) > 0 // blocks keep mentions out of the user's activity
 	for _, c := range convs {
 		if err := u.observeReplies(ctx, c, threads); err != nil {
 			return err
 		}
-		if !found.More && !r.hasExpiring(c.name) { // the history region may search, and keep what this one has expired
+		if !found.More && !r.hasExpiring(c.name) { // the history region may find messages that have expired here
 			u.observeFound(c, found)
 		}
 		if !hasBlocks && activity.Next == "" {

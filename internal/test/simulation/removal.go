@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/removal"
 )
 
-// drawRemoval ends some scenarios with the removal of a region. It has its own random numbers.
+// drawRemoval ends some scenarios with the removal of a region. It has its own random source.
 func (d *drawer) drawRemoval(seed uint64) {
 	d.rand = rand.New(rand.NewPCG(seed, 4)) //nolint:gosec // as in Draw
 	if !d.chance(12) || d.s.has("travel") {
@@ -29,7 +29,7 @@ func (d *drawer) drawRemoval(seed uint64) {
 		to = standby
 	}
 	d.add("check")
-	if how == "lost" && d.chance(50) { // so that it takes something along
+	if how == "lost" && d.chance(50) { // so that some data is lost with the region
 		d.addFault("isolate", removed)
 		d.addRequests(3, 8)
 	}
@@ -39,7 +39,7 @@ func (d *drawer) drawRemoval(seed uint64) {
 func (r *run) isRemoved(region string) bool { return slices.Contains(r.removed, region) }
 
 // removeRegion follows the manual's steps to remove the first region, whose users go to the second. An interrupted
-// removal meets a partition, and is run again.
+// removal runs into a partition, and is run again.
 func removeRegion(c *call) error {
 	request := admin.RemovalRequest{Region: c.arg(0), To: c.arg(1), Lost: c.arg(2) == "lost"}
 	leavesZone := slices.Contains(c.scenario.Zone, request.Region) && !slices.Contains(c.scenario.Zone, request.To)
@@ -80,8 +80,8 @@ func (c *call) compareAfterRemoval(before *screens, request admin.RemovalRequest
 	}
 }
 
-// removeLost destroys a region with its file storage, without waiting for the others to read its log. Only if its
-// users go to a standby that has everything must they notice nothing.
+// removeLost destroys a region with its file storage, without waiting for the others to read its log. The removal must
+// be invisible to users only if they go to a standby that has all their data.
 func (c *call) removeLost(request admin.RemovalRequest) {
 	if len(c.faults.held)+len(c.faults.evacuated) > 0 {
 		c.repairAll()
@@ -121,7 +121,7 @@ func (c *call) loseFiles(lost *worldtest.Region) {
 	}
 }
 
-// replaceStandby ends a region's duty as the standby of others.
+// replaceStandby stops other regions from using the given region as their standby.
 func (c *call) replaceStandby(standby string) {
 	for _, region := range c.world.Regions {
 		if c.standbys[region.Name] == standby {
@@ -155,7 +155,8 @@ func (c *call) interruptRemoval(request admin.RemovalRequest) {
 	c.world.Heal()
 }
 
-// runRemoval runs parley admin remove-region in a region. It repeats the command if that asks for it.
+// runRemoval runs parley admin remove-region in a region. It repeats the command until it succeeds or the wait times
+// out.
 func (c *call) runRemoval(region string, request admin.RemovalRequest) {
 	var last removal.Progress
 	err := worldtest.Poll(c.t.Context(), func(ctx context.Context) error {

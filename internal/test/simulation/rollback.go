@@ -17,7 +17,7 @@ import (
 type snapshot struct {
 	backup
 
-	rows []uint64 // by shard: the last row that it may have
+	rows []uint64 // by shard: the last row that the copy may contain
 }
 
 // takeSnapshot copies a region's disks if the scenario rolls them back. A run does that at its start, and with each
@@ -45,9 +45,9 @@ func (r *run) lastRows(region *worldtest.Region) (rows []uint64) {
 	return rows
 }
 
-// rollBack starts a region from its snapshot, where it outgrows its former log before the other regions hear of it. It
-// must then notice the rollback, and go out of service. The operator follows the manual, and recovers from the
-// snapshot.
+// rollBack restarts a region from its snapshot, and lets its log grow past its former end before the other regions
+// reconnect. The region must then notice the rollback, and go out of service. The operator follows the manual, and
+// recovers from the snapshot.
 func rollBack(c *call) error {
 	region, from := c.world.Region(c.arg(0)), c.faults.snapshots[c.arg(0)]
 	if from.dir == "" || c.settle() != nil {
@@ -100,7 +100,7 @@ func (c *call) checkDown(region *worldtest.Region) func(context.Context) error {
 	}
 }
 
-// isReadBeyond reports whether another region has read a region's log beyond some rows.
+// isReadBeyond reports whether another region has read a region's log beyond the given row in any shard.
 func (c *call) isReadBeyond(region *worldtest.Region, rows []uint64) bool {
 	for _, other := range c.world.Regions {
 		for i, sh := range other.Node().Region().Shards() {
@@ -112,8 +112,8 @@ func (c *call) isReadBeyond(region *worldtest.Region, rows []uint64) bool {
 	return false
 }
 
-// outgrow has one of a region's users create rooms, which no check looks at, until each shard is past a row. It gives
-// up if the user can't.
+// outgrow has one of a region's users create rooms, which no check looks at, until each shard is past its row in ends.
+// It gives up if the user can't.
 func (c *call) outgrow(region *worldtest.Region, ends []uint64) {
 	i := slices.IndexFunc(c.users, func(u User) bool { return u.Home == region.Name })
 	if i < 0 {

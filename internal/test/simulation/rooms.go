@@ -16,7 +16,7 @@ const (
 	isAnnouncement factKind = "announcement"
 	isDefault      factKind = "default"
 	retentionDays  factKind = "retention"
-	roomExists     factKind = "exists" // nobody can look it up
+	roomExists     factKind = "exists" // not directly observable
 )
 
 // conversation is a room or a direct conversation that a step has tried to create.
@@ -84,7 +84,7 @@ var roomVerbs = []verb{
 		c.in(link.room)
 		c.requires(active(link.by), member(link.room, link.by))
 		c.uses(active(c.actor()), unbanned(c.room, c.actor()))
-		mayBeMember := c.mayHaveBeen(yes, member(c.room, c.actor())) // who confirms nothing by following a link
+		mayBeMember := c.mayHaveBeen(yes, member(c.room, c.actor())) // a member who follows a link gets no new grant
 		c.setsIf(!mayBeMember, yes, member(c.room, c.actor()))
 		defer c.forgetServer() // the inviter's home decides
 		return c.asUser(func(u *client.Client) error { return errorOf(u.Join(c.ctx, link.token)) })
@@ -152,7 +152,7 @@ func createRoom(c *call) error {
 // forgetServer records that the region that serves the actor may not be the one that has decided.
 func (c *call) forgetServer() { c.servedBy = "" }
 
-// asOwner declares a decision that only an owner of the room in the first argument can take, and returns the room.
+// asOwner declares a decision that only an owner of the room in the first argument can make, and returns the room.
 func (c *call) asOwner() event.Conv {
 	id := c.in(c.arg(0)).id
 	if slices.Contains(c.step.Args, c.actor()) { // giving up one's own rights needs no authority

@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// connectTimeout is how long a user waits for a connection before they give a request up.
+	// connectTimeout is how long a user waits for a connection before giving up on a request.
 	connectTimeout = 3 * time.Second
 	// requestTimeout is how long anyone waits for a response.
 	requestTimeout = 15 * time.Second
@@ -33,28 +33,28 @@ const (
 
 // Options adjust a run.
 type Options struct {
-	// Known has the signatures of violations that won't go away, so that the run doesn't wait for that.
+	// Known lists the signatures of violations that won't go away, so that the run doesn't wait for them to clear.
 	Known []string
 }
 
 // Result is the outcome of a run.
 type Result struct {
 	Violations []Violation // at most one with each signature
-	// Log has each step with its outcome.
+	// Log lists each step with its outcome.
 	Log []string
-	// Acknowledged has the verbs that have succeeded.
+	// Acknowledged contains the verbs that have succeeded.
 	Acknowledged map[string]bool
-	// Checked has the verbs whose facts were compared with what users get back.
+	// Checked contains the verbs whose facts were compared with what users get back.
 	Checked map[string]bool
-	// Commands has the names of the commands that reached a commit log.
+	// Commands contains the names of the commands that reached a commit log.
 	Commands map[string]bool
 	// Comparisons counts the moves and failovers whose users were compared before and after.
 	Comparisons int
-	// Stakes has the situations that have put a promise at stake.
+	// Stakes contains the situations that have put a promise at stake.
 	Stakes map[Stake]bool
 }
 
-// Run takes the steps of a scenario, repairs all faults, and checks the promises. It uses virtual time unless the
+// Run executes the steps of a scenario, repairs all faults, and checks the promises. It uses virtual time unless the
 // scenario has a database. A violation doesn't fail the test.
 func Run(t *testing.T, s *Scenario, opts Options) Result {
 	t.Helper()
@@ -92,7 +92,7 @@ type run struct {
 	world    *worldtest.World
 	now      int // the index of the current step
 
-	users       []User // with a token
+	users       []User // users with a token
 	convs       map[string]*conversation
 	posts       map[string]*post
 	invitations map[string]invitation
@@ -101,13 +101,13 @@ type run struct {
 	passwords   map[string]string // by user
 	sessions    map[User]*worldtest.User
 	standbys    map[string]string // as in the scenario, until a region is removed
-	removed     []string          // regions
+	removed     []string          // removed regions
 	unprepared  []string          // users whom the successor of a lost region wasn't ready to serve
 	faults      faults
 	erasures    []*decision
 	marks       []sentMark
 
-	passwordChanges    map[string]*decision // the first of each user
+	passwordChanges    map[string]*decision // each user's first password change
 	holders            []holder
 	isRegistrationOnly bool
 
@@ -194,7 +194,7 @@ func (r *run) worldConfig(t *testing.T) worldtest.Config {
 	return cfg
 }
 
-// take takes a step, unless it names something that no earlier step has brought about.
+// take executes a step, unless the step refers to something that no earlier step has created.
 func (r *run) take(step Step) {
 	if step.Verb != "read" {
 		r.awaitMarks()
@@ -236,7 +236,7 @@ func (r *run) log(d *decision, err error) {
 	}
 }
 
-// noteChecked records that facts which some decisions have set were as expected.
+// noteChecked records that the facts set by the given decisions were as expected.
 func (r *run) noteChecked(decisions ...*decision) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -331,7 +331,7 @@ func (r *run) connect(user, region string) *worldtest.User {
 		URLs: r.world.Region(region).URLs(),
 		Token: func(context.Context) (string, error) {
 			r.waitForMorning()
-			attempts++ // a client ends if it gets a refused token again
+			attempts++ // vary the token: a client gives up if it is handed a refused token again
 			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts%2))
 		},
 		MaxBackoff: 2 * time.Second,

@@ -27,7 +27,7 @@ const zoneName = "pinned"
 //	isolate aa
 //	operator@bb admin-ban tea ann
 type Scenario struct {
-	Comment     []string // the lines that begin with #, without it
+	Comment     []string // the lines that begin with #, with the # removed
 	Breaks      []string // the Signature of each violation that the scenario is known to cause
 	Regions     []string
 	Voters      int

@@ -2,11 +2,12 @@ package simulation
 
 import "slices"
 
-// What a feature stores is often lost or left behind where it is copied, long after the request. So most scenarios end
-// with a room in which many features have stored something, and then with sequels: steps that copy or rebuild that room
-// and its members' data. Afterthoughts follow, which change or retract what the copies have.
+// A feature's data is often lost or left behind when it is copied, long after the request that stored it. So most
+// scenarios end with a room in which many features have stored something, and then with sequels: steps that copy or
+// rebuild that room and its members' data. Afterthoughts come last: requests that change or retract the copied data.
 
-// sequels add their steps for a room, and report whether they have found anything to do. The cheap ones recur.
+// sequels add their steps for a room, and report whether they have found anything to do. Cheap sequels are listed
+// several times, so that they are drawn more often.
 var sequels = []func(*drawer, *drawnConv) bool{
 	(*drawer).startReplica, (*drawer).startReplica, (*drawer).startReplica,
 	(*drawer).endReplica, (*drawer).endReplica, (*drawer).endReplica,
@@ -44,7 +45,8 @@ func (d *drawer) drawSequels() {
 	d.renewBot()
 }
 
-// renewBot suspends a bot by revoking its creator's tokens, and lets them renew it. Chance hardly ever draws all three.
+// renewBot suspends a bot by revoking its creator's tokens, and lets the creator renew it. Random drawing hardly ever
+// produces all three steps: creation, revocation and renewal.
 func (d *drawer) renewBot() {
 	i := slices.IndexFunc(d.s.Steps, func(s Step) bool { return s.Verb == "bot" && s.Args[0] == "on" })
 	if i < 0 {
@@ -56,7 +58,7 @@ func (d *drawer) renewBot() {
 	d.addRequest(creator, "renew-bot")
 }
 
-// anyRequests returns the requests that need no special setting, each as often as its weight says.
+// anyRequests returns the requests that need no special setting, each repeated according to its weight.
 func anyRequests() (names []string) {
 	for _, v := range verbs {
 		if v.by != byNobody && v.topic != topicHomes && v.topic != topicNames {
@@ -66,13 +68,13 @@ func anyRequests() (names []string) {
 	return names
 }
 
-// isAbout reports whether a step is about a room, or about none.
+// isAbout reports whether a step is about the given room, or about no room at all.
 func (s *stepDraft) isAbout(room *drawnConv) bool {
 	return s.conv == room || s.conv.name == "" || s.conv.isDirect
 }
 
-// furnishRoom creates a room, and adds most of the requests that store something. The tables of verbs list each one
-// after those that it builds on.
+// furnishRoom creates a room, and adds most of the requests that store something. The verb tables list each verb after
+// the verbs that it builds on.
 func (d *drawer) furnishRoom() *drawnConv {
 	created := d.addIf("create", func(*stepDraft) bool { return true })
 	if created == nil {
@@ -97,7 +99,7 @@ func (d *drawer) furnishRoom() *drawnConv {
 // chanceToFurnish returns the percentage of furnished rooms that get a request.
 func chanceToFurnish(name string) int {
 	switch name {
-	case "add", "accept", "join": // they may leave no region without a replica
+	case "add", "accept", "join": // these could give every region a replica
 		return 20
 	case "register": // hashing passwords is slow, and the other requests of an account follow
 		return 30
@@ -213,14 +215,14 @@ func (d *drawer) failOver(room *drawnConv) bool {
 	}
 	d.addFault("lose", home)
 	d.addFault("wait", "1s")
-	d.sketch.hasWaited = true // the step lose waits for the standby
+	d.sketch.hasWaited = true // the "lose" step waits for the standby
 	d.addAfterthoughts(room)
 	d.add("repair")
 	d.broken = nil
 	return true
 }
 
-// passDays cuts a member's home off for over a week, at times with a retention period for the room.
+// passDays cuts a member's home off for over a week, sometimes with a retention period for the room.
 func (d *drawer) passDays(room *drawnConv) bool {
 	home := d.homes[oneOf(d, d.membersOf(room)...)]
 	if home == "" || d.s.HasDatabase {

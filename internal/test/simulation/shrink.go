@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Shrink returns a smaller scenario for which fails still returns true. It leaves out ever smaller runs of steps
-// until each remaining one is needed, and then the settings, users and regions that aren't.
+// Shrink returns a smaller scenario for which fails still returns true. It removes ever shorter runs of steps until
+// every remaining step is needed, and then removes unneeded settings, users and regions.
 func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 	try := func(change func(*Scenario)) bool {
 		smaller := *s

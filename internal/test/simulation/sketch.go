@@ -10,17 +10,17 @@ import (
 	"github.com/parley-chat/parley/config"
 )
 
-// sketch is the drawer's guess at what a scenario's steps will do. It takes each step in a run without a world, in
+// sketch is the drawer's guess at what a scenario's steps will do. It executes each step in a run without a world, in
 // which all requests succeed, and so learns from the verb itself which rights the step needs and sets. The guess only
 // steers the drawing, and no check relies on it.
 type sketch struct {
 	run   *run
-	homes map[string]string // by user; the drawer adds new ones
-	plans []*plan           // of the requests that their regions will probably accept
+	homes map[string]string // by user; the drawer adds new users
+	plans []*plan           // the requests that their regions will probably accept
 	known int               // all regions know the plans before this index
 
 	sides     [][]string // as in faults.sides
-	stopped   []string   // regions
+	stopped   []string   // stopped regions
 	hasWaited bool       // standbys may have taken over since the last repair
 }
 
@@ -28,9 +28,9 @@ type sketch struct {
 type plan struct {
 	*decision
 
-	region        string // that decides it
-	index         int    // in plans
-	isValid       bool   // its region believes that its actor may take it
+	region        string // the region that decides the step
+	index         int    // position in sketch.plans
+	isValid       bool   // its region believes that its actor may perform it
 	retracts      bool   // it ends or deletes something
 	isProvocation bool   // see provokes
 	isContesting  bool   // it withdraws a right that a concurrent step needs
@@ -38,7 +38,7 @@ type plan struct {
 	after         *run   // the sketch's run once it has taken the step
 }
 
-// inFlight is for how many steps a request is unknown in the other regions, even without a cut.
+// inFlight is the number of steps during which other regions don't know of a request yet, even without a cut.
 const inFlight = 2
 
 func newSketch(s *Scenario, homes map[string]string) *sketch {
@@ -106,7 +106,7 @@ func (s *sketch) deciderOf(step Step) string {
 	return ""
 }
 
-// reaches reports whether two regions run, and are on the same side of all cuts.
+// reaches reports whether two regions are running, and are on the same side of all cuts.
 func (s *sketch) reaches(a, b string) bool {
 	hasBoth := func(side []string) bool { return slices.Contains(side, a) && slices.Contains(side, b) }
 	return !slices.Contains(s.stopped, a) && !slices.Contains(s.stopped, b) && slices.ContainsFunc(s.sides, hasBoth)
@@ -147,7 +147,7 @@ func (s *sketch) adoptFault(p *plan) {
 		clear(s.run.faults.cuts)
 		s.stopped, s.hasWaited = nil, false
 	case "wait":
-		d, _ := time.ParseDuration(p.step.Args[0]) // the drawer has written it
+		d, _ := time.ParseDuration(p.step.Args[0]) // the drawer only writes valid durations
 		s.hasWaited = s.hasWaited || d > config.Defaults().StandbyAfter
 	case "stop", "lose", "crash":
 		if region, _, isNode := strings.Cut(p.step.Args[0], "-"); !isNode || s.run.scenario.Voters == 1 {
@@ -157,7 +157,7 @@ func (s *sketch) adoptFault(p *plan) {
 	s.sides = s.run.faults.sides(s.run.scenario.Regions)
 }
 
-// hasSeen guesses whether the region of a plan knows an earlier one.
+// hasSeen guesses whether the region of a plan knows of an earlier plan.
 func (s *sketch) hasSeen(p, earlier *plan) bool {
 	return earlier.index < s.known || earlier.region == p.region ||
 		(p.index-earlier.index > inFlight && s.reaches(p.region, earlier.region))
@@ -174,7 +174,7 @@ func (s *sketch) valueFor(p *plan, f fact) string {
 	return valueOf(f.kind.holdsAtFirst())
 }
 
-// setsNeedOf reports whether a plan gives a value to a right that another needs.
+// setsNeedOf reports whether a plan assigns the given value to a right that another plan needs.
 func (p *plan) setsNeedOf(other *plan, value string) bool {
 	return slices.ContainsFunc(p.effects, func(e effect) bool {
 		return e.value == value && slices.ContainsFunc(other.needs, func(n need) bool { return n.fact == e.fact })

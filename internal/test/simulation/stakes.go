@@ -16,7 +16,7 @@ type Stake struct {
 // String returns the promise and the situation.
 func (s Stake) String() string { return string(s.Promise) + ": " + s.Situation }
 
-// Stakes has all stakes. It does not change after initialization.
+// Stakes lists all stakes. It does not change after initialization.
 var Stakes []Stake
 
 func newStake(promise Promise, situation string) Stake {
@@ -51,7 +51,7 @@ var (
 	stakeRecovered        = newStake(workFinishes, "a region lost its disks")
 )
 
-// noteIf records that a stake has arisen, if it has. Any goroutine may call it.
+// noteIf records that a stake has arisen, if hasArisen is true. Any goroutine may call it.
 func (r *run) noteIf(hasArisen bool, s Stake) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

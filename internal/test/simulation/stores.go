@@ -12,27 +12,27 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Users can't tell a region that has a conversation from one that reads it through another, and they never see a former
-// replica. Both matter only after a later fault or move. So each settle also looks at what the regions store.
+// Users can't tell a region that stores a conversation from a region that reads it from elsewhere, and they never see a
+// former replica. Both matter only after a later fault or move. So each settle also looks at what the regions store.
 
-// stored is what one region's commit log has of a conversation.
+// stored is one region's copy of a conversation, as read from its commit log.
 type stored struct {
 	*state.View
 
 	region   string
 	snapshot *logpb.ConversationSnapshot
 	members  []event.Member
-	events   []*event.Event // those above its history start, the oldest first
+	events   []*event.Event // the events after the copy's history start, oldest first
 	pins     []event.ID
 }
 
-// copies is what all regions store of a conversation.
+// copies holds every region's copy of a conversation.
 type copies struct {
 	*conversation
 
 	name     string
 	all      []*stored
-	replicas []*stored // those that a member's home or standby needs
+	replicas []*stored // the copies that a member's home or standby needs
 }
 
 // in returns the copy in a region, or nil.
@@ -46,7 +46,7 @@ func (c *copies) in(region string) *stored {
 // isComplete reports whether a copy has all events up to its heads.
 func (s *stored) isComplete() bool { return s.snapshot.GetComplete() }
 
-// isOpen reports whether a conversation isn't deleted, for good or for now.
+// isOpen reports whether a conversation is neither permanently nor provisionally deleted.
 func (s *stored) isOpen() bool { return !s.Settings.IsDeleted() && !s.Settings.IsHidden() }
 
 func (s *stored) isBanned(user string) bool {

@@ -11,12 +11,12 @@ import (
 )
 
 // Unread counts, thread lists, activity and search summarize a user's history. No step sets them. Instead, the run
-// counts for itself in the events that the user has read, and records the results as those of another witness.
+// computes them from the events that the user has read, and records the results as another witness's observations.
 
 // counter is the name of that witness.
 const counter = "a count of the history"
 
-// summarized is what a user has got of a conversation.
+// summarized is a conversation and its events, as a user has received them.
 type summarized struct {
 	*wire.Conversation
 
@@ -157,7 +157,7 @@ func (c summarized) latestText(message *event.Event) string {
 	return text
 }
 
-// observeMentions records whether the user's activity has the mentions since they last joined a conversation.
+// observeMentions records whether the user's activity contains the mentions since they last joined a conversation.
 func (u reader) observeMentions(c summarized, items []wire.ActivityItem) {
 	isEdited := make(map[event.ID]bool) // an edit replaces the mentions
 	for _, e := range slices.Backward(c.events) {

@@ -5,7 +5,7 @@ import "slices"
 // taste says which requests a scenario prefers. Each factor says how much more likely a kind of request is to be
 // drawn than others. The kinds follow from what the verbs declare, so they cover a new verb too.
 type taste struct {
-	collision   float64 // it needs a right that a concurrent request withdraws, or the reverse
+	collision   float64 // the request needs a right that a concurrent request withdraws, or the reverse
 	circle      float64 // it withdraws a right that such a withdrawal needs
 	race        float64 // a concurrent request is about the same fact, message, device, invitation or name
 	chain       float64 // it uses a right that a request of this episode has granted
@@ -31,7 +31,7 @@ func (d *drawer) drawTaste() taste {
 	}
 }
 
-// weigh returns how much the scenario would like a plan to be its next request.
+// weigh returns a plan's relative weight in the draw for the scenario's next request.
 func (t taste) weigh(s *sketch, p *plan) float64 {
 	if !p.isValid {
 		return t.unpermitted
@@ -48,7 +48,7 @@ func (t taste) weigh(s *sketch, p *plan) float64 {
 	}
 	hasProvoked := func(earlier *plan) bool { return earlier.isProvocation }
 	if p.isProvocation && !slices.ContainsFunc(s.plans[s.known:], hasProvoked) {
-		weight = max(weight, t.collision) // the first half of one
+		weight = max(weight, t.collision) // the first half of a collision
 	}
 	if weight > 1 && s.empowers(p) {
 		weight *= 8 // a chain can follow
@@ -84,7 +84,7 @@ func novelty(s *sketch, p *plan) float64 {
 	return factor
 }
 
-// weighSequel weighs a plan against one that it has seen.
+// weighSequel weighs a plan against an earlier plan that it has seen.
 func (t taste) weighSequel(p, earlier *plan) float64 {
 	isRestriction := func(e effect) bool { return e.fact.kind.isRight() && e.value == no }
 	switch {
@@ -100,7 +100,7 @@ func (t taste) weighSequel(p, earlier *plan) float64 {
 	return 1
 }
 
-// weighRival weighs a plan against a concurrent one.
+// weighRival weighs a plan against a concurrent plan.
 func (t taste) weighRival(p, rival *plan) float64 {
 	isRivals := func(e effect) bool {
 		return slices.ContainsFunc(rival.effects, func(other effect) bool { return other.fact == e.fact })

@@ -14,7 +14,7 @@ import (
 const (
 	// travelDay is the length of a day in a scenario with a journey.
 	travelDay = 4 * time.Second
-	// daysToSettle is after how many days of a connection its user would move.
+	// daysToSettle is how many days a user must connect through another region before they would be moved.
 	daysToSettle = 10
 	// maxPause is how long after a repair the probes that had failed may still pause moves.
 	maxPause = 4 * time.Minute
@@ -28,7 +28,7 @@ var travelVerbs = []verb{
 	{"travel", topicTravel, 0, byNewcomer, args(argRegion, argJourney), travel},
 }
 
-// drawJourney ends some scenarios with a journey, at times during an outage. It has its own random numbers.
+// drawJourney ends some scenarios with a journey, sometimes during an outage. It has its own random source.
 func (d *drawer) drawJourney(seed uint64) {
 	d.rand = rand.New(rand.NewPCG(seed, 2)) //nolint:gosec // as in Draw
 	if !d.chance(8) {
@@ -43,12 +43,12 @@ func (d *drawer) drawJourney(seed uint64) {
 	d.s.Steps = append(d.s.Steps, Step{Actor: d.newName("traveler"), Region: via, Verb: "travel", Args: args})
 }
 
-// journey is a call of the verb travel.
+// journey is a call of the "travel" verb.
 type journey struct {
 	*call
 
 	home, via string
-	clients   []*worldtest.User // those that are connected
+	clients   []*worldtest.User // the connected clients
 	// isCalm means that no fault can keep the user from being noticed.
 	isCalm bool
 	// isReturning means that via is the home that the user has just been moved from.
@@ -75,7 +75,7 @@ func travel(c *call) error {
 			}
 		}
 	}
-	c.wait(2 * travelDay) // nodes take a moment to notice an outage, and remember one for a day
+	c.wait(2 * travelDay) // nodes take a moment to notice an outage, and remember it for a day
 	days, regions := daysToSettle, []string{j.via}
 	switch kind {
 	case "briefly":
@@ -102,8 +102,8 @@ func travel(c *call) error {
 	return j.goBack()
 }
 
-// goBack lets a user who has just moved settle in their previous home. That takes them back at once, even out of a
-// zone, but only once: they then settle abroad again, and stay.
+// goBack lets a user who has just moved settle in their previous home. That moves them back immediately, even out of a
+// zone, but only once: when they then settle in the other region again, their home must not change.
 func (j *journey) goBack() error {
 	j.home, j.via, j.isReturning = j.via, j.home, true
 	if err := j.stay(daysToSettle, j.via); err != nil {
@@ -127,7 +127,7 @@ func (j *journey) leave() {
 	j.clients = nil
 }
 
-// stay connects the user through only some regions, and waits for a number of days.
+// stay connects the user through only the given regions, and waits for a number of days.
 func (j *journey) stay(days int, regions ...string) error {
 	j.leave()
 	for _, region := range regions {
@@ -166,7 +166,8 @@ func (j *journey) checkStays(what string) error {
 	return err
 }
 
-// checkExemption exempts the user in the region where they connect, and ends that once their home has heeded it.
+// checkExemption exempts the user in the region where they connect, and lifts the exemption once their home has honored
+// it.
 func (j *journey) checkExemption() error {
 	if err := j.world.Region(j.via).Admin().Exempt(j.ctx, j.actor(), true); err != nil {
 		return err

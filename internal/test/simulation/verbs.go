@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// verb is the one declaration of a request or a fault: how a scenario writes it, how it is drawn, and what it does.
+// verb is the single declaration of a request or a fault: how a scenario writes it, how it is drawn, and what it does.
 type verb struct {
 	name string
 	// topic groups verbs for drawing. A scenario has only a few topics, so that their steps collide.
@@ -16,7 +16,7 @@ type verb struct {
 	weight int
 	by     actor
 	args   []argument
-	// run declares what the step decides, and then takes it. It returns the response's error. The drawer calls it
+	// run declares what the step decides, and then executes it. It returns the response's error. The drawer calls it
 	// without a world, to learn what it declares: see sketch.go.
 	run func(*call) error
 }
@@ -45,7 +45,7 @@ const (
 	topicSequels   topic = "sequels"   // see drawSequels and drawRemoval
 )
 
-// verbs has all verbs.
+// verbs lists all verbs.
 var verbs = slices.Concat(
 	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, travelVerbs, faultVerbs)
 
@@ -86,17 +86,17 @@ const (
 	byNobody        actor = iota // a fault
 	byUser                       // anyone with a token
 	byNewcomer                   // a user who doesn't exist yet
-	byMember                     // of the verb's room
-	byOwner                      // likewise
-	byAuthor                     // of the verb's message
+	byMember                     // a member of the verb's room
+	byOwner                      // an owner of the verb's room
+	byAuthor                     // the author of the verb's message
 	byAccount                    // a user with a password
-	byNewAccount                 // one who doesn't exist yet
+	byNewAccount                 // a user with a password who doesn't exist yet
 	byStranger                   // someone whom no other step knows
-	byAdministrator              // or an operator
+	byAdministrator              // an administrator or an operator
 	byOperator
 )
 
-// allows reports whether a step with such an actor can be taken at all.
+// allows reports whether the named actor is valid for this kind of step at all.
 func (a actor) allows(name string) bool {
 	switch a {
 	case byNobody:
@@ -120,7 +120,7 @@ const (
 	argDirect        argument = "DIRECT"
 	argNewDirect     argument = "new DIRECT"
 	argUser          argument = "USER"
-	argAnyone        argument = "any USER" // also one with a password
+	argAnyone        argument = "any USER" // includes users with a password
 	argMember        argument = "member USER"
 	argNewMember     argument = "new member USER"
 	argOwner         argument = "owner USER"
@@ -159,7 +159,7 @@ func (a argument) choices() []string {
 }
 
 // check returns an error for a value that no run can use. A name that no earlier step introduces is valid, and makes
-// the run skip its step, so that a scenario remains valid without any of its steps.
+// the run skip its step, so that a scenario remains valid when any of its steps is removed.
 func (a argument) check(s *Scenario, value string) (err error) {
 	choices := a.choices()
 	switch a {

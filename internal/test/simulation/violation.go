@@ -13,7 +13,7 @@ type Promise string
 
 // The promises that a run checks.
 const (
-	// regionsAgree: once all faults are repaired, everybody sees the same, in every region.
+	// regionsAgree: once all faults are repaired, everybody sees the same state, in every region.
 	regionsAgree Promise = "regions-agree"
 	// exactlyOnce: an acknowledged message is there once, with its content, unless only a destroyed disk had it.
 	exactlyOnce Promise = "exactly-once"
@@ -23,7 +23,7 @@ const (
 	storesAreRight Promise = "stores-are-right"
 	// inOrder: a client receives each event once, in order and without gaps.
 	inOrder Promise = "in-order"
-	// decisionsStand: an acknowledged change stands until one that has seen it replaces it, unless it is void.
+	// decisionsStand: an acknowledged change stands until a change that has seen it replaces it, unless it is void.
 	decisionsStand Promise = "decisions-stand"
 	// restrictionsWin: nobody holds a right that was validly withdrawn, or that only void decisions have granted.
 	restrictionsWin Promise = "restrictions-win"
@@ -31,7 +31,7 @@ const (
 	deletedForGood Promise = "deleted-for-good"
 	// onlyMembersRead: nobody receives a message whose region knew that they were excluded, unless they are readmitted.
 	onlyMembersRead Promise = "only-members-read"
-	// staysInZone: no region outside the zone stores anything of a pinned room.
+	// staysInZone: no region outside the zone stores any part of a pinned room.
 	staysInZone Promise = "stays-in-zone"
 	// oneName: two people never share a username.
 	oneName Promise = "one-name"
@@ -57,7 +57,8 @@ func (v Violation) Signature() string { return string(v.Promise) + ": " + v.Case
 // String returns the signature and the detail.
 func (v Violation) String() string { return v.Signature() + ": " + v.Detail }
 
-// report records a violation, unless the run has one with its signature. Any goroutine may call it.
+// report records a violation, unless the run already has a violation with the same signature. Any goroutine may call
+// it.
 func (r *run) report(v Violation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

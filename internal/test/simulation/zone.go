@@ -25,7 +25,7 @@ func (r *run) checkZone() {
 	}
 	for _, region := range r.world.Regions {
 		if slices.Contains(r.scenario.Zone, region.Name) && r.hasArisen(stakePinned) {
-			continue // it is searched only to show that the search works
+			continue // regions in the zone are searched only to prove that the search works
 		}
 		_ = filepath.WalkDir(region.Dir(), func(path string, _ fs.DirEntry, _ error) error {
 			content, _ := os.ReadFile(path) // it may be a directory, or the node may have removed it
