@@ -21,12 +21,12 @@ type addressRotation struct {
 	mu          sync.Mutex
 	addresses   []string
 	next        int      // index of the address with which the next connection starts
-	address     string   // of the latest connection
+	address     string   // the address of the latest connection
 	conn        net.Conn // the latest connection, or nil
 	connectedAt time.Time
 	unreachable bool // no address answers
 	// reachable ends when unreachable is next set. It is nil until a request needs it.
-	reachable    context.Context // a lifetime
+	reachable    context.Context // represents a lifetime, not a request
 	endReachable context.CancelFunc
 }
 
@@ -88,7 +88,7 @@ func (r *addressRotation) Dial(ctx context.Context, _ string) (net.Conn, error) 
 	}
 }
 
-// setConnected records the new connection. The next one starts with the address after it.
+// setConnected records the new connection. The next connection starts with the following address.
 func (r *addressRotation) setConnected(conn net.Conn, address string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -111,7 +111,7 @@ func (r *addressRotation) setUnreachable() {
 	}
 }
 
-// untilUnreachable returns a context that ends when an attempt to connect next finds that no address answers.
+// untilUnreachable returns a context that ends the next time a connection attempt finds that no address answers.
 func (r *addressRotation) untilUnreachable() context.Context {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -135,7 +135,7 @@ func (r *addressRotation) count() int {
 	return len(r.addresses)
 }
 
-// fromConnected returns the addresses in their order, starting with that of the latest connection.
+// fromConnected returns the addresses in order, starting with the address of the latest connection.
 func (r *addressRotation) fromConnected() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -12,16 +12,18 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// On a congested link, a request waits behind the backlog for longer than parley status or Prometheus would. So the
-// node then asks for the other region's positions in the background, and the status uses the latest response.
+// On a congested link, a request waits behind the backlog for longer than parley status or Prometheus is willing to
+// wait. So the node then asks for the other region's positions in the background, and the status uses the latest
+// response.
 
 const (
-	// congestionMemory is how long a link counts as congested after its connection last said so. Lost packets cause
-	// gaps.
+	// congestionMemory is how long a link counts as congested after its connection last reported congestion. Packet
+	// loss causes gaps between those reports.
 	congestionMemory = 2 * time.Second
 	// lagInterval is the pause between two requests for the positions.
 	lagInterval = 2 * time.Second
-	// lagMemory is how long a congestion explains a late response, and its latest positions remain useful.
+	// lagMemory is how long after congestion a late response is still attributed to it, and how long the latest sampled
+	// positions remain useful.
 	lagMemory = 10 * time.Second
 )
 
@@ -34,7 +36,7 @@ type congestion struct {
 	mu            sync.Mutex
 	notedAt       time.Time
 	transferredAt time.Time // when a large message was last under way
-	sample        lagSample // the latest one during this congestion
+	sample        lagSample // the latest sample during this period of congestion
 }
 
 // lagSample is the result of a request for a region's positions.
@@ -66,7 +68,7 @@ func (c *congestion) NoteTransfer() {
 }
 
 // noteLateGreeting counts an unanswered greeting as congestion if it has waited behind a transfer. At the start of a
-// backlog, the connection may not have noticed that yet.
+// backlog, the connection may not have noticed the congestion yet.
 func (c *congestion) noteLateGreeting() {
 	c.mu.Lock()
 	isBehindTransfer := time.Since(c.transferredAt) <= congestionMemory

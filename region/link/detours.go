@@ -30,7 +30,7 @@ func (l *Links) SetDetours(d Detours) {
 	l.detours = d
 }
 
-// Via returns the region through which this node reaches another one, or "" for the direct link.
+// Via returns the region through which this node reaches another region, or "" for the direct link.
 func (l *Links) Via(region string) string {
 	if p := l.allPeers()[region]; p != nil {
 		return p.conn.route().via
@@ -48,7 +48,7 @@ func (l *Links) probeSender() string {
 	return l.region.Name()
 }
 
-// mayDetourVia reports whether this region may send its traffic through another one.
+// mayDetourVia reports whether this region may send its traffic through the given region.
 func (l *Links) mayDetourVia(region string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -69,7 +69,7 @@ type detour struct {
 	roundTrip time.Duration // the sum of both legs
 }
 
-// detoursTo returns the permitted detours to a region whose two legs work, the fastest first.
+// detoursTo returns the permitted detours to a region, fastest first. It includes only detours on which both legs work.
 func (l *Links) detoursTo(region string) []detour {
 	var all []detour
 	for name, p := range l.allPeers() {
@@ -89,8 +89,9 @@ func (l *Links) detoursTo(region string) []detour {
 	return all
 }
 
-// newPath returns the detour as a path to a region with a number of nodes. Its tunnels use the direct link to the third
-// region, so that a detour never takes another one. Its addresses are only labels: the third region uses its own.
+// newPath returns the detour as a path to a region that has the given number of nodes. The path's tunnels use the
+// direct link to the third region, so that detours are never nested. Its addresses are only labels: the third region
+// dials the addresses in its own configuration.
 func (d detour) newPath(to string, nodes int, pace *pace) (*path, error) {
 	links, labels := d.via.links, make([]string, nodes)
 	for i := range labels {

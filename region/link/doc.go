@@ -13,16 +13,17 @@
 //   - The events of an origin are written in order. Missing earlier events are fetched first, or recorded as lost if no
 //     region has them.
 //   - A region that has lost its log gets back the events that other regions have.
-//   - A reader applies nothing from a log that has lost rows which it has read, until that has a new origin
-//     (rollback.go). Meanwhile, that log's region counts as down.
-//   - Events of a lost region that one region has read reach all others with a replica.
+//   - If a log has lost rows that a reader has already read, the reader applies nothing from it until the log has a new
+//     origin (rollback.go). Meanwhile, that log's region counts as down.
+//   - If any region has read an event from a lost region, the event reaches all other regions with a replica.
 //   - A pinned room is sent only to regions that it lists, and that name its zone in their request: see zones.go.
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
 //   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
-//     was quiet (pace.go). It has one hop, and TLS and the checks of certificates remain between its ends. Traffic
-//     returns when the link has been good for a while. With many links, several that break at once may take longer.
-//   - A narrow link isn't broken: streams, probes and requests last while their bytes arrive, or wait behind others
-//     that do (package rpc, congestion.go). A link that drops only large packets is broken (packet_size.go).
+//     was quiet (pace.go). A detour has one hop, and TLS and certificate checks remain end to end. Traffic returns when
+//     the link has been good for a while. With many links, several that break at once may take longer.
+//   - A low-bandwidth link isn't considered broken: streams, probes and requests stay alive as long as their bytes keep
+//     arriving, or are queued behind other bytes that do (package rpc, congestion.go). A link that drops only large
+//     packets is broken (packet_size.go).
 //   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
 // # What a link carries
@@ -36,7 +37,7 @@
 // region has not read. See commitlog/tail.go and commitlog/feed.go.
 //
 // When the first member from a region joins a conversation, that region starts its replica from a snapshot, which has
-// no events. Package history reads the older ones from another region.
+// no events. Package history reads the older events from another region.
 //
 // A reader has no valid position in a new region, or after a bootstrap, a compaction or an upgrade. state/reconcile.go
 // explains how the regions then compare their states, and lost_regions.go why they also do so when a third region is

@@ -22,8 +22,8 @@ const (
 type missing struct {
 	conv        event.Conv
 	after, upto event.Cursor
-	// isReconciling means that this region also asks the other regions, by their own links. So it is no error if the
-	// history region cannot be reached now.
+	// isReconciling means that this region also asks the other regions, over their own links. So it is not an error if
+	// the history region cannot be reached now.
 	isReconciling bool
 	// isKnownLost means that an earlier search has recorded the events as lost.
 	isKnownLost bool

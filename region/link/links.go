@@ -31,27 +31,27 @@ import (
 
 // Config configures Links.
 type Config struct {
-	// Peers has the addresses of the other regions, as "host:port". Any node of a region can answer; they are tried
-	// in turn.
+	// Peers contains the addresses of the other regions, as "host:port". Any node of a region can answer; they are
+	// tried in turn.
 	Peers   map[string][]string
 	Network transport.Network
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
-	// Steady is the node's clock for traces; nil means one on top of Now.
+	// Steady is the node's clock for traces; nil means a steady clock based on Now.
 	Steady *clock.Steady
 	// OnIncident is called when the link from a region has been down, slow or flapping for some time. The function that
 	// it returns is called when that ends. OnIncident may be nil.
 	OnIncident func(i slo.Incident, lasted time.Duration) (ended func())
-	// OnDetour is called when this node begins to reach a region through another one. The function that it returns is
-	// called when that ends. OnDetour may be nil.
+	// OnDetour is called when this node begins to reach a region through a third region. The function that it returns
+	// is called when that ends. OnDetour may be nil.
 	OnDetour func(region, via string) (ended func())
 	Detours  Detours
-	// AwayAfter is how long a region must not answer until new users are registered without asking it.
+	// AwayAfter is how long a region must be unresponsive before new users are registered without asking it.
 	AwayAfter time.Duration
 	Logger    *slog.Logger
 }
 
-// Links has the connections of a region to all others.
+// Links holds a region's connections to all other regions.
 type Links struct {
 	cfg         Config
 	attention   *attention
@@ -116,7 +116,7 @@ func (l *Links) SetAddresses(addresses map[string][]string) error {
 	return errors.Join(err, closeAll(removed))
 }
 
-// replacePeers replaces the peers, and returns those that are not needed any more.
+// replacePeers replaces the peers, and returns the peers that are no longer needed.
 func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -155,8 +155,8 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 // maxClockRegions is the number of regions with which a node compares its clock.
 const maxClockRegions = 4
 
-// Clocks returns how far the clocks of some regions are ahead, as far as they answer. It asks the nearest ones that
-// have been answering, whose clocks can be compared best.
+// Clocks returns how far ahead the clocks of a few other regions are, leaving out regions that don't answer. It asks
+// the nearest regions that have been answering, because their clocks can be compared most accurately.
 func (l *Links) Clocks(ctx context.Context) (all []clock.Offset) {
 	greet := func(ctx context.Context, p *peer) (*linkpb.GreetReply, error) {
 		ctx, cancel, err := p.whileReachable(ctx)
@@ -232,7 +232,7 @@ func (l *Links) WaitConnected(ctx context.Context, shard int) error {
 	return nil
 }
 
-// WaitURLs waits until URLs has all other regions.
+// WaitURLs waits until URLs includes all other regions.
 func (l *Links) WaitURLs(ctx context.Context) error {
 	for name, p := range l.allPeers() {
 		if err := p.waitUntil(ctx, func() bool { return p.url != "" }); err != nil {
@@ -242,7 +242,7 @@ func (l *Links) WaitURLs(ctx context.Context) error {
 	return nil
 }
 
-// URLs returns the client URLs of the other regions, as far as they are known.
+// URLs returns the known client URLs of the other regions.
 func (l *Links) URLs() map[string]string {
 	peers := l.allPeers()
 	urls := make(map[string]string, len(peers))
@@ -256,7 +256,7 @@ func (l *Links) URLs() map[string]string {
 	return urls
 }
 
-// RoundTrips returns the round trips to the other regions, as far as they are known.
+// RoundTrips returns the known round-trip times to the other regions.
 func (l *Links) RoundTrips() map[string]time.Duration {
 	peers := l.allPeers()
 	trips := make(map[string]time.Duration, len(peers))
@@ -303,7 +303,7 @@ func (l *Links) Home(ctx context.Context, user string, lost map[string]string) (
 }
 
 // AssignHome implements homes.Remote. The first region by name assigns homes. The caller has called Home before, which
-// needs all regions, so this dependency on one region adds none.
+// needs all regions, so relying on that one region adds no new dependency.
 func (l *Links) AssignHome(ctx context.Context, ownName, user, home string, lost map[string]string) (string, error) {
 	var first *peer
 	for _, p := range l.allPeers() {
@@ -432,8 +432,8 @@ func (p *peer) home(ctx context.Context, q *linkpb.HomeRequest) (string, error) 
 const (
 	// pageTimeout is how long a region may take to begin a page or a snapshot.
 	pageTimeout = time.Minute
-	// maxForwardedBytes bounds a page that this region reads for another one. A node of an earlier version
-	// can't see that transfer's progress.
+	// maxForwardedBytes bounds a page that this region reads on behalf of another region. An older node can't see that
+	// transfer's progress.
 	maxForwardedBytes = 64 << 10
 )
 

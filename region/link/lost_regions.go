@@ -17,14 +17,15 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// Each region sends only its own events. When one is lost, the others have read its log up to different rows. So the
-// leader of each shard asks them for their positions, and reconciles with those that have read further. Their links
-// keep their positions and read on meanwhile, so that the users of a standby do not wait for that.
+// Each region sends only its own events. When a region is lost, the remaining regions have read its log up to different
+// rows. So the leader of each shard asks them for their positions, and reconciles with the regions that have read
+// further. Meanwhile, the links keep their positions and continue reading, so that a standby's users do not wait for
+// the reconciliation.
 
 const (
 	// lostInterval is how often a node looks for regions that are lost or removed.
 	lostInterval = time.Second
-	// heardTimeout bounds the question for another region's position.
+	// heardTimeout bounds the request for another region's position.
 	heardTimeout = 5 * time.Second
 	// maxLostDelay is the longest delay before another attempt to reconcile.
 	maxLostDelay = time.Minute
@@ -45,7 +46,7 @@ func (l *Links) WatchLostRegions(ctx context.Context) {
 		})
 	}
 	for wait := time.Duration(0); retry.Sleep(ctx, wait); wait = clock.UntilTick(lostInterval) {
-		if b, err := l.region.Shards()[0].Bootstrap(ctx); err == nil { // otherwise the last records hold
+		if b, err := l.region.Shards()[0].Bootstrap(ctx); err == nil { // on error, the previous records still apply
 			if err := l.unlink(b.GetRemovedRegions()); err != nil {
 				l.cfg.Logger.Warn("cannot close the link to a removed region", "err", err)
 			}
@@ -53,7 +54,7 @@ func (l *Links) WatchLostRegions(ctx context.Context) {
 	}
 }
 
-// unlink ends the links to regions that are removed, although the configuration has them.
+// unlink closes the links to removed regions, even though the configuration still lists them.
 func (l *Links) unlink(records []*logpb.RemovedRegion) error {
 	var names []string
 	for _, x := range records {
@@ -75,14 +76,14 @@ func (l *Links) unlink(records []*logpb.RemovedRegion) error {
 	return errors.Join(err, closeAll(removed))
 }
 
-// isConfigured reports whether the configuration links a region, even if that was removed.
+// isConfigured reports whether the configuration links a region, even if the region was removed.
 func (l *Links) isConfigured(name string) bool {
 	l.setting.Lock()
 	defer l.setting.Unlock()
 	return l.configured[name] != nil
 }
 
-// without returns the addresses of all regions except some.
+// without returns the addresses of all regions except the named ones.
 func without(addresses map[string][]string, names []string) map[string][]string {
 	addresses = maps.Clone(addresses)
 	maps.DeleteFunc(addresses, func(name string, _ []string) bool { return slices.Contains(names, name) })
@@ -93,7 +94,7 @@ func without(addresses map[string][]string, names []string) map[string][]string 
 type lostWatcher struct {
 	links    *Links
 	shard    int
-	attempts map[[2]string]*lostAttempt // by the lost region and the one that is asked
+	attempts map[[2]string]*lostAttempt // keyed by the lost region and the region being asked
 }
 
 // lostAttempt is the state of the reconciliations with one region for one lost region.
@@ -140,12 +141,12 @@ func (w *lostWatcher) finishRemoval(ctx context.Context, x *logpb.RemovedRegion)
 	default:
 		return
 	}
-	// An error is tried again.
+	// After an error, the next iteration retries.
 	_, _ = w.links.region.Shards()[w.shard].Execute(ctx, &logpb.Command{RemoveRegion: record})
 }
 
-// reconcileWithAll reconciles with the regions that have read more of a lost region's log, or with all if it is
-// removed. It reports whether that is complete.
+// reconcileWithAll reconciles with the regions that have read more of a lost region's log, or with all regions if the
+// lost region was removed. It reports whether that is complete.
 func (w *lostWatcher) reconcileWithAll(ctx context.Context, lost string, isRemoved bool) (isDone bool) {
 	isDone = true
 	for name, p := range w.links.allPeers() {
@@ -202,7 +203,7 @@ func (w *lostWatcher) furtherPosition(
 	return heard
 }
 
-// reconcile fetches what another region has of a lost one. It reports whether that is complete.
+// reconcile fetches another region's copy of a lost region's data. It reports whether that is complete.
 func (w *lostWatcher) reconcile(ctx context.Context, p *peer, lost string, a *lostAttempt) bool {
 	r := &reader{
 		peer:   p,
@@ -255,7 +256,7 @@ func (s *Service) Heard(ctx context.Context, q *linkpb.HeardRequest) (*logpb.Lin
 	if err != nil {
 		return nil, err
 	}
-	if !s.region.Peers.IsSilent(ctx, q.GetLost()) { // otherwise this region would relay it, which only a detour may do
+	if !s.region.Peers.IsSilent(ctx, q.GetLost()) { // only a detour may relay a live region's events
 		return &logpb.LinkPosition{}, nil
 	}
 	p, err := shard.LinkPosition(ctx, q.GetLost())

@@ -11,16 +11,17 @@ import (
 	"github.com/parley-chat/parley/internal/util/clock"
 )
 
-// Watching a link closely takes a dozen packets a second. A region with many links does that only for those on which
-// people would notice a fault. The others are quiet: a cut ends their connection within 5 s instead of 2 s, which
-// makes them suspect. Only a few suspects are alert at a time: when a node is short of CPU time, all of its links look
-// slow or broken, and watching them closely would keep them so.
+// Monitoring a link closely takes a dozen packets a second. A region with many links does that only for the links on
+// which people would notice a fault, which are called alert. The other links are quiet: a cut ends their connection
+// within 5 s instead of 2 s, which makes them suspect. Only a few suspect links are alert at a time: when a node is
+// CPU-starved, all of its links look slow or broken, and monitoring them closely would prolong the overload.
 //
 // Messages cross a quiet link without delay, but its incidents are recorded late. The link between a region and its
 // standby is never quiet.
 
 const (
-	// maxAlertLinks is the number of links up to which none is ever quiet, and of suspects that are alert.
+	// maxAlertLinks is how many links a node can have before any of them goes quiet. It is also the maximum number of
+	// suspect links that are alert at once.
 	maxAlertLinks = 4
 	// quietAfter is how long a link stays alert after an event, a relayed frame or a failure.
 	quietAfter = 10 * time.Second
@@ -30,10 +31,11 @@ const (
 	sparseHeartbeat = 3 * time.Second
 )
 
-// attention is what the paces of a node's links share. It is safe for concurrent use.
+// attention is the state that the paces of a node's links share. It is safe for concurrent use.
 type attention struct {
-	hasManyLinks atomic.Bool // so that some may be quiet
-	// haste shortens quiet intervals. It differs between nodes, so that those of one process don't all ask at once.
+	hasManyLinks atomic.Bool // if true, some links may be quiet
+	// haste shortens quiet intervals. It differs between nodes, so that nodes in the same process don't all ask at
+	// once.
 	haste float64
 
 	mu       sync.Mutex
@@ -93,7 +95,8 @@ func (p *pace) pin(isPinned bool) {
 	}
 }
 
-// Suspect implements rpc.Pace. It is Alert after a failure or a slow probe, or refresh if too many links are suspect.
+// Suspect implements rpc.Pace. It is called after a failure or a slow probe, and calls Alert, or only refresh if too
+// many links are already suspect.
 func (p *pace) Suspect() {
 	if p.node.admit(p) {
 		p.Alert()
@@ -102,7 +105,7 @@ func (p *pace) Suspect() {
 	}
 }
 
-// refresh has a quiet link probed once, at most in each searchPause.
+// refresh triggers a single probe of a quiet link, at most once per searchPause.
 func (p *pace) refresh() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -129,7 +132,8 @@ func (p *pace) isQuietLocked() bool {
 	return p.node.hasManyLinks.Load() && !p.isPinned && time.Since(p.alertedAt) >= quietAfter
 }
 
-// wait waits for the next tick of one of two intervals. Alert and refresh end a wait that is quiet.
+// wait waits for the next tick of the alert or the quiet interval, depending on the link's state. Alert and refresh cut
+// a quiet wait short.
 func (p *pace) wait(ctx context.Context, alert, quiet time.Duration) (wasQuiet bool) {
 	var alerted <-chan struct{}
 	interval := alert

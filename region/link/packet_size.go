@@ -70,7 +70,7 @@ func (r *router) watchPacketSize(ctx context.Context) {
 	}
 }
 
-// testPacketSize sends a padded probe on one new connection, and ordinary probes on another one meanwhile.
+// testPacketSize sends a padded probe on one new connection, and ordinary probes on a second connection meanwhile.
 func (r *router) testPacketSize(ctx context.Context) packetVerdict {
 	if r.links.packetTests.Acquire(ctx, 1) != nil {
 		return packetsUnknown
@@ -108,8 +108,8 @@ func (r *router) testPacketSize(ctx context.Context) packetVerdict {
 	return packetsDropped
 }
 
-// isCalm reports whether an ordinary probe is about as fast as ever. Otherwise the link is interrupted, or has a full
-// queue, which drops packets too.
+// isCalm reports whether an ordinary probe is about as fast as the fastest so far. Otherwise the link is interrupted,
+// or has a full queue, which drops packets too.
 func (r *router) isCalm(ctx context.Context, p *path) bool {
 	if p.probe(ctx, "", 0) != nil {
 		return false

@@ -37,29 +37,29 @@ type path struct {
 	addresses      *addressRotation // dials conn
 	relayAddresses *addressRotation // dials the connections for relays
 	conn           *grpc.ClientConn
-	pace           *pace // of the link
+	pace           *pace // shared by all paths of the link
 
 	stalled           chan struct{} // see packet_size.go; has room for one signal
 	dropsLargePackets atomic.Bool
 
 	mu         sync.Mutex
-	askedAt    time.Time // of the probe in progress; zero between probes
+	askedAt    time.Time // when the probe in progress was sent; zero between probes
 	queuedAt   time.Time // when that probe last waited behind data that was moving
-	answeredAt time.Time // of the latest probe that was answered
+	answeredAt time.Time // when a probe was last answered
 	hasFailed  bool      // the latest probe has failed, or its answer was overdue
 	samples    []time.Duration
-	roundTrip  time.Duration         // their median, or 0
-	shortest   time.Duration         // of all round trips so far, or 0
+	roundTrip  time.Duration         // the median of samples, or 0
+	shortest   time.Duration         // the shortest round trip so far, or 0
 	offers     []*linkpb.TunnelOffer // in the latest answer
 }
 
 // pathHealth is what the probes of a path have shown.
 type pathHealth struct {
 	isBroken   bool          // the latest probe has failed or is overdue, or the path drops large packets
-	isMeasured bool          // roundTrip rests on enough probes to compare it with others
-	answeredAt time.Time     // zero before the first answer; a probe in a moving queue counts as one
+	isMeasured bool          // roundTrip is based on enough probes to compare it with others
+	answeredAt time.Time     // zero before the first answer; a probe in a moving queue counts as an answer
 	roundTrip  time.Duration // 0 before the first answer
-	shortest   time.Duration // likewise
+	shortest   time.Duration // 0 before the first answer
 	latest     time.Duration // the round trip of the latest answer
 	offers     []*linkpb.TunnelOffer
 }
@@ -67,7 +67,7 @@ type pathHealth struct {
 // works reports whether the path is known to work. A path that was not probed yet neither works nor is broken.
 func (h pathHealth) works() bool { return !h.isBroken && !h.answeredAt.IsZero() }
 
-// newPath returns a path that accepts only nodes of the region to. It connects when the first call needs it.
+// newPath returns a path that accepts only nodes of the destination region. It connects when the first call needs it.
 func newPath(network transport.Network, to, via string, addresses []string, pace *pace) (*path, error) {
 	network = transport.Expect(network, to, "")
 	p := &path{
@@ -91,7 +91,7 @@ func (p *path) close() {
 func (p *path) keepProbing(ctx context.Context, sender func() string) {
 	for ; ctx.Err() == nil; p.pace.wait(ctx, probeInterval, p.quietInterval()) {
 		if from := sender(); from != "" {
-			_ = p.probe(ctx, from, 0) // health has the result
+			_ = p.probe(ctx, from, 0) // the result is available through health
 		}
 	}
 }
@@ -104,7 +104,7 @@ func (p *path) quietInterval() time.Duration {
 	return searchPause
 }
 
-// probe measures one round trip. Unlike a successful dial, an answer proves that data flows in both directions, also
+// probe measures one round trip. Unlike a successful dial, an answer proves that data flows in both directions, even
 // behind a proxy.
 func (p *path) probe(ctx context.Context, from string, padding int) error {
 	ctx, cancel := progress.WithTimeout(progress.WithObserver(ctx, p.noteQueued), probeTimeout)
@@ -136,7 +136,7 @@ func (p *path) probe(ctx context.Context, from string, padding int) error {
 	return err
 }
 
-// noteQueued records that the probe is waiting behind data that arrives. The path is then slow, but it works.
+// noteQueued records that the probe is waiting behind data that is still flowing. The path is then slow, but it works.
 func (p *path) noteQueued() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

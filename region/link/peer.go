@@ -38,7 +38,7 @@ type peer struct {
 	running sync.WaitGroup
 
 	steady      *clock.Steady
-	steadyClock slo.Clock // like clock, between the nodes' steady clocks
+	steadyClock slo.Clock // like clock, but compares the nodes' steady clocks
 
 	onIncident func(slo.Incident, time.Duration) (ended func()) // may be nil
 
@@ -48,12 +48,12 @@ type peer struct {
 	info      peers.Info           // as last received
 	greetedAt time.Time            // when info was received; before that, when the link began
 	roundTrip time.Duration        // to the node that answers; 0 if unknown
-	node      string               // the one that has last answered
+	node      string               // the node that answered last
 	url       string               // for the region's clients; "" if unknown
 	refusal   error                // why the regions' configurations are incompatible; nil if they are not
 	rollback  error                // why the region has refused the latest greeting that it answered, or nil
 	reading   map[int]bool         // the shards that are being read
-	alarms    map[string]time.Time // when the log last had an error about the clock of a region, by region
+	alarms    map[string]time.Time // by region: when an error about its clock was last logged
 	changed   chan struct{}        // closed and replaced when one of these fields changes
 }
 
@@ -107,11 +107,11 @@ const (
 	// standbyGreetInterval replaces greetInterval for a region that is a standby or has one. The decisions of standbys
 	// determine where clients are served.
 	standbyGreetInterval = time.Second
-	// versionTimeout bounds the question for the version of a region's log.
+	// versionTimeout bounds the request for the version of a region's log.
 	versionTimeout = 2 * time.Second
 )
 
-// watchURL updates the region's client URL. It keeps the last one while the region cannot be reached.
+// watchURL updates the region's client URL. It keeps the last known URL while the region cannot be reached.
 func (p *peer) watchURL() {
 	delays, isConnected := newDelays(), false
 	for p.ctx.Err() == nil {
@@ -135,7 +135,7 @@ func (p *peer) watchURL() {
 			}
 			p.conn.pace.pin(p.hasFailoverAtStake(reply))
 			if !isConnected {
-				isConnected, wait = true, 0 // this greeting also took the time to connect
+				isConnected, wait = true, 0 // this round trip included connection setup
 			}
 		case errors.Is(err, errWrongRegion):
 			p.log.Error("a link's addresses belong to a different region", "err", err)
@@ -154,8 +154,8 @@ func (p *peer) watchURL() {
 	}
 }
 
-// hasFailoverAtStake reports whether the region that sent a reply is this one's standby, has this one as its standby,
-// or serves the users of another.
+// hasFailoverAtStake reports whether the region that sent a reply is this region's standby, uses this region as its
+// standby, or is serving another region's users.
 func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
 	own, _ := p.ownRegion()
 	return (own != "" && reply.GetStandby() == own) ||
@@ -164,7 +164,8 @@ func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
 		})
 }
 
-// suspectWithStandby is called after a failure. It includes the link to the region's standby, which may take over.
+// suspectWithStandby is called after a failure. It marks this link as suspect, and also the link to the region's
+// standby, which may take over.
 func (p *peer) suspectWithStandby() {
 	p.conn.pace.Suspect()
 	p.mu.Lock()
@@ -175,7 +176,7 @@ func (p *peer) suspectWithStandby() {
 	}
 }
 
-// watchVersion asks for the version of the region's log until that is the latest one.
+// watchVersion asks for the version of the region's log until the region reports the latest version.
 func (p *peer) watchVersion() {
 	for delays := newDelays(); ; {
 		ctx, cancel := progress.WithTimeout(p.ctx, versionTimeout)
@@ -251,7 +252,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	return reply, nil
 }
 
-// distance returns the round trip to the region, or more than any if it is not known to answer.
+// distance returns the round trip to the region, or the maximum duration if the region is not known to answer.
 func (p *peer) distance() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -264,7 +265,7 @@ func (p *peer) distance() time.Duration {
 // isDown reports whether no address of the region answers, or the region waits for a recovery.
 func (p *peer) isDown() bool { return p.conn.isUnreachable() || p.checkRollback() != nil }
 
-// isAway reports whether the region is down, and has not answered for at least the time minSilence.
+// isAway reports whether the region is down, and has not answered for at least minSilence.
 func (p *peer) isAway(minSilence time.Duration) bool {
 	isDown := p.isDown()
 	p.mu.Lock()
@@ -317,8 +318,8 @@ func (p *peer) waitUntil(ctx context.Context, holds func() bool) error {
 	}
 }
 
-// whileReachable is whileLinked for a request on the route's connection. Its context also ends when the region turns
-// out to be unreachable: gRPC would keep the request waiting for a new connection.
+// whileReachable is like whileLinked, but for a request on the route's connection. Its context also ends when the
+// region turns out to be unreachable: gRPC would keep the request waiting for a new connection.
 func (p *peer) whileReachable(ctx context.Context) (context.Context, context.CancelFunc, error) {
 	reachable := p.conn.route().addresses.untilUnreachable() // before the check, so that no change is missed
 	ctx, cancel, err := p.whileLinked(ctx)

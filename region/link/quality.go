@@ -8,31 +8,31 @@ import (
 )
 
 const (
-	// downAfter is how long the direct link must not answer until it is down.
+	// downAfter is how long the direct link must be unresponsive before it counts as down.
 	downAfter = 4 * time.Second
-	// slowAfter is how long all of its round trips must be clearly longer than usual until it is slow.
+	// slowAfter is how long all of the link's round trips must be clearly longer than usual before it counts as slow.
 	slowAfter = 3 * time.Second
 	// A link is flapping after minStalls stalls, each within stallMemory of the previous one, and with a usual round
 	// trip between them. A stall is a probe that fails, or takes minStall longer than usual.
 	minStalls, stallMemory, minStall = 3, 5 * time.Second, 300 * time.Millisecond
-	// usualDrift is the share of a longer round trip by which each probe raises the usual one. So a longer route
-	// becomes the usual one within a few hours.
+	// usualDrift controls how fast the usual round trip rises: each slower probe raises it by 1/usualDrift of the
+	// difference. So a longer route becomes the norm within a few hours.
 	usualDrift = 10_000
 )
 
 // quality judges a direct link by its probes.
 type quality struct {
 	usual      time.Duration // the shortest round trip, roughly
-	answeredAt time.Time     // of the latest answer; zero before the first one
+	answeredAt time.Time     // the time of the latest answer; zero before the first
 	slowSince  time.Time     // when the first of the consecutive slow probes was due
-	slowProbes int           // consecutive ones, up to the latest
+	slowProbes int           // consecutive slow probes, up to the latest
 
 	isStalled             bool // the latest probe was a stall
 	stalls                int
 	firstStall, lastStall time.Time
 }
 
-// add adds an answered probe. Failed ones show as the time since the previous answer.
+// add adds an answered probe. Failed probes show up as a longer gap since the previous answer.
 func (q *quality) add(answeredAt time.Time, roundTrip time.Duration) {
 	if q.answeredAt.IsZero() {
 		q.answeredAt, q.usual = answeredAt, roundTrip
@@ -67,7 +67,7 @@ func (q *quality) isSlow() bool {
 	return q.slowProbes > 1 && q.answeredAt.Sub(q.slowSince) >= slowAfter
 }
 
-// judge returns the kind of the link's incident and its start, or "". A link that has never answered has none.
+// judge returns the kind of the link's incident and its start, or "". A link that has never answered has no incident.
 func (q *quality) judge(now time.Time) (kind string, since time.Time) {
 	switch {
 	case q.answeredAt.IsZero():
@@ -82,8 +82,8 @@ func (q *quality) judge(now time.Time) (kind string, since time.Time) {
 	return "", time.Time{}
 }
 
-// watchQuality records the incidents of the direct link until ctx ends, also while traffic takes a detour. One node
-// of the region runs it.
+// watchQuality records the incidents of the direct link until ctx ends, even while traffic takes a detour. One node of
+// the region runs it.
 func (p *peer) watchQuality(ctx context.Context) {
 	p.conn.isWatched.Store(true)
 	defer p.conn.isWatched.Store(false)

@@ -27,7 +27,7 @@ import (
 )
 
 const (
-	// maxSilence is how long a stream may make no progress. A feed sends something every second, or in each
+	// maxSilence is how long a stream may make no progress. A feed sends something every second, or once per
 	// sparseHeartbeat.
 	maxSilence = 5 * time.Second
 	// maxClockAhead is how far another region's clock may be ahead before that is logged as an error.
@@ -46,11 +46,11 @@ type reader struct {
 
 	zones, configuredZones []string // see updateZones
 
-	lastUp    time.Time // when the link last worked, or its first attempt
-	hasWarned bool      // it was logged that the link is down
+	lastUp    time.Time // when the link last worked, or was first attempted
+	hasWarned bool      // a warning that the link is down was logged
 	wasRead   bool      // this region has read the other log at some time
 
-	// lost is set in a reader that only reconciles, beside the one that follows the log: see lost_regions.go.
+	// lost is set in a reader that only reconciles, alongside the reader that follows the log: see lost_regions.go.
 	lost string
 }
 
@@ -68,7 +68,7 @@ func (p *peer) follow(r *region.Region, leadership shard.LeadershipFunc) {
 	}
 }
 
-// read reads until ctx ends. When the link breaks, it starts again at the present position.
+// read reads until ctx ends. When the link breaks, it starts again at the current position.
 func (r *reader) read(ctx context.Context) {
 	delays := newDelays()
 	unavailable := 0 // consecutive attempts to which a node answered that its log is unavailable
@@ -206,14 +206,14 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 	source := rows.GetClock().GetNode()
 	r.log.Info("link established", "origin", rows.GetOrigin(), "position", rows.GetAfter())
 	onConnected()
-	// Otherwise another log, or the rows after the position were removed.
+	// If the origins differ, this is another log, or the rows after the position were removed.
 	isSameLog := rows.GetOrigin() == position.GetOrigin()
 	if !isSameLog || !slices.Equal(position.GetZones(), r.zones) {
 		cancel()
 		r.log.Info("reconciling with another region: no usable position in its commit log")
 		return r.reconcile(ctx, silenceTimer, position.GetOrigin())
 	}
-	go r.sendPositions(readCtx, cancel, position) // ends with the reading
+	go r.sendPositions(readCtx, cancel, position) // exits when reading stops
 	for {
 		silenceTimer.Restart()
 		if rows, err = stream.Recv(); err != nil {
@@ -272,7 +272,8 @@ func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
 const maxMembersAtOnce = 1000
 
 // writeItems writes items to the log. If they name many members, it divides them into several entries. Only the last
-// entry moves the position. So after an interruption all items arrive again, and the log ignores those that it has.
+// entry moves the position. So after an interruption all items arrive again, and the log ignores the items that it
+// already contains.
 func (r *reader) writeItems(
 	ctx context.Context, rows *linkpb.Rows, upto uint64, items []*logpb.ReplicationItem,
 ) (*state.Refusal, error) {
@@ -377,7 +378,7 @@ func (r *reader) check(items []*logpb.ReplicationItem) error {
 	return nil
 }
 
-// warnClockAhead logs an error if a region stamps events far in the future, once in alarmInterval.
+// warnClockAhead logs an error if a region stamps events far in the future, at most once per alarmInterval.
 func (p *peer) warnClockAhead(e *event.Event) {
 	region, now := event.RegionOf(e.Origin), p.now()
 	p.mu.Lock()
@@ -401,7 +402,7 @@ func (p *peer) startReading(
 	if err != nil {
 		return nil, nil, err
 	}
-	// Read first waits for a connection. Half of that time would pass for a difference between the clocks.
+	// Read first waits for a connection. Half of that time would be mistaken for clock skew.
 	sentAt := p.now()
 	rows, err := stream.Recv()
 	if err != nil {

@@ -12,15 +12,15 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// A log keeps its rows until the other regions have replicated them. A region reports its position with each Read,
-// and at intervals while it reads. Regions of earlier versions report it only with Read. The log keeps rows for them up
+// A log keeps its rows until the other regions have replicated them. A region reports its position with each Read, and
+// at intervals while it reads. Regions that run older versions report it only with Read. The log keeps rows for them up
 // to its limits of age and size.
 
 // positionInterval is how often a region reports its position.
 const positionInterval = time.Minute
 
-// sendPositions reports this region's position to the other one until ctx ends. It calls stopReading if the position
-// was removed or has another origin. An idle link would not notice that otherwise.
+// sendPositions reports this region's position to the other region until ctx ends. It calls stopReading if the position
+// was removed or its origin has changed. An idle link would not notice that otherwise.
 func (r *reader) sendPositions(ctx context.Context, stopReading func(), sent *logpb.LinkPosition) {
 	tick := time.NewTicker(positionInterval)
 	defer tick.Stop()
@@ -70,14 +70,14 @@ func (s *Service) Reached(ctx context.Context, q *linkpb.ReachedRequest) (*linkp
 	return &linkpb.ReachedReply{}, toStatus(err)
 }
 
-// recordPosition records in the log how far another region has replicated it. A voter of an earlier
-// version may refuse the command. That is no error, because the log then removes no rows.
+// recordPosition records in the log how far another region has replicated it. An older voter may refuse the command.
+// That is not an error, because the log then removes no rows.
 func recordPosition(ctx context.Context, shard shard.Shard, position *logpb.ReaderPosition) error {
 	_, err := shard.AppendSync(ctx, &logpb.Command{ReaderPosition: position})
 	return err
 }
 
-// unusedAlias returns another name for the last of some origins. It differs from all of them.
+// unusedAlias returns an alias for the last of the given origins. The alias differs from all of them.
 func unusedAlias(origins ...string) string {
 	now := time.Now()
 	for {

@@ -31,7 +31,7 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	if err != nil {
 		return toStatus(err)
 	}
-	bootstrap, err := shard.Bootstrap(ctx) // after the row, which its tenure must cover
+	bootstrap, err := shard.Bootstrap(ctx) // read after the row, so that the bootstrap's tenure covers the row
 	if err != nil {
 		return toStatus(err)
 	}
@@ -82,7 +82,7 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	return nil
 }
 
-// reconcile fetches what this region lacks from the other one. Then it sets the position from which the reader
+// reconcile fetches what this region lacks from the other region. Then it sets the position from which the reader
 // continues. formerOrigin is the origin of the unusable position, or "". After an interruption, events that were
 // fetched are not fetched again.
 func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, formerOrigin string) error {
@@ -161,7 +161,7 @@ func (r *reader) writeReconciled(
 	return err
 }
 
-// fetchDifferences fetches the events of a conversation that this region lacks: those above its heads, and those in
+// fetchDifferences fetches the events of a conversation that this region lacks: the events beyond its heads and in its
 // gaps. They are late deliveries, and are measured, if the link had a position or they come from a lost region.
 // Otherwise they are history that a new or recovered log copies.
 func (r *reader) fetchDifferences(
@@ -181,7 +181,7 @@ func (r *reader) fetchDifferences(
 	heads := logpb.ToCursor(snapshot.GetHeads())
 	m := missing{
 		conv: conv, after: logpb.ToCursor(own.GetHeads()), upto: heads,
-		isReconciling: r.lost == "", // otherwise no reconciliation with the lost region follows that would fill gaps
+		isReconciling: r.lost == "", // a lost region can't fill gaps in a later reconciliation
 		write: func(items []*logpb.ReplicationItem) error {
 			if areLate {
 				r.peer.traceFetched(items, r.region.Name())

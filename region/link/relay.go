@@ -29,7 +29,7 @@ type RoamingClient struct {
 	sending sync.Mutex // a stream allows one Send at a time
 	closed  atomic.Pointer[CloseError]
 
-	hasCheckpoints bool // the entry point returns them
+	hasCheckpoints bool // the entry point supports checkpoints
 	onCheckpoint   func(number uint64)
 }
 
@@ -72,7 +72,7 @@ func (rc *RoamingClient) finish() {
 
 // CloseError is the reason with which the home region ends a client's connection. The relay returns it as an error.
 type CloseError struct {
-	Code     int // of the client protocol
+	Code     int // a close code of the client protocol
 	Reason   string
 	Draining bool // the node drains, and other nodes of the region serve the client
 }
@@ -85,7 +85,7 @@ type Relay struct {
 	peer        *peer
 	conn        *relayConn
 	stream      grpc.BidiStreamingClient[linkpb.RelayedFrames, linkpb.RelayedFrames]
-	ctx         context.Context // of the stream
+	ctx         context.Context // the stream's context
 	cancel      context.CancelFunc
 	firstFrames [][]byte // the answer to the hello, until Receive has returned it
 
@@ -102,9 +102,9 @@ type EntryPoint struct {
 	Nearest string // the region to which the client should move, or ""
 }
 
-// Relay connects a client to its home region, and returns when that has answered the client's hello. The relay ends
-// with ctx, with Close, or when the region cannot be reached any more. Nodes that drain or do not answer are skipped.
-// If all nodes drain, the error is a *CloseError.
+// Relay connects a client to its home region, and returns when that region has answered the client's hello. The relay
+// ends with ctx, with Close, or when the region cannot be reached any more. Nodes that drain or do not answer are
+// skipped. If all nodes drain, the error is a *CloseError.
 func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, hello []byte) (*Relay, error) {
 	p, err := l.peer(home)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 // A checkpoint tells a home region how much a roaming client has received. The home sends a number between two frames,
 // and the entry point returns it once the client has the earlier frames.
 
-// OnCheckpoint sets the function that Receive calls when the client has reached a checkpoint. It must precede Receive
-// and SendCheckpoint.
+// OnCheckpoint sets the function that Receive calls when the client has reached a checkpoint. It must be called before
+// Receive and SendCheckpoint.
 func (rc *RoamingClient) OnCheckpoint(onReached func(number uint64)) { rc.onCheckpoint = onReached }
 
 // SendCheckpoint sends a checkpoint with a number above 0. If the entry point runs a release without checkpoints, the
@@ -25,12 +25,12 @@ func (rc *RoamingClient) SendCheckpoint(number uint64) error {
 	return rc.stream.Send(&linkpb.RelayedFrames{Checkpoint: number})
 }
 
-// OnCheckpoint sets the function with which Receive passes a checkpoint on to the client's connection. It must precede
-// Receive.
+// OnCheckpoint sets the function with which Receive passes a checkpoint on to the client's connection. It must be
+// called before Receive.
 func (r *Relay) OnCheckpoint(pass func(onReached func()) error) {
 	returner := &checkpointReturner{relay: r}
 	r.onCheckpoint = func(number uint64) {
-		_ = pass(func() { returner.reach(number) }) // fails only with the client's connection, as the next read does
+		_ = pass(func() { returner.reach(number) }) // if this fails, the client connection's next read fails too
 	}
 }
 
@@ -43,7 +43,8 @@ type checkpointReturner struct {
 	reached, sent uint64 // run is running while they differ
 }
 
-// reach has a checkpoint returned, unless a later one replaces it first. It does not block.
+// reach schedules a checkpoint to be returned to the home, unless a later checkpoint replaces it first. It does not
+// block.
 func (c *checkpointReturner) reach(number uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,7 +63,7 @@ func (c *checkpointReturner) run() {
 	for c.sent < c.reached {
 		number := c.reached
 		c.mu.Unlock()
-		_ = c.relay.send(&linkpb.RelayedFrames{Checkpoint: number}) // fails only with the stream, as Receive does
+		_ = c.relay.send(&linkpb.RelayedFrames{Checkpoint: number}) // if this fails, Receive fails too
 		c.mu.Lock()
 		c.sent = number
 	}

@@ -20,10 +20,10 @@ type relayConn struct {
 	// Guarded by peer.mu.
 	relays       int         // in progress
 	retired      bool        // not used for new relays
-	stopWatching func() bool // for the end of the route
+	stopWatching func() bool // stops watching for the end of the route
 }
 
-// acquireRelayConn returns the connection for a new relay, on the present route. The caller must call releaseRelayConn.
+// acquireRelayConn returns the connection for a new relay, on the current route. The caller must call releaseRelayConn.
 func (p *peer) acquireRelayConn() (*relayConn, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

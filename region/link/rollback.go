@@ -16,12 +16,12 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// A reader presents its position each time it connects. A log that has never been there was rolled back, and from then
-// on refuses all readers with codes.DataLoss: see state/rollback.go. Its region then answers greetings with that code
-// too, and the other regions treat it as down until a greeting succeeds.
+// A reader presents its position each time it connects. A log whose history doesn't include that position was rolled
+// back, and from then on refuses all readers with codes.DataLoss: see state/rollback.go. Its region then answers
+// greetings with that code too, and the other regions treat it as down until a greeting succeeds.
 
-// positionChecks returns what a region has read of another one's present and previous log, even if it has to reconcile
-// before it reads on.
+// positionChecks returns how far a region has read another region's current and previous logs, even if it has to
+// reconcile before it continues reading.
 func positionChecks(p *logpb.LinkPosition) []*logpb.PositionCheck {
 	p = cmp.Or(p.GetSuspended(), p)
 	all := []*logpb.PositionCheck{{Origin: p.GetOrigin(), Row: p.GetRow(), Tenure: p.GetTenure()}}
@@ -48,7 +48,7 @@ func (s *Service) checkReader(ctx context.Context, sh shard.Shard, b *logpb.Boot
 }
 
 // setRolledBack records a greeting that the region has refused with codes.DataLoss. As a standby, that region no longer
-// serves anyone, and its decisions may be those of its earlier copy.
+// serves anyone, and its decisions may come from the earlier copy of its disks.
 func (p *peer) setRolledBack(refusal error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -62,7 +62,7 @@ func (p *peer) checkRollback() error {
 	return p.rollback
 }
 
-// rollbackError returns an error if the region says that one of its shards was rolled back. It is for regions of
+// rollbackError returns an error if the region says that one of its shards was rolled back. It is for regions that run
 // earlier releases, which keep answering greetings.
 func (p *peer) rollbackError(ctx context.Context) error {
 	reply, err := p.client.Greet(ctx, &linkpb.GreetRequest{Version: true})

@@ -16,7 +16,8 @@ import (
 const (
 	// routeDrainTime is how long calls may continue on a path that works, after the router has left it.
 	routeDrainTime = time.Minute
-	// relaySpread is the time over which the relays leave such a path, so that their clients do not reconnect at once.
+	// relaySpread is the time over which the relays leave such a path, so that their clients do not all reconnect at
+	// once.
 	relaySpread = 3 * time.Second
 )
 
@@ -29,7 +30,7 @@ type route struct {
 	*path
 
 	since time.Time
-	// replaced ends when the router chooses another path. ended follows at once if this one is broken, and otherwise
+	// replaced ends when the router chooses another path. ended follows at once if this route is broken, and otherwise
 	// after routeDrainTime. Their cause is ErrRerouted, unless the link is closed.
 	replaced, ended context.Context // the lifetime of the route
 	replace, end    context.CancelCauseFunc
@@ -59,7 +60,7 @@ func (r *route) bindRelay(ctx context.Context) (_ context.Context, release func(
 	return ctx, func() { stop(); releaseCall(); cancel(nil) }
 }
 
-// explainRerouted returns ErrRerouted if that is why a call with a context of bindCall has failed, and otherwise err.
+// explainRerouted returns ErrRerouted if that is why a call with a context from bindCall has failed, and otherwise err.
 func explainRerouted(ctx context.Context, err error) error {
 	if err != nil && err != io.EOF && context.Cause(ctx) == ErrRerouted { //nolint:errorlint // neither is wrapped
 		return ErrRerouted
@@ -67,7 +68,7 @@ func explainRerouted(ctx context.Context, err error) error {
 	return err
 }
 
-// Invoke implements grpc.ClientConnInterface on the present route.
+// Invoke implements grpc.ClientConnInterface on the current route.
 func (r *router) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
 	route := r.route()
 	ctx, release := bindCall(ctx, route.ended)
@@ -75,8 +76,8 @@ func (r *router) Invoke(ctx context.Context, method string, args, reply any, opt
 	return explainRerouted(ctx, route.conn.Invoke(ctx, method, args, reply, opts...))
 }
 
-// NewStream implements grpc.ClientConnInterface on the present route. A stream that would never end by itself, which is
-// the reading of a log or one in both directions, ends as soon as the route is replaced: its caller resumes it.
+// NewStream implements grpc.ClientConnInterface on the current route. Log reads and bidirectional streams never end by
+// themselves, so they are ended as soon as the route is replaced, and their callers resume them.
 func (r *router) NewStream(
 	ctx context.Context, desc *grpc.StreamDesc, method string, opts ...grpc.CallOption,
 ) (grpc.ClientStream, error) {
@@ -99,7 +100,7 @@ func (r *router) NewStream(
 type routedStream struct {
 	grpc.ClientStream
 
-	ctx context.Context // of the stream
+	ctx context.Context // the stream's context
 }
 
 // RecvMsg implements grpc.ClientStream.

@@ -12,30 +12,31 @@ import (
 )
 
 const (
-	// minHold is how long the direct link must be good until traffic returns to it. The time doubles, up to maxHold,
-	// whenever the link fails again within maxHold of a return.
+	// minHold is how long the direct link must be healthy before traffic returns to it. The time doubles, up to
+	// maxHold, whenever the link fails again within maxHold of a return.
 	minHold, maxHold = 10 * time.Second, 160 * time.Second
-	// fasterInterval is the minimum time between two searches for a path that is faster than one that works.
+	// fasterInterval is the minimum time between two searches for a faster path while the current path works.
 	fasterInterval = 5 * time.Second
-	// searchPause is the time between two searches for a broken route, which each open several connections.
+	// searchPause is the time between two searches to replace a broken route. Each search opens several connections.
 	searchPause = 2 * time.Second
-	// maxSearches is how many searches a node runs at a time. When it is short of CPU time, the probes of all links are
-	// late, and a search for each would keep them so.
+	// maxSearches is how many searches a node runs at a time. When the node is CPU-starved, the probes of all links are
+	// late, and a search for each link would prolong the overload.
 	maxSearches = 4
 	// maxRacingDetours is how many detours one search tries.
 	maxRacingDetours = 3
-	// minSearchTime is the time for a search, to which searchRoundTrips of its longest detour are added: for the
-	// tunnel, TLS, HTTP/2 and the probe, and one to spare.
+	// A search may take minSearchTime plus searchRoundTrips round trips of its longest detour: one each for the tunnel,
+	// TLS, HTTP/2 and the probe, and one to spare.
 	minSearchTime, searchRoundTrips = 2 * time.Second, 5
 )
 
-// isClearlyFaster reports whether a detour is worth leaving a path that works. Between healthy regions of a cloud, a
-// third one saves up to 30 %, which is not.
+// isClearlyFaster reports whether a detour is fast enough to justify leaving a working path. Between healthy cloud
+// regions, going through a third region saves up to 30 %, which is not enough.
 func isClearlyFaster(detour, present time.Duration) bool {
 	return present > detour*3/2+50*time.Millisecond
 }
 
-// isFastEnough reports whether the direct link is worth leaving a detour. The gap to isClearlyFaster prevents flapping.
+// isFastEnough reports whether the direct link is fast enough to justify leaving a detour. The gap to isClearlyFaster
+// prevents flapping.
 func isFastEnough(direct, detour time.Duration) bool {
 	return direct <= detour*7/5+20*time.Millisecond
 }
@@ -49,14 +50,14 @@ type router struct {
 	pace    *pace
 	direct  *path
 	current atomic.Pointer[route]
-	// tried are the detours that have lost a search since the present route broke.
+	// tried are the detours that have lost a search since the current route broke.
 	tried     triedDetours
 	isWatched atomic.Bool // watchQuality needs probes, even if no detour is possible
 	running   sync.WaitGroup
-	// isTestingPackets keeps traffic from returning to a direct link whose verdict is still open.
+	// isTestingPackets keeps traffic from returning to a direct link while its packet size is being tested.
 	isTestingPackets atomic.Bool
 
-	// Only for the goroutine of run.
+	// Only the run goroutine uses these fields.
 	hold       time.Duration // see minHold
 	goodSince  time.Time     // since when the direct link has been good during a detour; zero if it is not
 	searchedAt time.Time
@@ -99,7 +100,7 @@ func (r *router) close() {
 // route returns the route for new calls.
 func (r *router) route() *route { return r.current.Load() }
 
-// isUnreachable reports whether no address answers on the present route.
+// isUnreachable reports whether no address answers on the current route.
 func (r *router) isUnreachable() bool { return r.route().addresses.isUnreachable() }
 
 // setAddresses replaces the addresses of the direct link.
@@ -108,8 +109,8 @@ func (r *router) setAddresses(addresses []string) {
 	r.direct.relayAddresses.setAddresses(addresses)
 }
 
-// reroutedAt returns when the present route began, or the present time while it is silent and a detour remains to be
-// tried.
+// reroutedAt returns when the current route began. While that route is silent and a detour remains to be tried, it
+// returns the current time.
 func (r *router) reroutedAt() time.Time {
 	route := r.route()
 	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience && !r.pace.IsQuiet()
@@ -156,7 +157,8 @@ func (r *router) decide(ctx context.Context) {
 	}
 }
 
-// hasDirectRecovered reports whether the direct link has been a match for a detour for the time hold.
+// hasDirectRecovered reports whether the direct link has been working, and fast enough compared with the detour, for at
+// least r.hold.
 func (r *router) hasDirectRecovered(detour pathHealth) bool {
 	if direct := r.direct.health(); !direct.works() || !isFastEnough(direct.roundTrip, detour.roundTrip) {
 		r.goodSince = time.Time{}
@@ -168,10 +170,10 @@ func (r *router) hasDirectRecovered(detour pathHealth) bool {
 	return time.Since(r.goodSince) >= r.hold && !r.isTestingPackets.Load()
 }
 
-// replaceBroken looks for a path that answers. Without one the direct link remains, on which calls fail.
+// replaceBroken looks for a path that answers. If there is none, the router uses the direct link, on which calls fail.
 func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	for _, p := range r.links.allPeers() {
-		p.conn.pace.refresh() // for the offers of the next search
+		p.conn.pace.refresh() // so that the next search has fresh offers
 	}
 	detours := r.links.detoursTo(r.to)
 	if len(detours) == 0 && broken.via == "" {
@@ -204,7 +206,7 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 	}
 }
 
-// replaceSlow takes a detour that is clearly faster than the present route.
+// replaceSlow takes a detour that is clearly faster than the current route.
 func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth) {
 	if r.pace.isCongested() && time.Since(r.congestedDetourAt) < maxHold {
 		return
@@ -222,12 +224,13 @@ func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth
 }
 
 // search returns the first of the detours that answers, or nil. New direct connections to all addresses compete with
-// them. If one of those wins, the network is fine: a node has failed or the connection is busy, and no detour helps.
+// them. If a direct connection wins, the network is fine: a node has failed or the connection is busy, and no detour
+// helps.
 func (r *router) search(ctx context.Context, detours []detour) *path {
 	defer func() { r.searchedAt = time.Now() }()
 	var paths []*path
 	add := func(p *path, err error) {
-		if err == nil { // only the name of the region could be invalid, which the direct link has too
+		if err == nil { // only the region's name could be invalid, and the direct link uses the same name
 			paths = append(paths, p)
 		}
 	}
@@ -242,7 +245,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 		timeout = max(timeout, minSearchTime+searchRoundTrips*d.roundTrip)
 	}
 	if len(detours) > 0 && r.tried.hasAll(detours) {
-		timeout *= 3 // the handshakes may need longer on a narrow link
+		timeout *= 3 // the handshakes may need longer on a low-bandwidth link
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -259,7 +262,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 	return winner
 }
 
-// use replaces the route. The new one owns its path, unless that is the direct link.
+// use replaces the route. The new route owns its path, unless that is the direct link.
 func (r *router) use(ctx context.Context, p *path, why string) {
 	next := newRoute(ctx, p)
 	previous := r.current.Swap(next)

@@ -10,12 +10,12 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// maxRowsBytes is the size after which a message takes no further row. Each message advances the reader's position,
-// so a backlog arrives steadily on a narrow link, and little is sent twice after an interruption. It also keeps the
-// reader's entries small.
+// maxRowsBytes is the size after which no more rows are added to a message. Each message advances the reader's
+// position, so a backlog arrives steadily on a low-bandwidth link, and little is sent twice after an interruption. It
+// also keeps the reader's entries small.
 const maxRowsBytes = 64 << 10
 
-// sendBatch sends a batch that continues the position after, in one or more messages.
+// sendBatch sends a batch in one or more messages. after is the position that the batch continues from.
 func (s *Service) sendBatch(
 	stream linkpb.Region_ReadServer, q *linkpb.ReadRequest, after uint64, batch commitlog.Batch,
 ) (err error) {
@@ -45,7 +45,7 @@ func (s *Service) sendBatch(
 	}
 }
 
-// appendItems appends what another region needs of a row.
+// appendItems appends what another region needs from a row.
 func (s *Service) appendItems(
 	ctx context.Context, items []*logpb.ReplicationItem, shard int, r *state.Row,
 ) ([]*logpb.ReplicationItem, error) {

@@ -144,7 +144,7 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 }
 
 // nextHeartbeat returns the time before which a feed sends no heartbeat. The times are the same for all feeds, so that
-// those of a link share a packet.
+// the heartbeats on one link share a packet.
 func (s *Service) nextHeartbeat() time.Time {
 	if l := s.tunnels.links.Load(); l == nil || !l.attention.hasManyLinks.Load() {
 		return time.Time{}
@@ -174,7 +174,7 @@ func (s *Service) shard(q interface {
 // toStatus converts an error to a gRPC status, which peer.fromStatus converts back.
 func toStatus(err error) error {
 	if errors.Is(err, shard.ErrUnavailable) {
-		return status.Error(codes.Unavailable, err.Error()) // regions of earlier versions expect this code
+		return status.Error(codes.Unavailable, err.Error()) // regions on older versions expect this code
 	}
 	return shard.ToStatus(err)
 }
@@ -322,7 +322,7 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	// A region outside the zone has none, and says so to a region that asks all others.
+	// A region outside the zone has no events or threads, and returns an empty page to a region that asks all others.
 	if len(page.Events)+len(page.Threads) > 0 {
 		if err := s.checkRequester(ctx, q, conv); err != nil {
 			return nil, err

@@ -11,7 +11,8 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// noRegion takes the place of the lost region in a reconciliation that runs beside the link for another reason.
+// noRegion is a placeholder for the lost region's name in a reconciliation that runs alongside the link for another
+// reason.
 const noRegion = "(none)"
 
 // SignUp implements signup.Remote.
@@ -45,7 +46,7 @@ func (s *Service) SignUp(ctx context.Context, q *logpb.SignUpRequest) (*logpb.Si
 }
 
 // CopyNames implements signup.Remote. It reads the other region's state, which unlike its rows includes what that
-// region has learned from a third one. The link keeps its position and reads on meanwhile.
+// region has learned from a third region. The link keeps its position and continues reading meanwhile.
 func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 	p, err := l.peer(name)
 	if err != nil {
@@ -81,7 +82,7 @@ func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 	}
 }
 
-// takesNoName reports whether an item has none of the records that keep a name from being registered.
+// takesNoName reports whether an item contains none of the records that keep a name from being registered.
 func takesNoName(item *logpb.ReplicationItem) bool {
 	u := item.GetEnvelope()
 	return u.GetLogin() == nil && u.GetProfile() == nil && u.GetBinding() == nil && u.GetAccount() == nil

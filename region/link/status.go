@@ -65,7 +65,7 @@ func (p *peer) checkVersion(ctx context.Context, version uint32) error {
 		return plainError(p.fromStatus(err), noAnswer)
 	}
 	p.mu.Lock()
-	p.info.Version = max(reply.GetVersion(), firstVersion) // the first release does not answer this
+	p.info.Version = max(reply.GetVersion(), firstVersion) // the first release does not report its version
 	p.mu.Unlock()
 	if reply.GetVersion() < version {
 		return peers.ErrEarlierVersion
@@ -92,7 +92,7 @@ func (l *Links) status(ctx context.Context, p *peer) Status {
 		s.Err = cmp.Or(err, errLagUnknown)
 	}
 	if s.Err != nil && !errors.Is(s.Err, errLagUnknown) {
-		s.IsCongested = false // that isn't what is wrong
+		s.IsCongested = false // congestion isn't the cause
 	}
 	return s
 }

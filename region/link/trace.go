@@ -9,8 +9,8 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// The times in an event's trace are those of the steady clock of the node that has the event, so that a wall clock that
-// jumps doesn't change them. A node that receives the event converts them to its own.
+// The times in an event's trace come from the steady clock of the node that holds the event, so that wall clock jumps
+// don't affect them. A node that receives the event converts them to its own clock.
 
 // clockAtRequest records when a request has arrived.
 func (s *Service) clockAtRequest() *linkpb.ClockSample {
@@ -33,8 +33,8 @@ func (s *Service) now() time.Time {
 	return s.Now()
 }
 
-// traceOf returns the trace of an event, converted from the clock of the shard's leader to that of this node. It
-// returns nil for an event from another region, because that region sends the trace by its own link.
+// traceOf returns the trace of an event, converted from the clock of the shard's leader to this node's clock. It
+// returns nil for an event from another region, because that region sends the trace over its own link.
 func (s *Service) traceOf(shard int, r *state.EventAdded) *logpb.DeliveryTrace {
 	if r.Trace == nil || event.RegionOf(r.Event.Origin) != s.region.Name() {
 		return nil
@@ -62,8 +62,8 @@ func (p *peer) compareClock(sentAt time.Time, c *linkpb.ClockSample) {
 	p.steadyClock.Compare(c.GetNode(), now.Add(sentAt.Sub(now)), asked.Add(-jump), answered.Add(-jump), now)
 }
 
-// traceFetched gives fetched events the traces that their rows had, as far as their stamps tell. It leaves out this
-// region's own events, and imported ones. The clock of a third region is taken to be that of the peer.
+// traceFetched reconstructs the traces of fetched events from their stamps, as far as that is possible. It skips this
+// region's own events and imported events. A third region's clock is assumed to match the peer's.
 func (p *peer) traceFetched(items []*logpb.ReplicationItem, region string) {
 	for _, item := range items {
 		if x := item.GetEvent(); x != nil {
@@ -94,7 +94,7 @@ func (p *peer) addLinkTimes(items []*logpb.ReplicationItem) {
 	}
 }
 
-// addLinkNodes adds to the traces of items the node that has sent them, and the region of a detour.
+// addLinkNodes records in the items' traces which node sent them, and which region carried the detour, if any.
 func addLinkNodes(items []*logpb.ReplicationItem, source, via string) {
 	for _, item := range items {
 		if trace := item.GetTrace(); trace != nil {

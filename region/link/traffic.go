@@ -52,11 +52,11 @@ func (c *meteredConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// NetConn returns the connection below, for transport.IdentityOf.
+// NetConn returns the underlying connection, for transport.IdentityOf.
 func (c *meteredConn) NetConn() net.Conn { return c.Conn }
 
 // TakeTraffic returns the bytes to and from each other region since the last call, on the connections that this node
-// has dialed. The sum over the nodes of all regions has each byte once. It returns nothing before Follow.
+// has dialed. The sum over the nodes of all regions counts each byte once. It returns nothing before Follow.
 func (l *Links) TakeTraffic() []*logpb.Traffic {
 	l.mu.Lock()
 	defer l.mu.Unlock()

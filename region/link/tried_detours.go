@@ -5,12 +5,12 @@ import (
 	"sync"
 )
 
-// triedDetours remembers which detours have failed during the search for a broken route. A third region may go on
-// offering a quiet link for many seconds after a cut, and such offers must not hide a slower detour that works. It is
-// safe for concurrent use.
+// triedDetours remembers which detours have failed during the search to replace a broken route. A third region may go
+// on offering a quiet link for many seconds after a cut, and such offers must not hide a slower detour that works. It
+// is safe for concurrent use.
 type triedDetours struct {
 	mu   sync.Mutex
-	vias []string // the latest last
+	vias []string // most recently tried last
 }
 
 func (t *triedDetours) add(detours []detour) {
@@ -34,7 +34,8 @@ func (t *triedDetours) hasAll(detours []detour) bool {
 	return !slices.ContainsFunc(detours, func(d detour) bool { return !slices.Contains(t.vias, d.via.to) })
 }
 
-// chooseNext returns the detours for one search: new ones in the given order, then those that were tried longest ago.
+// chooseNext returns the detours for one search: untried detours in the given order, then the detours that were tried
+// longest ago.
 func (t *triedDetours) chooseNext(detours []detour) []detour {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// tunnelChunk is the most data in one message of a tunnel.
+// tunnelChunk is the maximum amount of data in one message of a tunnel.
 const tunnelChunk = 32 << 10
 
 // dialTunnel asks the node at the other end of conn for a tunnel. ctx bounds only the dialing. label is the remote
@@ -32,7 +32,7 @@ func dialTunnel(
 		cancel()
 		return nil, fmt.Errorf("tunnel to %s: %w", label, err)
 	}
-	// The pipe provides the deadlines. Both goroutines end when it or the stream does.
+	// The pipe provides the deadlines. Both goroutines end when the pipe or the stream ends.
 	near, far := net.Pipe()
 	go func() {
 		defer cancel()
@@ -77,7 +77,7 @@ type tunnelConn struct {
 	arrivals *atomic.Uint64
 }
 
-// Arrivals is for transport.Arrivals. It counts the stream's progress on a narrow link to the third region.
+// Arrivals is for transport.Arrivals. It counts the stream's progress on a low-bandwidth link to the third region.
 func (c tunnelConn) Arrivals() uint64 { return c.arrivals.Load() }
 
 // RemoteAddr implements net.Conn.

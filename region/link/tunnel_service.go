@@ -18,11 +18,13 @@ import (
 )
 
 const (
-	// maxTunnels is how many tunnels a node carries for one other region. Each node there needs two for each detour.
+	// maxTunnels is how many tunnels a node carries for one other region. Each node there needs two tunnels for each
+	// detour.
 	maxTunnels = 256
 	// tunnelOpenTimeout bounds the wait for the first message of a tunnel, and then the dialing.
 	tunnelOpenTimeout = 5 * time.Second
-	// maxTunnelSilence ends a tunnel that has passed on nothing from its destination, which sends heartbeats.
+	// maxTunnelSilence is how long a tunnel may forward nothing from its destination before it is closed. A working
+	// destination sends heartbeats.
 	maxTunnelSilence = 15 * time.Second
 )
 
@@ -118,7 +120,7 @@ func receiveFirst(stream tunnelStream) (*linkpb.TunnelRequest, error) {
 	}
 }
 
-// acquire counts a tunnel for a region, unless that has maxTunnels.
+// acquire counts a tunnel for a region, unless the region already has maxTunnels.
 func (s *tunnelService) acquire(region string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -138,7 +140,7 @@ func (s *tunnelService) release(region string) {
 	}
 }
 
-// dialForTunnel connects to the destination of a tunnel, without TLS: the caller makes the handshake.
+// dialForTunnel connects to the destination of a tunnel, without TLS: the caller performs the handshake.
 func (l *Links) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net.Conn, error) {
 	p, err := l.peer(q.GetTo())
 	if err != nil {
@@ -164,7 +166,7 @@ func carry(stream tunnelStream, conn net.Conn, isPermitted func() bool) error {
 	go func() {
 		copyToStream(conn, func(data []byte) error {
 			hasSent.Store(true)
-			isSending.Store(true) // waiting for a narrow link to the caller isn't silence
+			isSending.Store(true) // waiting for a low-bandwidth link to the caller isn't silence
 			defer isSending.Store(false)
 			return stream.Send(&linkpb.TunnelReply{Data: data})
 		})

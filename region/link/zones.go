@@ -12,12 +12,12 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// Each request for a conversation's data names the zones that the requesting region holds. The answer has a pinned room
-// only if its zone is among these, and the room lists that region. Released binaries name no zones, and neither does a
-// region whose upgrade is not finalized. A region whose zones have changed reconciles, and gets what was left out.
-// Requests that can bring a new room also name where the region's storage may be: see zones.Zones.Holdings.
+// Each request for a conversation's data names the zones that the requesting region holds. The answer includes a pinned
+// room only if its zone is among these, and the room lists that region. Released binaries name no zones, and neither
+// does a region whose upgrade is not finalized. A region whose zones have changed reconciles, and gets what was left
+// out. Requests that can bring a new room also name where the region's storage may be: see zones.Zones.Holdings.
 
-// requester is a request that names its region, and the zones that this region holds.
+// requester is a request that names its region, and the zones that the requesting region holds.
 type requester interface {
 	GetRegion() string
 	GetZones() []string
@@ -39,7 +39,7 @@ func (s *Service) checkRequester(ctx context.Context, to requester, conv event.C
 	return toStatus(err)
 }
 
-// itemsFor removes the items of pinned rooms that a region may not store. It changes the slice, but no item.
+// itemsFor removes the items of pinned rooms that a region may not store. It changes the slice, but not the items.
 func (s *Service) itemsFor(
 	ctx context.Context, to requester, items []*logpb.ReplicationItem,
 ) ([]*logpb.ReplicationItem, error) {
@@ -56,7 +56,7 @@ func (s *Service) itemsFor(
 	return allowed, nil
 }
 
-// itemFor returns what a region may store of an item, or nil.
+// itemFor returns the part of an item that a region may store, or nil.
 func (s *Service) itemFor(
 	ctx context.Context, to requester, item *logpb.ReplicationItem,
 ) (*logpb.ReplicationItem, error) {
@@ -89,7 +89,7 @@ func (r *reader) updateZones(ctx context.Context) error {
 	return err
 }
 
-// haveZonesChanged reports whether the configuration has other zones than at the last updateZones.
+// haveZonesChanged reports whether the configured zones have changed since the last updateZones.
 func (r *reader) haveZonesChanged() bool {
 	return !slices.Equal(r.configuredZones, r.region.Zones.Holdings())
 }
