@@ -11,13 +11,13 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// An operator can deactivate a user. Every shard of every region has the account's record, and ends what the user has
-// set up in that shard: see grants.go. Reactivation lets the user sign in again, and restores none of it.
+// An operator can deactivate a user. Every shard of every region stores the account's record, and ends what the user
+// has set up in that shard: see grants.go. Reactivation lets the user sign in again, but restores none of it.
 
-// everyToken as Revocation.upto covers all tokens, whenever they were issued.
+// everyToken is the value of Revocation.upto that covers all tokens, whenever they were issued.
 const everyToken = 1 << 40
 
-// IsDeactivated reports whether an account is deactivated. It accepts nil, the account of most users.
+// IsDeactivated reports whether an account is deactivated. It accepts nil, because most users have no account record.
 func IsDeactivated(a *logpb.Account) bool {
 	return a.GetDeactivated() > 0 && a.GetDeactivated() >= a.GetReactivated()
 }
@@ -34,7 +34,7 @@ func (r Reader) Account(user string) (*logpb.Account, error) {
 	return a, err
 }
 
-// deactivatedAmong returns which of some users are deactivated, or are bots of a deactivated user.
+// deactivatedAmong reports which of the given users are deactivated, or are bots of a deactivated user.
 func (r Reader) deactivatedAmong(users ...string) (map[string]bool, error) {
 	asked := slices.Clone(users)
 	for _, user := range users {
@@ -107,7 +107,8 @@ func (p *itemPlan) planAccount(a *logpb.Account) *Refusal {
 }
 
 // mergeAccount merges an account into the stored one. If that changes something, it writes a row for the destinations,
-// or for all regions if there are none. The row follows the events of the change, so that its readers find those done.
+// or for all regions if there are none. The row follows the events of the change, so its readers find those events
+// already applied.
 func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...string) error {
 	old, err := t.Account(x.GetUser())
 	if err != nil {
@@ -131,7 +132,7 @@ func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...
 		return err
 	}
 	if len(touched) > 0 {
-		destinations = nil // like a restriction in a room, it goes ahead of this region's later events
+		destinations = nil // like a restriction in a room, it must reach every region before our later events
 		if err := errors.Join(t.judgeRoomsOf(a.GetUser()), t.auditUndone(a)); err != nil {
 			return err
 		}
@@ -168,8 +169,8 @@ func (t *txn) applyAccount(a *logpb.Account, isNewDeactivation, isReplicated boo
 	})
 }
 
-// endSessions ends the sessions, pushes and digests of a user who was deactivated, and those of the user's bots. The
-// user may have been reactivated since, if this region learns of both at once.
+// endSessions ends the sessions, pushes and digests of a user who was deactivated, and of the user's bots. The user may
+// have been reactivated since, if this region learns of both at once.
 func (t *txn) endSessions(a *logpb.Account) error {
 	bots, err := t.Bots(a.GetUser())
 	if err != nil {
@@ -194,7 +195,7 @@ func (t *txn) endSessions(a *logpb.Account) error {
 
 // endSessionsOf ends the sessions, pushes and digests of one user in this region.
 func (t *txn) endSessionsOf(user string) error {
-	x := &logpb.Revocation{User: user, Upto: everyToken} // not stored: the account or the bot stands for it
+	x := &logpb.Revocation{User: user, Upto: everyToken} // not stored: the account or bot record implies it
 	return errors.Join(t.endDeliveries(x), t.addRow(&RecordChanged{x}, t.s.region))
 }
 
@@ -234,8 +235,8 @@ func (t *txn) eachRoomOf(user string, f func(*conversation, *logpb.Membership) e
 // applyAccountToRoom applies a changed account to a membership of its user, or of one of the user's bots.
 //
 // Each region finds the room's successor by itself, so the room has an owner whichever regions can be reached. The
-// events that make the change permanent are written by the region that the operator asked or, if that has no replica,
-// by the member's home region.
+// events that make the change permanent are written by the region that the operator asked or, if that region has no
+// replica, by the member's home region.
 func (t *txn) applyAccountToRoom(c *conversation, m *logpb.Membership, a *logpb.Account, isReplicated bool) error {
 	user, home, formerSuccessor := m.GetMember().GetUser(), m.GetMember().GetHome(), c.successor
 	if isOwner(m) || c.successor != "" {

@@ -14,17 +14,19 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Deactivations, reactivations, promotions and demotions are decisions too (decisions.go). An account has those about
-// its user, so every shard of every region has them all, and judges them alike. A new verdict moves the account's
-// times, gives or hides the role, and reaches the decisions that the user has taken, about accounts and in rooms.
+// Deactivations, reactivations, promotions and demotions are decisions too (decisions.go). An account record contains
+// the decisions about its user, so every shard of every region stores all of them and reaches the same verdicts. A
+// changed verdict updates the account's deactivation and reactivation times, and restores or hides the administrator
+// role. It also causes the user's own decisions, about accounts and in rooms, to be judged again.
 
-// UndoAction is the action of the entries in the audit log that say which decision was undone.
+// UndoAction is the action of the audit log entries that report an undone decision.
 const UndoAction = "/undo"
 
 const (
 	// maxAccountDecisions is how many decisions an account may have before administrators can add only restrictions.
 	maxAccountDecisions = 1000
-	// maxRepeatedRestrictions is how many restrictions that changed nothing such an account may have.
+	// maxRepeatedRestrictions is how many no-op restrictions an account may have once it has reached
+	// maxAccountDecisions.
 	maxRepeatedRestrictions = 250
 )
 
@@ -55,8 +57,8 @@ func countDeactivations(a *logpb.Account) (n uint32) {
 	return n
 }
 
-// Decide adds a decision of the log with an origin to an account that a shard has returned. at is in Unix
-// milliseconds. It returns a Refusal if the account has too many.
+// Decide adds a decision to an account that was read from a shard. origin identifies the log that makes the decision,
+// and at is in Unix milliseconds. It returns a Refusal if the account has too many decisions.
 func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, changes ...*logpb.RightChange) error {
 	if basis.GetRank() == logpb.Basis_ADMINISTRATOR && !hasRoomFor(a, &logpb.Decision{Changes: changes}) {
 		return refuse(Conflict, "This account has been changed too often. Ask an operator.").Refusal
@@ -75,8 +77,8 @@ func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, chang
 }
 
 // IsRepeatedGrant reports whether a grant on an account needs no decision: it changes nothing, and the same author has
-// made it before, in the knowledge of all other decisions about both accounts. Whatever voids or overrides the earlier
-// grant would do the same to this one. author is nil for an operator.
+// already made the same grant after seeing all other decisions about both accounts. Whatever voids or overrides the
+// earlier grant would do the same to this one. author is nil for an operator.
 func IsRepeatedGrant(a, author *logpb.Account, basis *logpb.Basis, changes ...*logpb.RightChange) bool {
 	if len(changes) != 1 || !changes[0].GetIsGrant() || !changes[0].GetWasHeld() || len(a.GetDecisions()) == 0 {
 		return false
@@ -91,8 +93,9 @@ func IsRepeatedGrant(a, author *logpb.Account, basis *logpb.Basis, changes ...*l
 	return !slices.ContainsFunc(a.GetDecisions(), isUnseen) && !slices.ContainsFunc(author.GetDecisions(), isUnseen)
 }
 
-// hasRoomFor reports whether an administrator may add a decision to an account. There is always room for one that takes
-// a right away. Another of those needs a grant first, so the account stays bounded.
+// hasRoomFor reports whether an administrator may add a decision to an account. There is always room for a decision
+// that revokes a held right. The right must be granted again before it can be revoked again, so the number of decisions
+// stays bounded.
 func hasRoomFor(a *logpb.Account, d *logpb.Decision) bool {
 	if len(a.GetDecisions()) < maxAccountDecisions {
 		return true
@@ -109,7 +112,7 @@ func hasRoomFor(a *logpb.Account, d *logpb.Decision) bool {
 	return restricts(d) && (!isRepeat(d) || repeats < maxRepeatedRestrictions)
 }
 
-// AccountToChange is Account with what Decide needs.
+// AccountToChange is like Account, but also sets Account.known, which Decide needs.
 func (r Reader) AccountToChange(user string) (*logpb.Account, error) {
 	a, err := r.Account(user)
 	meta, metaErr := r.Meta()
@@ -127,7 +130,7 @@ func checkDecisions(decisions []*logpb.Decision) error {
 	return nil
 }
 
-// byIdentity sorts the decisions of an account. Two commands of one region may take the same number.
+// byIdentity sorts the decisions of an account. Two commands of one region may be assigned the same sequence number.
 func byIdentity(a, b *logpb.Decision) int {
 	x, y := a.GetChanges()[0], b.GetChanges()[0]
 	return cmp.Or(
@@ -138,8 +141,9 @@ func byIdentity(a, b *logpb.Decision) int {
 	)
 }
 
-// addAccountDecisions adds the new ones of some decisions to an account, and returns them. A command may have read them
-// in another shard. Those of this log then get this shard's positions, and the others come by this shard's links.
+// addAccountDecisions adds the received decisions that an account lacks, and returns the added decisions. A command may
+// carry decisions that were read from another shard. In that case, this region's decisions get this shard's read
+// positions, and other regions' decisions are skipped because they arrive over this shard's links.
 func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, isReplicated bool) (
 	added []*logpb.Decision, err error,
 ) {
@@ -166,8 +170,9 @@ func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, 
 	return added, err
 }
 
-// judgeAccount judges the decisions of an account, and returns the rights of the added ones and of those with a new
-// verdict. It reads the accounts of their authors, and of those who have decided about the authors.
+// judgeAccount judges the decisions of an account. It returns the rights affected by the added decisions and by changed
+// verdicts. It also reads the accounts of the decisions' authors and, transitively, of anyone who has made a decision
+// about an author.
 func (t *txn) judgeAccount(a *logpb.Account, added []*logpb.Decision) (map[authority.Right]bool, error) {
 	all, isRead := slices.Clone(a.GetDecisions()), map[string]bool{a.GetUser(): true, "": true}
 	for i := 0; i < len(all); i++ {
@@ -195,7 +200,7 @@ func (t *txn) judgeAccount(a *logpb.Account, added []*logpb.Decision) (map[autho
 	return touched, nil
 }
 
-// alignTimes makes the times of an account say what its decisions say.
+// alignTimes adjusts an account's deactivation and reactivation times to agree with the verdict on its decisions.
 func alignTimes(a *logpb.Account) {
 	switch isActive, _ := authority.NewLedger(a.GetDecisions()).Holds(activeRight(a)); {
 	case isActive && IsDeactivated(a):
@@ -225,7 +230,7 @@ func (t *txn) restoreRole(a *logpb.Account) error {
 }
 
 // auditUndone adds an entry to the audit log for each decision of an account that is void, or that a concurrent
-// restriction has beaten. All regions write the same entries, which merge.
+// restriction has overridden. All regions write the same entries, which merge.
 func (t *txn) auditUndone(a *logpb.Account) (err error) {
 	if t.s.meta.GetBootstrap().GetShard() != 0 {
 		return nil
@@ -247,7 +252,7 @@ func (t *txn) auditUndone(a *logpb.Account) (err error) {
 	return err
 }
 
-// actionOf returns the path of the command that has a change first.
+// actionOf returns the API path of the command whose first change is x.
 func actionOf(x *logpb.RightChange) string {
 	switch isRole := x.GetRight() == logpb.Right_ADMINISTRATOR_ROLE; {
 	case isRole && x.GetIsGrant():
@@ -260,8 +265,8 @@ func actionOf(x *logpb.RightChange) string {
 	return "/deactivate"
 }
 
-// authoredBy returns the keys in a table that rest on a user's account: those of decisions in rooms, or of records with
-// such a decision or warrant.
+// authoredBy returns the keys in table that depend on a user's account. They identify the user's decisions in rooms, or
+// records that contain one of the user's decisions or warrants.
 func (r Reader) authoredBy(user string, table byte) (keys [][]byte, err error) {
 	prefix := authoredKey(user, []byte{table})
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
@@ -297,7 +302,7 @@ func (t *txn) judgeRoomsOf(user string) error {
 	return t.settleAll()
 }
 
-// judgeAccountsOf judges the accounts again about which a user has decided.
+// judgeAccountsOf re-judges the accounts about which a user has made decisions.
 func (t *txn) judgeAccountsOf(user string) error {
 	keys, err := t.authoredBy(user, tableAccount)
 	for _, key := range keys {
@@ -306,7 +311,7 @@ func (t *txn) judgeAccountsOf(user string) error {
 	return err
 }
 
-// actForDeactivation makes the events that hand over a room rest on the deactivation of its owner.
+// actForDeactivation makes the events that hand over a room depend on the deactivation of its owner.
 func (t *txn) actForDeactivation(a *logpb.Account) {
 	t.basis = nil
 	if x := authority.NewLedger(a.GetDecisions()).Restriction(activeRight(a)); x != nil {

@@ -35,16 +35,16 @@ type activityCandidate struct {
 	in       *activityConversation
 	kind     string
 	position []byte
-	prefix   []byte // of the list; nil for a thread
-	first    []byte // the list ends before this position
+	prefix   []byte // the list's key prefix; nil for a thread
+	first    []byte // the earliest position to read from the list
 }
 
-// activityMerge has the next candidate of each list, and yields the latest.
+// activityMerge merges the lists. It holds the next candidate from each list, and yields the newest candidate first.
 type activityMerge struct {
 	query      *logpb.ActivityQuery
-	after      []byte // the page has the positions before this one
+	after      []byte // the page contains only earlier positions
 	index      *pebble.Iterator
-	candidates []activityCandidate // the latest last
+	candidates []activityCandidate // sorted from oldest to newest
 }
 
 func (m *activityMerge) add(c activityCandidate) {
@@ -129,7 +129,7 @@ func (m *activityMerge) includes(kind string) bool {
 	return m.query.GetKind() == "" || m.query.GetKind() == kind
 }
 
-// addLists adds the first candidates that the index has in a conversation.
+// addLists adds the first candidate from each of the user's index lists in a conversation.
 func (m *activityMerge) addLists(in *activityConversation) (err error) {
 	for _, c := range []activityCandidate{
 		{kind: activityMention, prefix: activityPrefix(in.c.id, in.user, listMentions)},
@@ -145,7 +145,7 @@ func (m *activityMerge) addLists(in *activityConversation) (err error) {
 	return err
 }
 
-// addThreads adds the threads that the user follows in some conversations.
+// addThreads adds the threads that the user follows in the given conversations.
 func (m *activityMerge) addThreads(r Reader, convs map[event.Conv]*activityConversation) error {
 	if !m.includes(activityReply) {
 		return nil

@@ -15,21 +15,21 @@ import (
 // region derives it from its own events, so it needs no replication, and follows a user to a new home or a standby with
 // their conversations. An entry only names a candidate: readers check it against the events.
 
-// The lists that the index has for each user in a conversation.
+// The lists that the index keeps for each user in a conversation.
 const (
 	listMentions  = 'm'
 	listReactions = 'r'
 )
 
-// unknownUser has the reactions that arrived before their message, as they do in a backfill.
+// unknownUser is the user under whom a reaction is indexed if it arrives before its message, as happens in a backfill.
 const unknownUser = ""
 
 func activityPrefix(conv event.Conv, user string, list byte) []byte {
 	return slices.Concat([]byte{tableActivity}, conv[:], []byte(user), []byte{0, list})
 }
 
-// positionOf returns the position of an event among those of all conversations, by time. It ignores epochs, which only
-// compare within a conversation.
+// positionOf returns a key that orders an event by time across all conversations. It ignores epochs, which are only
+// comparable within a conversation.
 func positionOf(conv event.Conv, at event.Stamp, id event.ID) []byte {
 	position := binary.BigEndian.AppendUint64(nil, uint64(at.TS))
 	return appendID(append(binary.BigEndian.AppendUint16(position, at.N), conv[:]...), id)
@@ -38,7 +38,7 @@ func positionOf(conv event.Conv, at event.Stamp, id event.ID) []byte {
 // positionBytes is the size of a position without the event's ID.
 const positionBytes = placeBytes + len(event.Conv{})
 
-// IsActivityPosition reports whether some bytes have the form of a position in a user's activity.
+// IsActivityPosition reports whether position is a well-formed position in a user's activity.
 func IsActivityPosition(position []byte) bool {
 	_, err := decodeID(position, positionBytes)
 	return err == nil
@@ -87,7 +87,7 @@ func (t *txn) indexActivity(e *event.Event) error {
 }
 
 // unindexActivity removes an event from the index, before the event loses its content or is removed. It misses a
-// reaction whose message was removed first: that entry goes with the replica or the room.
+// reaction whose message was removed first: that entry is deleted together with the replica or the room.
 func (t *txn) unindexActivity(e *event.Event) error {
 	if t.version < versionActivity {
 		return nil
@@ -102,8 +102,8 @@ func (t *txn) unindexActivity(e *event.Event) error {
 	return err
 }
 
-// indexEarlierActivity adds events from before versionActivity to the index. from is the key of the first one, with
-// tableActivity in place of its table. The result is as for indexEarlier.
+// indexEarlierActivity adds events from before versionActivity to the index. from is the key of the first event to
+// index, with tableActivity in place of its table. The result has the same meaning as in indexEarlier.
 func (t *txn) indexEarlierActivity(from []byte) (Result, error) {
 	var examined uint64
 	var events []*event.Event

@@ -58,7 +58,8 @@ func (in *activityConversation) isShown(e *event.Event) bool {
 	return e != nil && !e.IsDeleted() && e.Stamp.TS >= in.expiredBefore
 }
 
-// ignores reports whether the events of a sender are no activity: the user's own, and those that a block silences.
+// ignores reports whether a sender's events are excluded from the activity, because the sender is the user or is
+// silenced by a block.
 func (in *activityConversation) ignores(sender string) bool {
 	isBlocked := func(user string) bool { return slices.Contains(in.blocked, user) }
 	return sender == in.user || slices.ContainsFunc(AnswerableFor(sender), isBlocked)
@@ -79,7 +80,7 @@ func (in *activityConversation) latestReply(root event.ID) (latest *event.Event,
 	return latest, err
 }
 
-// item returns the item of a candidate, or nil if it is none for this user and query.
+// item returns the activity item for a candidate, or nil if the candidate doesn't qualify for this user and query.
 func (in *activityConversation) item(kind string, position []byte) (item *logpb.ActivityItem, err error) {
 	id, err := decodeID(position, positionBytes)
 	if err != nil {
@@ -134,8 +135,8 @@ func (in *activityConversation) message(id event.ID) (*event.Event, error) {
 	return e, err
 }
 
-// isMentionedBy reports whether the latest text of a message mentions the user, and cause stands for that mention: the
-// message itself if it had the mention from the start, and otherwise its latest edit.
+// isMentionedBy reports whether the latest text of a message mentions the user, and cause is the event that represents
+// the mention: the message itself if it contained the mention from the start, and otherwise its latest edit.
 func (in *activityConversation) isMentionedBy(cause, message, edit *event.Event) bool {
 	mentions := func(e *event.Event) bool {
 		return slices.Contains(e.Mentions, in.user) ||
@@ -148,7 +149,8 @@ func (in *activityConversation) isMentionedBy(cause, message, edit *event.Event)
 	return message.Kind == event.KindMessage && mentions(latest) && cause.ID() == edit.ID()
 }
 
-// unreadOf returns the unread replies in the thread of a reply. For the other kinds it returns 1 if e is unread.
+// unreadOf returns the number of unread replies in e's thread if kind is activityReply. For the other kinds, it returns
+// 1 if e is unread.
 func (in *activityConversation) unreadOf(kind string, e *event.Event) (uint32, error) {
 	if kind == activityReply {
 		th, err := in.findThread(in.c.id, e.Root())
@@ -158,7 +160,7 @@ func (in *activityConversation) unreadOf(kind string, e *event.Event) (uint32, e
 		v, err := in.threadFor(in.c, th, in.user)
 		return v.GetUnread(), err
 	}
-	if ThreadMarks(nil).HasRead(e, in.read) { // as most are
+	if ThreadMarks(nil).HasRead(e, in.read) { // the common case
 		return 0, nil
 	}
 	marks, err := in.ThreadMarks(in.c.id, in.user, []*event.Event{e})

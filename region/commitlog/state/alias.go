@@ -10,10 +10,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A region reconciles with another region if the other log answers with a different origin than the region's position
-// has. A log whose rows after that position were removed answers with an alias of its origin, so regions of all
-// versions reconcile in that case too. An alias is the origin with two more characters, which no bootstrap before the
-// year 2059 has.
+// A region reconciles with another region if the other log answers with an origin that differs from the origin in the
+// region's position. A log whose rows after that position were removed answers with an alias of its origin, so regions
+// of all versions reconcile in that case too. An alias is the origin with two more characters. No real origin will be
+// that long before the year 2059.
 
 const (
 	bootstrapChars = 8 // length of the bootstrap time in an origin, as event.NewOrigin writes it
@@ -21,7 +21,7 @@ const (
 	aliases        = 36 * 36
 )
 
-// Alias returns the alias of an origin in the minute of now. The minutes before and after have other aliases.
+// Alias returns an origin's alias for the minute that contains now. Adjacent minutes have different aliases.
 func Alias(origin string, now time.Time) string {
 	return fmt.Sprintf("%s.%0*s%0*s",
 		event.RegionOf(origin), bootstrapChars, bootstrapSuffix(origin), aliasChars,
@@ -34,12 +34,13 @@ func SameLog(a, b string) bool {
 		strings.TrimLeft(bootstrapSuffix(a), "0") == strings.TrimLeft(bootstrapSuffix(b), "0")
 }
 
-// HasReached reports whether a position is at or after another one in the same log. No position reaches an empty one.
+// HasReached reports whether position at is equal to or later than want, in the same log. It returns false if want is
+// empty.
 func HasReached(at, want *logpb.LinkPosition) bool {
 	return want.GetOrigin() != "" && SameLog(at.GetOrigin(), want.GetOrigin()) && at.GetRow() >= want.GetRow()
 }
 
-// bootstrapSuffix returns the part of an origin, or of an alias, that has the time of the bootstrap.
+// bootstrapSuffix returns the part of an origin, or of an alias, that encodes the bootstrap time.
 func bootstrapSuffix(origin string) string {
 	_, suffix, _ := strings.Cut(origin, ".")
 	if len(suffix) == bootstrapChars+aliasChars {

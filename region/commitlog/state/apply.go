@@ -18,21 +18,21 @@ type Entry struct {
 type Result struct {
 	Refusal *Refusal // nil if it was accepted
 
-	// ID and Stamp are those of the event written. If Dup is set, they are those of the earlier event with the same
+	// ID and Stamp identify the event that was written. If Dup is set, they identify the earlier event with the same
 	// idempotency key. ID is zero if no event was necessary.
 	ID    event.ID
 	Stamp event.Stamp
 	Dup   bool
 
-	Home string // of a RegisterUser or MoveUser: the user's home region
+	Home string // for RegisterUser and MoveUser: the user's home region
 
 	// Progress is the last row examined by a TrimContent, the last row removed by a Compact, or the number of events
-	// that a DropReplica, an EraseEvents or an index of earlier data has processed. For Joins it is the number of
-	// members.
+	// that a DropReplica, an EraseEvents or an indexing pass over older data has processed. For Joins it is the number
+	// of members.
 	Progress uint64
 }
 
-// Code is the reason of a refusal, with the values of the client protocol.
+// Code is the reason for a refusal. Its values match the client protocol's error codes.
 type Code string
 
 // The codes of refusals.
@@ -48,14 +48,16 @@ const (
 	// Moved means that the user's home is another region. That region may have accepted the same request already.
 	Moved Code = "moved"
 	// BacklogFull means that the log cannot store more until the database catches up, or its disk has space again. A
-	// log that was rolled back gives it too, until it is recovered.
+	// log that was rolled back also returns this code, until it is recovered.
 	BacklogFull Code = "full"
 	// WrongPosition means that the log is not at the position from which a batch, a backfill or a report of
 	// measurements continues. Clients never get it.
 	WrongPosition Code = "void"
-	// MissingEvents means that the log lacks events before those of a batch from a link. Clients never get it.
+	// MissingEvents means that the log lacks events that precede the events in a batch from a link. Clients never get
+	// it.
 	MissingEvents Code = "missing"
-	// NameReserved means that a region is registering the name, or may have. Clients never get it.
+	// NameReserved means that a region is registering the name, or may already have registered it. Clients never get
+	// it.
 	NameReserved Code = "reserved"
 )
 
@@ -65,8 +67,8 @@ type Refusal struct {
 	// Message is a sentence if a chat user can cause the refusal, and otherwise names the field. No command depends on
 	// it, so voters of different versions may word it differently.
 	Message string
-	// With MissingEvents, Have is what the log has of Conv, and Want is what it needs. UnknownConversation is set if
-	// the log does not have the conversation at all.
+	// With MissingEvents, Have is the log's current cursor in Conv, and Want is the cursor that it must reach first.
+	// UnknownConversation is set if the log does not have the conversation at all.
 	Conv                event.Conv
 	Have                event.Cursor
 	Want                event.Cursor
@@ -172,8 +174,8 @@ func (t *txn) assignSeq(c *conversation, e *event.Event) {
 // next event begins a new epoch.
 const maxClockLead = 60_000
 
-// clockLeadIn returns the limit for an epoch: maxClockLead, doubled with every 128 epochs. Epochs are limited, and
-// two regions whose clocks always differ would otherwise begin one with every answer.
+// clockLeadIn returns the limit for an epoch: maxClockLead, doubled with every 128 epochs. Epochs are limited, and two
+// regions whose clocks always differ would otherwise start a new epoch with every reply.
 func clockLeadIn(epoch uint16) int64 { return maxClockLead << (epoch / 128) }
 
 // nextStamp returns the stamp of the next event in a conversation whose latest stamp is given: the entry's clock

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// An archive is the files of a folder as one stream. Numbers are big-endian.
+// An archive packs the files of a directory into one stream. Numbers are big-endian.
 //
 //	archive  version (1 byte), files
 //	file     length of the name (1 byte), name, size (8 bytes), content
@@ -28,7 +28,7 @@ type Archive struct {
 
 	mu        sync.Mutex
 	parts     []part
-	file      vfs.File // the one being read, or nil
+	file      vfs.File // the file being read, or nil
 	isRemoved bool
 }
 
@@ -39,7 +39,7 @@ type part struct {
 	size int64
 }
 
-// Archive copies the current state into the new folder dir, and returns a reader of the copy. Files that the copy
+// Archive copies the current state into the new directory dir, and returns a reader of the copy. Files that the copy
 // shares with the state take no extra space.
 func (s *State) Archive(dir string) (*Archive, error) {
 	if err := s.Checkpoint(dir); err != nil {
@@ -148,7 +148,7 @@ func (a *Archive) Close() error {
 	return errors.Join(a.closeFile(), a.fs.RemoveAll(a.dir))
 }
 
-// unpack writes the files of an archive into the new folder dir.
+// unpack writes the files of an archive into the new directory dir.
 func unpack(fs vfs.FS, dir string, r io.Reader) error {
 	if err := fs.MkdirAll(dir, 0o750); err != nil {
 		return err

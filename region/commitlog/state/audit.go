@@ -14,8 +14,8 @@ import (
 )
 
 // Every region stores the audit log of all regions, so it outlives the region that wrote an entry. An entry changes
-// only once, when it gets its outcome. Adding one removes those that are too old or too many. Shard 0 has all
-// entries but those of void grants, which are in the shard of the grant.
+// only once, when it gets its outcome. Adding an entry prunes the entries that exceed the age or count limit. Shard 0
+// stores all entries, except that an entry about a void grant is stored in the grant's shard.
 
 const (
 	// auditAge is how long the audit log keeps an entry, and maxAuditEntries how many it keeps.
@@ -25,7 +25,7 @@ const (
 	maxAuditBytes = 8 << 10
 )
 
-// auditKey returns the key of an entry. The latest entry has the first key.
+// auditKey returns the key of an entry. The latest entry sorts first.
 func auditKey(x *logpb.AuditEntry) []byte {
 	return timeKey(tableAudit, math.MaxInt64-x.GetTime(), x.GetId())
 }
@@ -71,7 +71,7 @@ func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 	return t.addRow(&RecordChanged{x}, destinations...)
 }
 
-// pruneAudit removes the oldest entries while they have expired or are too many.
+// pruneAudit removes the oldest entries until the audit log is within its age and count limits.
 func (t *txn) pruneAudit() error {
 	it, err := t.r.NewIter(&pebble.IterOptions{LowerBound: []byte{tableAudit}, UpperBound: []byte{tableAudit + 1}})
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // replica raises the history start when no member's home is here any more: the events are then read from a region
 // that has them.
 //
-// Both run in steps, and the conversation is complete between any two of them.
+// Both run in steps, and the conversation is complete between any two steps.
 
 // maxDropEvents is how many events one DropReplica removes.
 const maxDropEvents = 1_000
@@ -42,7 +42,7 @@ func (t *txn) backfillBeforeSourceLeaves(c *conversation) error {
 // history start.
 func (t *txn) isReturningAuthor(c *conversation, old, membership *logpb.Membership) bool {
 	if t.version >= versionStandby && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
-		return true // this region may be the standby, and must not depend on another one
+		return true // this region may be the standby, and must not depend on another region
 	}
 	return old != nil && (t.hasMovedHere(membership) ||
 		(needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0))
@@ -90,7 +90,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 			return refuse(BadRequest, "event %d: want an unmodified one from below the history start: %v", i, err), nil
 		}
 		if t.version < versionMessageFields {
-			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
+			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions lack these fields
 		}
 		e.InThread = e.InThread && t.version >= VersionThreads
 		e.Imported = e.Imported && t.version >= VersionImport
@@ -131,7 +131,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 	return Result{}, nil
 }
 
-// dropReplica removes the oldest events, once another region has them. Result.Progress is their number.
+// dropReplica removes the oldest events, once another region has them. Result.Progress is the number of events removed.
 func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err == nil {
@@ -158,7 +158,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		return Result{}, err
 	}
 	t.keepHorizon(c)
-	c.isDescribed = false // the region's other readers drop what they have
+	c.isDescribed = false // the region's other readers drop their copies
 	historyStart, startStamp := c.historyStart, c.historyStartStamp
 	for _, e := range events {
 		historyStart, startStamp = historyStart.With(e.Origin, e.Seq), startStamp.Max(e.Stamp)

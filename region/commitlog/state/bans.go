@@ -8,12 +8,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A ban keeps a user and their bots out of a room. It is an event of the room, and the latest by stamp counts. What
-// administrators decide is kept apart from what owners decide, so that no owner lifts an administrator's ban, not even
-// one that their region has yet to receive.
+// A ban keeps a user and their bots out of a room. It is an event of the room, and the event with the latest stamp
+// wins. Administrators' bans are stored separately from owners' bans, so that an owner can never lift an
+// administrator's ban, even if the owner's region hasn't received that ban yet.
 //
-// A region refuses the joins of those whom it knows to be banned. A region that finds one among the members, as it may
-// after a partition, evicts them and whomever they have let in (grants.go).
+// A region refuses joins by users whom it knows to be banned. If it finds a banned user among the members, as can
+// happen after a partition, it evicts that user and everyone they let in (grants.go).
 
 func banKey(conv event.Conv, user string) []byte {
 	return append(append([]byte{tableBan}, conv[:]...), user...)
@@ -23,7 +23,7 @@ func banPlace(x *logpb.BanChange) event.Place {
 	return event.Place{Stamp: logpb.ToStamp(x.GetTs(), x.GetN()), Origin: x.GetOrigin()}
 }
 
-// ban returns what was decided about a user. It is empty if nothing was.
+// ban returns a user's ban state in a room. The result is empty if the user has never been banned or unbanned.
 func (r Reader) ban(conv event.Conv, user string) (*logpb.Ban, error) {
 	x := &logpb.Ban{}
 	_, err := r.get(banKey(conv, user), x)
@@ -39,7 +39,8 @@ func (r Reader) banOn(conv event.Conv, user string) (*logpb.BanChange, error) {
 	return r.banOn(conv, BotCreator(user))
 }
 
-// eachBan calls f with the bans after a user's, lifted ones too, until f returns false.
+// eachBan calls f with the ban of each user whose name sorts after the given name, including lifted bans, until f
+// returns false.
 func (r Reader) eachBan(conv event.Conv, after string, f func(*logpb.Ban) (more bool)) error {
 	return r.scan(append(banKey(conv, after), 0), keyAfter(banKey(conv, "")), func(_, value []byte) (bool, error) {
 		x := &logpb.Ban{}
@@ -72,7 +73,7 @@ func (r Reader) listBans(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
 }
 
 // changeBan bans a user and removes them, or lifts the ban. by is an owner or event.Administrator. Owners can ban only
-// present and former members, which bounds the bans of a room.
+// current and former members, which bounds the bans of a room.
 func (t *txn) changeBan(c *conversation, by, user string, isBanned bool) (Result, error) {
 	x, err := t.ban(c.id, user)
 	if err != nil {
@@ -104,7 +105,7 @@ func (t *txn) changeBan(c *conversation, by, user string, isBanned bool) (Result
 	if membership != nil && !membership.GetLeft() {
 		leaving = logpb.ToMembers([]*logpb.Member{membership.GetMember()})
 	}
-	if _, err := t.removeBots(c, by, []event.Member{{User: user}}); err != nil { // also those of a non-member
+	if _, err := t.removeBots(c, by, []event.Member{{User: user}}); err != nil { // even a non-member's bots
 		return r, err
 	}
 	_, err = t.writeLeave(c, by, leaving)
@@ -155,7 +156,7 @@ func (t *txn) trackBan(c *conversation, e *event.Event, source eventSource) erro
 	return t.trackLapse(c, user, e, source) // the user may join elsewhere, let others in, and leave
 }
 
-// mergeBans stores the changes that are later than the stored ones.
+// mergeBans stores each ban change that is newer than the stored change.
 func (t *txn) mergeBans(c *conversation, bans ...*logpb.Ban) error {
 	if t.version < versionModeration {
 		return nil
@@ -211,8 +212,9 @@ func (t *txn) compareWithBans(c *conversation, join *event.Event) (err error) {
 	return err
 }
 
-// evictIfBanned evicts a banned member. join is their join, or nil if that is not at hand. A join whose region had the
-// ban stands: that region also had its lifting, which is on its way here.
+// evictIfBanned evicts a banned member. join is their join, or nil if the event isn't available. The join stands if its
+// region had already seen the ban: that region must also have seen the ban being lifted, and that event is still on its
+// way here.
 func (t *txn) evictIfBanned(c *conversation, user string, join *event.Event) error {
 	ban, err := t.banOn(c.id, user)
 	if err != nil || ban == nil {
@@ -230,7 +232,7 @@ func (t *txn) evictIfBanned(c *conversation, user string, join *event.Event) err
 	if banPlace(ban).Before(joined) {
 		l = lapseFrom(l, joined)
 	}
-	if t.version >= VersionDecisions { // what the user has backed is void with the ban
+	if t.version >= VersionDecisions { // the ban itself voids whatever the user has backed
 		t.evictions = append(t.evictions, eviction{c: c, user: user, joined: joined, by: l.GetBy()})
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 // A command states its authority before it writes a decision. That basis travels with each of its events, and says
 // which rights they need.
 
-// actAs makes the events of the current command rest on a user's rank in a room. c may be nil unless that is OWNER.
+// actAs sets the basis of the current command's events to a user's rank in a room. c may be nil unless rank is OWNER.
 func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
 	if t.version < VersionDecisions {
 		return nil
@@ -38,7 +38,7 @@ func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
 	return errors.Join(err, roleErr)
 }
 
-// actAsMember is actAs with a member's present role.
+// actAsMember is actAs with a member's current role.
 func (t *txn) actAsMember(c *conversation, m *logpb.Member) error {
 	if m.GetRole() == event.RoleOwner {
 		return t.actAs(c, m.GetUser(), logpb.Basis_OWNER)
@@ -47,7 +47,7 @@ func (t *txn) actAsMember(c *conversation, m *logpb.Member) error {
 }
 
 // actAsAdministrator is actAs for an administrator, or for an operator if user is "". The request may come from a
-// region that doesn't know of the end of the role yet.
+// region that hasn't yet learned that the user has lost the role.
 func (t *txn) actAsAdministrator(user string) (*Refusal, error) {
 	if user == "" || t.version < VersionDecisions {
 		return nil, nil
@@ -102,7 +102,7 @@ func (t *txn) addBasis(c *conversation, e *event.Event) (err error) {
 	return err
 }
 
-// needsOf is the authority.Needs of all decisions.
+// needsOf implements authority.Needs for all decisions: it returns the rights without which a change is void.
 func needsOf(d *logpb.Decision, c *logpb.RightChange) (rights []authority.Right, isLost bool) {
 	if d.GetBasis() == nil || d.GetIsUndo() || isResignation(d, c) {
 		return nil, false
@@ -129,7 +129,7 @@ func isResignation(d *logpb.Decision, c *logpb.RightChange) bool {
 	return isRestriction(c) && isByMember && isAboutAuthor
 }
 
-// absenceOfBans returns the rights that a ban takes, the administrators' first.
+// absenceOfBans returns the rights that a ban revokes. The right for administrators' bans comes first.
 func absenceOfBans(user string) []authority.Right {
 	return []authority.Right{
 		{Kind: logpb.Right_NO_BAN_BY_ADMINISTRATOR, User: user},
@@ -167,7 +167,7 @@ func accountBehind(d *logpb.Decision) string {
 	return accountOf(b)
 }
 
-// basesOf returns the bases of a decision in a room that rest on an account: its own, and those that it has inherited.
+// basesOf returns the account-dependent bases of a decision in a room: its own basis, and any inherited bases.
 func (t *txn) basesOf(d *logpb.Decision) (bases []*logpb.Inheritance) {
 	if accountBehind(d) != "" {
 		bases = append(bases, &logpb.Inheritance{Origin: d.GetOrigin(), Basis: d.GetBasis()})
@@ -198,7 +198,8 @@ func (t *txn) lacksAccount(d *logpb.Decision) (bool, error) {
 	return false, nil
 }
 
-// hasLostBasis reports whether the decisions about its user's account void a basis that the log with an origin has.
+// hasLostBasis reports whether basis b, written by the log with the given origin, is voided by the decisions about its
+// user's account.
 func (t *txn) hasLostBasis(origin string, b *logpb.Basis) (bool, error) {
 	account, err := t.Account(accountOf(b))
 	if err != nil || len(account.GetDecisions()) == 0 {
@@ -213,7 +214,8 @@ func (t *txn) hasLostBasis(origin string, b *logpb.Basis) (bool, error) {
 	return !isBacked(ledger, origin, b), nil
 }
 
-// isBacked reports whether the decisions about its author's account back a basis that the log with an origin has.
+// isBacked reports whether basis b, written by the log with the given origin, is supported by the decisions about its
+// author's account.
 func isBacked(account *authority.Ledger, origin string, b *logpb.Basis) bool {
 	relate := func(other *logpb.Decision) authority.Relation {
 		switch {
@@ -227,7 +229,7 @@ func isBacked(account *authority.Ledger, origin string, b *logpb.Basis) bool {
 	return !slices.ContainsFunc(needsOfAuthor(b), func(r authority.Right) bool { return !account.Backs(r, relate) })
 }
 
-// raiseToCover returns a cursor that also covers some decisions.
+// raiseToCover returns cursor, advanced to cover the given decisions.
 func raiseToCover(cursor []*logpb.Pos, decisions []*logpb.Decision) []*logpb.Pos {
 	raised := logpb.ToCursor(cursor)
 	for _, d := range decisions {

@@ -35,9 +35,9 @@ func HashSubject(issuer, id string) []byte {
 // IsBound reports whether an account belongs to a person. b may be nil.
 func IsBound(b *logpb.Binding) bool { return len(b.GetSubject()) > 0 }
 
-// CompareBindings returns a positive number if a takes precedence over b. The latest change by an operator counts, and
-// after it the first sign-in. The order decides between two bindings of one account, and two accounts of one person.
-// Superseded only decides between two copies of the same binding.
+// CompareBindings returns a positive number if a takes precedence over b. The latest change by an operator wins; if
+// that is a tie, the earliest sign-in wins. The order decides between two bindings of one account, and two accounts of
+// one person. Superseded only decides between two copies of the same binding.
 func CompareBindings(a, b *logpb.Binding) int {
 	order := cmp.Or(
 		cmp.Compare(a.GetChanged(), b.GetChanged()),
@@ -75,7 +75,7 @@ func checkBinding(b *logpb.Binding) error {
 	return event.CheckUser(b.GetUser())
 }
 
-// binding returns the binding of an account. If it never had one, only User is set.
+// binding returns the binding of an account. If the account has never been bound, only User is set.
 func (r Reader) binding(user string) (*logpb.Binding, error) {
 	b := &logpb.Binding{User: user}
 	_, err := r.get(bindingKey(user), b)
@@ -148,7 +148,7 @@ func (r Reader) spellings(table []byte, name string) ([]string, error) {
 				low := slices.Concat(table, []byte(prefix+c))
 				high := keyAfter(low)
 				if i == len(name)-1 {
-					high = append(slices.Clone(low), 0) // the name itself, not a longer one
+					high = append(slices.Clone(low), 0) // the exact name, not names with it as a prefix
 				}
 				err := r.scan(low, high, func(_, _ []byte) (bool, error) {
 					longer = append(longer, prefix+c)
@@ -197,8 +197,8 @@ func (t *txn) claimAccount(x *logpb.Binding) (Result, error) {
 }
 
 // setBinding replaces a binding on behalf of an operator. Without a subject, the next sign-in binds the account.
-// x.Changed is the time of a change that this one must take precedence over. With x.Superseded, it only marks the
-// binding as such, provided that the account still belongs to that subject.
+// x.Changed is the time of a change that the new binding must take precedence over. With x.Superseded, it only marks
+// the binding as superseded, provided that the account still belongs to that subject.
 func (t *txn) setBinding(x *logpb.Binding) (Result, error) {
 	if err := checkBinding(x); err != nil {
 		return refuse(BadRequest, "%v", err), nil
@@ -251,7 +251,7 @@ func (t *txn) addBinding(b *logpb.Binding, destinations ...string) error {
 		return err
 	}
 	err = t.addRevocation(&logpb.Revocation{User: b.GetUser(), Upto: max(1, t.now/1000)})
-	if b.GetChanged() > old.GetChanged() { // an operator's change has its own sign-out, which must be the only one
+	if b.GetChanged() > old.GetChanged() { // an operator's change already includes a sign-out, so don't repeat it
 		return err
 	}
 	return errors.Join(err, t.signOutAll(b.GetUser()))

@@ -24,7 +24,7 @@ func AnswerableFor(sender string) []string {
 	return []string{sender}
 }
 
-// BlocksAmong returns those of some blocks that are in force in this shard.
+// BlocksAmong returns the candidate blocks that are in force in this shard.
 func (r Reader) BlocksAmong(candidates []Block) (blocks []Block, err error) {
 	for _, b := range candidates {
 		plain, encrypted := b.Conv().DirectPair()

@@ -10,12 +10,13 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A user's bookmarks are the messages that they have saved, and those from which they have marked a conversation as
-// unread. Bookmarks have only IDs, so they show nothing of a message that is deleted, or of a room that the user has
-// left.
+// A user's bookmarks are the messages that they have saved, and the messages from which they have marked a conversation
+// as unread. Bookmarks contain only IDs, so they reveal nothing about a message that is deleted, or about a room that
+// the user has left.
 //
-// Bookmarks are part of the settings for notifications, and merge field by field like those. They have their own stamps
-// because a region at entry version 4 keeps the stamp of an unknown field without its value, which is a removal.
+// Bookmarks are part of the notification settings, and merge field by field in the same way. They have their own stamps
+// because a region at entry version 4 keeps the stamp of an unknown field without its value, which amounts to a
+// removal.
 
 // maxSaved is how many messages a user can save. Regions that save at the same time may exceed it.
 const maxSaved = 500
@@ -25,7 +26,7 @@ type bookmarkFields = fieldSet[logpb.Bookmarks]
 func savedField(b *logpb.Bookmark) string      { return "saved " + messageValue(b) }
 func unreadFromField(b *logpb.Bookmark) string { return "unread_from " + string(b.GetConv()) }
 
-// splitBookmarks takes bookmarks apart: see fields.go.
+// splitBookmarks splits bookmarks into their fields: see fields.go.
 func splitBookmarks(x *logpb.Bookmarks) *bookmarkFields {
 	s := newFieldSet[logpb.Bookmarks](x.GetTs(), x.GetStamps())
 	for _, b := range x.GetSaved() {
@@ -49,7 +50,8 @@ func joinBookmarks(s *bookmarkFields) *logpb.Bookmarks {
 	return x
 }
 
-// bookmarksIn returns the bookmarks of settings. An erasure by an earlier version has none, and erases them too.
+// bookmarksIn returns the bookmarks in notification settings. An erasure written by an earlier version doesn't mention
+// bookmarks, but must erase them too.
 func bookmarksIn(x *logpb.NotificationSettings) *logpb.Bookmarks {
 	if looksErased(x) {
 		return &logpb.Bookmarks{Ts: x.GetTs()}
@@ -57,7 +59,7 @@ func bookmarksIn(x *logpb.NotificationSettings) *logpb.Bookmarks {
 	return x.GetBookmarks()
 }
 
-// looksErased reports whether settings have nothing but a stamp, like an erasure before VersionBookmarks.
+// looksErased reports whether settings contain nothing but a stamp, like an erasure before VersionBookmarks.
 func looksErased(x *logpb.NotificationSettings) bool {
 	return proto.Equal(x, &logpb.NotificationSettings{User: x.GetUser(), Ts: x.GetTs()})
 }
@@ -72,7 +74,7 @@ func (t *txn) mergeBookmarks(own, received *logpb.Bookmarks) (merged *logpb.Book
 	return joinBookmarks(s), hasChanged
 }
 
-// changeBookmarks returns the bookmarks after a change. settings already have the rest of that change.
+// changeBookmarks returns the bookmarks after a change. settings already reflects the rest of that change.
 func (t *txn) changeBookmarks(
 	settings *logpb.NotificationSettings, x *logpb.NotificationChange,
 ) (*logpb.Bookmarks, *Refusal) {

@@ -15,7 +15,7 @@ import (
 )
 
 // Every region stores all bots, so that each can check their tokens. A removed bot is kept with its hash: no region
-// then accepts its token because of an older record, and its name can be told from that of a person.
+// then accepts its token because of an older record, and its name can be distinguished from a person's name.
 //
 // A bot is suspended when its creator's generation ends. Its token is then invalid, but it keeps its name, its scope
 // and its rooms, and the creator can give it a new token.
@@ -27,7 +27,7 @@ const (
 	MaxBotConvs = 50
 )
 
-// The values of Bot.access. An empty one permits both.
+// The values of Bot.access. An empty value permits both reading and writing.
 const (
 	AccessRead  = "read"
 	AccessWrite = "write"
@@ -42,8 +42,8 @@ func BotCreator(bot string) string { return bot[:max(0, strings.LastIndexByte(bo
 // IsBot reports whether a user may be a bot.
 func IsBot(user string) bool { return BotCreator(user) != "" }
 
-// Bots returns the bots of a user, by name, with the removed ones. Those that ended with a deactivation of the user
-// count as removed, and keep their other fields.
+// Bots returns a user's bots, including removed bots, sorted by name. Bots that ended when the user was deactivated are
+// marked as removed, but keep their other fields.
 func (r Reader) Bots(creator string) ([]*logpb.Bot, error) {
 	account, err := r.Account(creator)
 	if err != nil {
@@ -56,7 +56,7 @@ func (r Reader) Bots(creator string) ([]*logpb.Bot, error) {
 		if err := b.UnmarshalVT(value); err != nil {
 			return false, err
 		}
-		if BotCreator(b.GetUser()) == creator { // not one of a user whose name has a colon
+		if BotCreator(b.GetUser()) == creator { // skip the bots of another user whose name contains a colon
 			b.Removed = hasEnded(b, account)
 			all = append(all, b)
 		}
@@ -73,7 +73,7 @@ func hasEnded(b *logpb.Bot, creator *logpb.Account) bool {
 // isActive reports whether a bot is neither removed nor suspended.
 func isActive(b *logpb.Bot) bool { return !b.GetRemoved() && !b.GetSuspended() }
 
-// BotTokenRevocation returns the revocation of a bot's current token, and of no later one.
+// BotTokenRevocation returns a revocation that covers a bot's current token, but no later token.
 func BotTokenRevocation(b *logpb.Bot) *logpb.Revocation {
 	return &logpb.Revocation{User: b.GetUser(), Upto: b.GetCreated() / 1000}
 }
@@ -163,7 +163,7 @@ func FindSuspendedBot(all []*logpb.Bot, user string) (*logpb.Bot, *Refusal) {
 	return all[i], nil
 }
 
-// CheckBotLimit refuses another bot for a user with this result of Bots, if the user is at the limit.
+// CheckBotLimit returns a refusal if a user has reached the limit on bots. all is the result of Bots for that user.
 func CheckBotLimit(all []*logpb.Bot) *Refusal {
 	if n := len(slices.DeleteFunc(slices.Clone(all), (*logpb.Bot).GetRemoved)); n >= maxBots {
 		return refuse(Conflict, "You can have up to %d bots. Remove one first.", maxBots).Refusal
@@ -192,7 +192,7 @@ func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 		return t.suspendBot(b)
 	}
 	if b.GetSuspended() && t.version >= VersionGenerations {
-		// Ends its sessions; not stored, since the bot stands for it.
+		// End the bot's sessions. The revocation isn't stored, because the bot's record implies it.
 		err = t.addRow(&RecordChanged{BotTokenRevocation(b)}, t.s.region)
 	}
 	return errors.Join(err, t.put(botKey(b.GetUser()), b), t.addRow(&RecordChanged{b}, destinations...))

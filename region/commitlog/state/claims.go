@@ -12,9 +12,9 @@ import (
 )
 
 // A built-in account gets its name by a two-phase commit. The registering region reserves the name in every shard of
-// every region, or of a majority (see sign_up.go), since each spelling of it has its own shard. A shard grants that
-// only if it knows no user with the name, and admits no new one while the reservation stands. Creating the login
-// decides the registration, and its claim then replaces the reservations.
+// every region, or of a majority (see sign_up.go), since each spelling of the name hashes to its own shard. A shard
+// grants the reservation only if it knows no user with the name, and admits no new user with that name while the
+// reservation stands. Creating the login commits the registration, and its claim then replaces the reservations.
 //
 // A reservation never expires, because the registration may have succeeded behind a partition. It ends with a claim,
 // or once the registering region confirms the failure: see accounts.Logins.SettleReservations.
@@ -26,23 +26,23 @@ const (
 	maxClaim = 64
 )
 
-// IsClaimed reports whether a login is that of a built-in account. l may be nil.
+// IsClaimed reports whether a login belongs to a built-in account. l may be nil.
 func IsClaimed(l *logpb.Login) bool { return len(l.GetClaim()) > 0 }
 
-// ClaimOf returns what all shards have of a login.
+// ClaimOf returns the part of a login that all shards store.
 func ClaimOf(l *logpb.Login) *logpb.Login {
 	return &logpb.Login{User: l.GetUser(), Claim: l.GetClaim(), Created: l.GetCreated(), Region: l.GetRegion()}
 }
 
-// DeviceSuffix returns the end of the IDs of an account's devices. An account can be lost with its region before any
-// other has learned of it. Its tokens must not be valid for the next account with that name.
+// DeviceSuffix returns the suffix of an account's device IDs. An account can be lost with its region before any other
+// region has learned of it. Its tokens must not be valid for the next account with that name.
 func DeviceSuffix(claim []byte) string {
 	sum := sha256.Sum256(claim)
 	return fmt.Sprintf(".%x", sum[:8])
 }
 
-// IsDeviceOf reports whether a token ID can be that of a device of the account with a claim. Earlier releases issue IDs
-// without a suffix, and don't say which claim a name has.
+// IsDeviceOf reports whether a token ID could belong to a device of the account with the given claim. Earlier releases
+// issue IDs without a suffix, and don't say which claim a name has.
 func IsDeviceOf(tokenID string, claim []byte) bool {
 	isComparable := len(claim) > 0 && strings.Contains(tokenID, ".")
 	return IsDeviceID(tokenID) && (!isComparable || strings.HasSuffix(tokenID, DeviceSuffix(claim)))
@@ -63,7 +63,7 @@ func checkClaim(user string, claim []byte, region string) error {
 	return cmp.Or(event.CheckUser(user), event.CheckRegion(region))
 }
 
-// reservation returns the reservation of a name in any case, or nil.
+// reservation returns the reservation of a name, ignoring case, or nil.
 func (r Reader) reservation(name string) (*logpb.Reservation, error) {
 	x := &logpb.Reservation{}
 	if found, err := r.get(reservationKey(name), x); !found || err != nil {
@@ -81,9 +81,9 @@ func (r Reader) reservations() (all []*logpb.Reservation, err error) {
 	return all, err
 }
 
-// isNameTaken reports whether the shard knows a user with a name in any case. That includes those who have never signed
-// in, but whom an operator has bound, deactivated or made an administrator, and the member that a failed registration
-// has left in a room before VersionSignUp.
+// isNameTaken reports whether the shard knows a user with the given name, ignoring case. That includes users who have
+// never signed in, but whom an operator has bound, deactivated or made an administrator, and the member that a failed
+// registration has left in a room before VersionSignUp.
 func (r Reader) isNameTaken(name string) (bool, error) {
 	for _, table := range []byte{tableLogin, tableUserHome, tableProfile, tableBinding, tableAccount} {
 		if found, err := r.spellings([]byte{table}, name); len(found) > 0 || err != nil {
@@ -98,8 +98,9 @@ func (r Reader) isNameTaken(name string) (bool, error) {
 	return isMember, err
 }
 
-// isNameClaimed reports whether a built-in account has a user's name. Another spelling that the shard knows stays an
-// account of its own: it is from a region that was linked after the registration.
+// isNameClaimed reports whether a built-in account has a user's name. If the shard already knows a user with a
+// different spelling, that user remains a separate account: they come from a region that was linked after the
+// registration.
 func (r Reader) isNameClaimed(user string) (bool, error) {
 	l, err := r.storedLogin(strings.ToLower(user))
 	if err != nil || !IsClaimed(l) || l.GetUser() == user {
@@ -145,7 +146,7 @@ func (t *txn) refuseIfClaimed(user string) (Result, error) {
 	return t.refuseIfReserved(user)
 }
 
-// refuseBinding returns a refusal if single sign-on must not have a user's name.
+// refuseBinding returns a refusal if single sign-on must not use a user's name.
 func (t *txn) refuseBinding(user string) (Result, error) {
 	if result, err := t.refuseIfClaimed(user); result.Refusal != nil || err != nil {
 		return result, err
@@ -153,7 +154,7 @@ func (t *txn) refuseBinding(user string) (Result, error) {
 	return t.refuseIfUnregistered(user)
 }
 
-// refuseNewUser returns a refusal if a user's name is reserved, or is another spelling of a claimed one.
+// refuseNewUser returns a refusal if a user's name is reserved, or is another spelling of a claimed name.
 func (t *txn) refuseNewUser(user string) (Result, error) {
 	if user == strings.ToLower(user) {
 		return t.refuseIfReserved(user)
@@ -161,7 +162,7 @@ func (t *txn) refuseNewUser(user string) (Result, error) {
 	return t.refuseIfClaimed(user)
 }
 
-// reserveName reserves a name that no user and no other registration has.
+// reserveName reserves a name unless it is already in use by a user or another registration.
 func (t *txn) reserveName(x *logpb.Reservation) (Result, error) {
 	if err := checkClaim(x.GetUser(), x.GetClaim(), x.GetRegion()); err != nil {
 		return refuse(BadRequest, "%v", err), nil
@@ -190,8 +191,8 @@ func (t *txn) releaseName(x *logpb.Reservation) (Result, error) {
 	return Result{}, t.delete(reservationKey(x.GetUser()))
 }
 
-// enforceClaim ends the reservation of a name that is now claimed, and the sessions of other tokens with that name. A
-// region has those only if it lacked the reservation, as after a recovery.
+// enforceClaim ends the reservation of a name that is now claimed, and the sessions of other tokens with that name.
+// Such sessions exist only if the region lacked the reservation, as after a recovery.
 func (t *txn) enforceClaim(user string) error {
 	reservation, err := t.reservation(user)
 	switch {

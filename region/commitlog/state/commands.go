@@ -6,9 +6,9 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// commands has one record for each command in logpb.Command: the first version of entries that can hold it, its field,
-// and the function that applies it. The version of a released command never changes. The table is searched in order,
-// so PostEvent comes first.
+// commands has one declaration for each command in logpb.Command: the first entry version that can hold it, its field,
+// and the function that applies it. The version of a released command never changes. The table is searched in order, so
+// PostEvent comes first.
 var commands = []command{
 	field(versionFirst, (*logpb.Command).GetPostEvent, (*txn).postEvent),
 	field(versionFirst, (*logpb.Command).GetCreateConversation, (*txn).createUnpinned),
@@ -85,14 +85,14 @@ var commands = []command{
 	field(VersionPlacement, (*logpb.Command).GetSetPlacement, (*txn).setPlacement),
 }
 
-// command is a record of the table of commands.
+// command is a declaration in the commands table.
 type command struct {
-	since uint32 // the first version of entries that can hold the command
+	since uint32 // the first entry version that can hold the command
 	isSet func(*logpb.Command) bool
 	apply func(*txn, *logpb.Command) (Result, error)
 }
 
-// field returns the record of a command whose field is a message, a string or a number.
+// field declares a command whose field is a message, a string or a number.
 func field[T comparable](since uint32, get func(*logpb.Command) T, apply func(*txn, T) (Result, error)) command {
 	var unset T
 	return command{
@@ -102,7 +102,7 @@ func field[T comparable](since uint32, get func(*logpb.Command) T, apply func(*t
 	}
 }
 
-// list returns the record of a command whose field is repeated, or bytes.
+// list declares a command whose field is repeated, or bytes.
 func list[T any](since uint32, get func(*logpb.Command) []T, apply func(*txn, []T) (Result, error)) command {
 	return command{
 		since: since,
@@ -111,12 +111,12 @@ func list[T any](since uint32, get func(*logpb.Command) []T, apply func(*txn, []
 	}
 }
 
-// signal returns the record of a command without arguments, whose field is a bool.
+// signal declares a command without arguments, whose field is a bool.
 func signal(since uint32, get func(*logpb.Command) bool, apply func(*txn) (Result, error)) command {
 	return command{since: since, isSet: get, apply: func(t *txn, _ *logpb.Command) (Result, error) { return apply(t) }}
 }
 
-// findCommand returns the record of a command, or nil if entries of that version cannot hold it.
+// findCommand returns the declaration of a command, or nil if entries of that version cannot hold it.
 func findCommand(cmd *logpb.Command, version uint32) *command {
 	for i := range commands {
 		if c := &commands[i]; c.since <= max(version, 1) && c.isSet(cmd) {
@@ -126,8 +126,8 @@ func findCommand(cmd *logpb.Command, version uint32) *command {
 	return nil
 }
 
-// Supports reports whether entries of a version can hold a command, its restriction to a member's rights, and the room
-// settings that it names. Entries before VersionRooms create a room without its settings.
+// Supports reports whether entries of the given version can hold a command, its restriction to a member's rights, and
+// the room settings that it names. Entries before VersionRooms create a room without its settings.
 func Supports(version uint32, cmd *logpb.Command) bool {
 	if cmd.GetPostEvent().GetAsMember() && version < VersionParticipants {
 		return false
@@ -137,7 +137,8 @@ func Supports(version uint32, cmd *logpb.Command) bool {
 	return findCommand(cmd, version) != nil && SettingsVersion(change.GetSettings()...) <= max(version, VersionRooms)
 }
 
-// applyCommand applies a command. It refuses one that is newer than its entry, as a voter that does not know it does.
+// applyCommand applies a command. It refuses a command that is newer than its entry's version, just as a voter running
+// an older binary would.
 func (t *txn) applyCommand(cmd *logpb.Command) (Result, error) {
 	c := findCommand(cmd, t.version)
 	if c == nil {
@@ -149,7 +150,7 @@ func (t *txn) applyCommand(cmd *logpb.Command) (Result, error) {
 // acceptUpgrade has nothing to do: the version of the command's entry is the upgrade.
 func (*txn) acceptUpgrade() (Result, error) { return Result{}, nil }
 
-// refuseForBacklog answers in place of an event for which the log has no room.
+// refuseForBacklog returns the refusal for an event that the log has no space for.
 func (*txn) refuseForBacklog() (Result, error) {
 	return refuse(BacklogFull, "the log has no room for messages: its disk is nearly full, "+
 		"or the database is unavailable and its backlog is full"), nil

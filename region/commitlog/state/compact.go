@@ -13,8 +13,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Rows are removed once all readers have applied them. For a reader that is away, the log keeps rows up to a maximum
-// age and size; after that the reader reconciles (see Reconcile) or starts again from the current state.
+// Rows are removed once all readers have applied them. For a reader that is unavailable, the log keeps rows up to a
+// maximum age and size; after that the reader reconciles (see Reconcile) or starts again from the current state.
 
 // ErrCompacted means that rows which the reader needs were removed.
 var ErrCompacted = errors.New("the rows after this position were compacted")
@@ -35,7 +35,7 @@ func (t *txn) compact(x *logpb.Compact) (Result, error) {
 	}
 	old, noteKey, err := t.lastRowOlderThan(x.GetOldest())
 	if err == nil && noteKey != nil {
-		err = t.b.DeleteRange([]byte{tableAge}, noteKey, nil) // older notes are not used again
+		err = t.b.DeleteRange([]byte{tableAge}, noteKey, nil) // older age markers are no longer needed
 	}
 	if err != nil {
 		return Result{}, err
@@ -84,7 +84,7 @@ func (t *txn) removeRows(upto uint64) error {
 		return fmt.Errorf("remove rows: %w", err)
 	}
 	if meta.GetCompacted() < meta.GetLastRowWithContent() {
-		t.recordDeletion() // these rows may have the last copy of an erased profile or topic, or a deleted room's name
+		t.recordDeletion() // these rows may hold the last copy of an erased profile or topic, or a deleted room's name
 	}
 	meta.Compacted, meta.CompactedBytes = upto, last.GetBytes()
 	if meta.GetMeasured() > 0 {
@@ -93,8 +93,8 @@ func (t *txn) removeRows(upto uint64) error {
 	return nil
 }
 
-// lastRowOlderThan returns the last row that is known to be older than age, in milliseconds, and the key of the note
-// that says so.
+// lastRowOlderThan returns the last row that is known to be older than age, in milliseconds, and the key of the marker
+// in tableAge that shows its age.
 func (t *txn) lastRowOlderThan(age uint64) (row uint64, noteKey []byte, err error) {
 	it, err := t.b.NewIter(&pebble.IterOptions{
 		LowerBound: timeKey(tableAge, 0, ""),

@@ -11,16 +11,17 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A request for what is granted already succeeds, so it must stand even if the earlier grant proves void. It is
+// A request for a right that is already granted succeeds, so it must stand even if the earlier grant proves void. It is
 // recorded as a confirmation: a setting event with a text such as "confirmed member carol dave". That is a decision
 // like the grant itself, but it has no other effect. A second join would reset the role, seniority and read mark of its
-// user. Clients and earlier versions ignore a confirmation, like any setting that they don't know. Following an
-// invite link to a room that the user is already in confirms nothing, because it spends none of the link's uses.
+// user. Clients and earlier versions ignore a confirmation, like any setting that they don't know. Following an invite
+// link to a room that the user is already in confirms nothing, because it spends none of the link's uses.
 
 const confirmationPrefix = "confirmed "
 
 // mustRecord reports whether a decision is written although it changes nothing here. Another region may have made a
-// grant that hasn't arrived yet, or may void the decision that this one repeats. It needs no replica for the latter.
+// grant that hasn't arrived yet, or may void the decision that is being repeated. It can void that decision even
+// without a replica of the room.
 func (t *txn) mustRecord(c *conversation) (bool, error) {
 	if t.version < versionConfirmations {
 		return t.version >= VersionDecisions && len(c.regionsWithEvents(t.s.region)) > 0, nil
@@ -30,7 +31,7 @@ func (t *txn) mustRecord(c *conversation) (bool, error) {
 }
 
 // confirm records a repeated grant on the basis of the current command. grant is the text of a setting or of a lifted
-// ban, or the role that some users have.
+// ban, or the role that the given users have.
 func (t *txn) confirm(c *conversation, by, grant string, users ...string) error {
 	if t.version < versionConfirmations || len(c.heads) == 0 {
 		return nil
@@ -47,13 +48,14 @@ func (t *txn) confirm(c *conversation, by, grant string, users ...string) error 
 		return err
 	}
 	text := strings.TrimSpace(confirmationPrefix + grant + " " + strings.Join(subjects, " "))
-	_, err = t.writeSetting(c, by, text) // a refusal is for a name that no event could have had
+	_, err = t.writeSetting(c, by, text) // ignore refusals: they only occur for names that no event could contain
 	return err
 }
 
-// markConfirmed returns those of some users for whom the author of the current command hasn't confirmed a grant since
-// the last restriction in the room, or the last decision about the author's account. Confirmations are invisible and
-// permanent, so repeating a request must not write any number of them.
+// markConfirmed records that the current command's author confirms a grant for the given users. It returns only the
+// users for whom the author hadn't already done so since the last restriction in the room, or the last decision about
+// the author's account. Confirmations are invisible and permanent, so repeating a request must not write an unbounded
+// number of them.
 func (t *txn) markConfirmed(c *conversation, grant string, users []string) (unconfirmed []string, err error) {
 	restrictions, prefix := 0, decisionPrefix(c.id, restrictionClass)
 	err = t.scan(prefix, keyAfter(prefix), func(_, _ []byte) (bool, error) {
@@ -79,7 +81,7 @@ func (t *txn) markConfirmed(c *conversation, grant string, users []string) (unco
 // confirmRole is confirm for any number of users. RoleMember confirms that they are in the room.
 func (t *txn) confirmRole(c *conversation, by, role string, users []string) error {
 	isVisitor := t.basis.GetRank() == logpb.Basis_VISITOR
-	if role == event.RoleMember && c.settings.IsArchived() && !isVisitor { // it admits nobody else
+	if role == event.RoleMember && c.settings.IsArchived() && !isVisitor { // an archived room admits only visitors
 		return nil
 	}
 	for some := range slices.Chunk(users, maxEvicted) {
@@ -90,7 +92,8 @@ func (t *txn) confirmRole(c *conversation, by, role string, users []string) erro
 	return nil
 }
 
-// confirmSetting is confirm for the text of a setting. It skips one that no event has changed, which can't be void.
+// confirmSetting is confirm for the text of a setting. It skips a setting that no event has changed, because its
+// default can't be void.
 func (t *txn) confirmSetting(c *conversation, by, text string) error {
 	if !slices.ContainsFunc(c.settings.GetLatest(), func(s *logpb.RoomSetting) bool { return s.GetText() == text }) {
 		return nil

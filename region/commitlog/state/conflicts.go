@@ -12,20 +12,20 @@ import (
 )
 
 // A region judges each decision as it arrives. If the room then differs from the verdict, it is unsettled until the
-// region has written the events that undo what has lost. That happens in the same entry, and before the next event of
-// another command. Readers of rows never see a void join as one. Each region also passes on the restrictions that are
-// new to it, ahead of its own later events. So nothing that was written in the knowledge of a restriction reaches
-// anyone whom it excludes.
+// region has written the events that undo the losing decisions. That happens in the same entry, and before the next
+// event of another command. Readers of rows never see a void join as a valid join. Each region also passes on the
+// restrictions that are new to it, ahead of its own later events. So an event that was written after its region had
+// seen a restriction never reaches anyone whom the restriction excludes.
 
 // unsettled is a room that may differ from the verdict on some rights.
 type unsettled struct {
 	c           *conversation
-	latest      *logpb.Decision // the last one to arrive
+	latest      *logpb.Decision // the last decision to arrive
 	rights      []authority.Right
 	hasWithheld bool // see withholdVoidJoins
 }
 
-// unsettledRoom returns the record of an unsettled room, or nil.
+// unsettledRoom returns a room's element of t.unsettled, or nil if the room is settled.
 func (t *txn) unsettledRoom(c *conversation) *unsettled {
 	if i := slices.IndexFunc(t.unsettled, func(u *unsettled) bool { return u.c == c }); i >= 0 {
 		return t.unsettled[i]
@@ -33,8 +33,8 @@ func (t *txn) unsettledRoom(c *conversation) *unsettled {
 	return nil
 }
 
-// unsettle records that the state may be wrong about the rights that some decisions change. The caller may have changed
-// stored decisions, so the room's ledger is read again.
+// unsettle records that the state may be wrong about the rights that the given decisions change. The caller may have
+// changed stored decisions, so the room's ledger is read again.
 func (t *txn) unsettle(c *conversation, decisions ...*logpb.Decision) {
 	delete(t.s.ledgers, c.id)
 	t.doubt(c, decisions...)
@@ -60,12 +60,14 @@ func rightsIn(d *logpb.Decision) (rights []authority.Right) {
 	return rights
 }
 
-// canSettle is false for a deleted room, and for a replica that is being fetched, which leaves that to its source.
+// canSettle returns false for a deleted room. It also returns false for a replica that is still being fetched, because
+// the source region settles that room.
 func (c *conversation) canSettle() bool { return !c.settings.IsDeleted() && len(c.heads) > 0 }
 
-// trackDecision stores the decision that an applied event is, if any, and judges one from another region. It doesn't
-// judge a room's past, whose conflicts have their undos already: a reconciliation judges its snapshots instead, a
-// restore the whole room at its end, and a former replica that is catching up has nobody to protect.
+// trackDecision stores the decision of an applied event, if there is one, and judges it if it comes from another
+// region. It doesn't judge a room's past, whose conflicts have their undos already: a reconciliation judges its
+// snapshots instead, a restore judges the whole room at its end, and a former replica that is catching up has nobody to
+// protect.
 func (t *txn) trackDecision(c *conversation, e *event.Event, d *logpb.Decision, source eventSource) error {
 	if d == nil {
 		return nil
@@ -98,10 +100,10 @@ func (t *txn) trackDecision(c *conversation, e *event.Event, d *logpb.Decision, 
 	return err
 }
 
-// judgeArrival judges a decision from another region, and unsettles the room if that differs from the verdict.
+// judgeArrival judges a decision from another region, and unsettles the room if its state differs from the verdict.
 func (t *txn) judgeArrival(c *conversation, d *logpb.Decision, isNew bool) error {
-	// A region that had all these decisions has reached the same verdicts, and checked d against them. So the usual
-	// decision needs no ledger.
+	// If d's region had seen every decision that is stored here, it has reached the same verdicts, and checked d
+	// against them. So the usual decision needs no ledger.
 	hasSeenAll, err := t.hasSeenAll(c.id, d)
 	cannotConflict := hasSeenAll && len(d.GetBasis().GetUnseen()) == 0 && isNew
 	if err != nil || cannotConflict || !c.canSettle() {
@@ -119,7 +121,7 @@ func (t *txn) judgeArrival(c *conversation, d *logpb.Decision, isNew bool) error
 		}
 	}
 	differs, err := u.differsInAny(rights)
-	if differs && d.GetIsUndo() { // its region may know more than this one
+	if differs && d.GetIsUndo() { // the undo's region may know more than this region
 		differs, err = t.isContested(c, d)
 	}
 	if differs || len(flipped) > 0 {
@@ -129,7 +131,8 @@ func (t *txn) judgeArrival(c *conversation, d *logpb.Decision, isNew bool) error
 	return err
 }
 
-// isContested reports whether this region has a decision that conflicts with d or, if d is an undo, may outdate it.
+// isContested reports whether this region has a decision that conflicts with d or, if d is an undo, may make d
+// obsolete.
 func (t *txn) isContested(c *conversation, d *logpb.Decision) (bool, error) {
 	others, err := t.unseenBy(c, d, restrictionClass)
 	if err == nil && restricts(d) {
@@ -146,7 +149,8 @@ func (t *txn) isContested(c *conversation, d *logpb.Decision) (bool, error) {
 }
 
 // mayOutdate reports whether an undo may be wrong because its region lacked a decision. Regions can't keep undoing each
-// other's undos: one that grants is doubted only for a restriction, and those reach all regions that can talk at all.
+// other's undos: an undo that grants a right is only questioned because of a restriction, and restrictions reach every
+// region that is reachable at all.
 func mayOutdate(d, undo *logpb.Decision) bool {
 	if d.GetIsUndo() || authority.HasSeen(undo, d) {
 		return false
@@ -160,7 +164,7 @@ func (t *txn) mergeDecisions(c *conversation, decisions []*logpb.Decision, isNew
 		return nil
 	}
 	for _, received := range decisions {
-		d := proto.CloneOf(received) // a row may have the snapshot
+		d := proto.CloneOf(received) // a row may share the snapshot
 		isNew, err := t.addDecision(c, d)
 		if err != nil {
 			return err
@@ -183,8 +187,9 @@ func (t *txn) settleRestored(c *conversation) error {
 	return t.settleAll()
 }
 
-// withholdVoidJoins lists those as having left whose joins are about to be undone, so that nobody announces the room to
-// them. It reports whether there are any. Then the room must be settled before any other item can change the verdict.
+// withholdVoidJoins moves users whose joins are about to be undone from info.Joined to info.Left, so that nobody
+// announces the room to them. It reports whether there are any such users. If so, the room must be settled before any
+// other item can change the verdict.
 func (t *txn) withholdVoidJoins(c *conversation, info *ConversationInfo) (hasWithheld bool, err error) {
 	pending := t.unsettledRoom(c)
 	if t.version < versionVerdicts || pending == nil || len(info.Joined) == 0 || !c.canSettle() {
@@ -209,7 +214,7 @@ func (t *txn) withholdVoidJoins(c *conversation, info *ConversationInfo) (hasWit
 	return pending.hasWithheld, err
 }
 
-// settleWithheld settles the room in which an item has had joins withheld, if there is one.
+// settleWithheld settles the room, if any, in which withholdVoidJoins has withheld joins for the current item.
 func (t *txn) settleWithheld() error {
 	if i := slices.IndexFunc(t.unsettled, func(u *unsettled) bool { return u.hasWithheld }); i >= 0 {
 		return t.settleOne(t.unsettled[i])
@@ -244,8 +249,8 @@ func (t *txn) settleAll() error {
 	return nil
 }
 
-// settle judges the decisions of a room, and undoes what differs. It looks only at the rights of new decisions and of
-// changed verdicts, so that it never reopens what an earlier version has decided.
+// settle judges the decisions of a room, and undoes whatever differs from the verdict. It looks only at the rights of
+// new decisions and of changed verdicts, so that it never reopens what an earlier version has decided.
 func (t *txn) settle(u *unsettled) error {
 	if !u.c.canSettle() {
 		return nil

@@ -25,7 +25,7 @@ type Contact struct {
 }
 
 // MaxContactEvents is how many events of a conversation Contacts examines. So a user who has not answered that many
-// messages in a direct conversation becomes a stranger again, while one who has been in a room for longer knows its
+// messages in a direct conversation becomes a stranger again, while a user who has been in a room for longer knows its
 // members.
 const MaxContactEvents = 200
 
@@ -213,8 +213,8 @@ func (s *contactSearch) examineEvents(c *conversation, members []*Contact) (err 
 	return err
 }
 
-// DecideContacts sets KnowsUser of the members of a conversation who know a user. events are those of the conversation,
-// the latest first; hasEarlier is set if there are earlier ones. It stops when all members are decided.
+// DecideContacts sets KnowsUser of the members of a conversation who know a user. events yields the conversation's
+// events, newest first, and hasEarlier is set if older events exist beyond them. It stops when all members are decided.
 func DecideContacts(user string, members []*Contact, isRoom, hasEarlier bool, events iter.Seq[*event.Event]) {
 	undecided := make(map[string]*Contact, len(members))
 	for _, m := range members {

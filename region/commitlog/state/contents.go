@@ -10,10 +10,10 @@ import (
 
 // Contents counts what one or more states hold.
 type Contents struct {
-	Users         int // of all regions, as far as the states know them
+	Users         int // users of all regions, as far as the states know them
 	Conversations int
-	Messages      int   // without the deleted ones
-	Trimmed       int   // those of the messages whose content is only in the database
+	Messages      int   // excluding deleted messages
+	Trimmed       int   // messages whose content is only in the database
 	NewestEvent   int64 // in Unix milliseconds; 0 if there is none
 }
 

@@ -34,9 +34,9 @@ type conversation struct {
 
 	threadHeads event.Cursor // covers the replies that stay in their thread: see thread_mark.go
 
-	hasBlocks bool // a user in a direct conversation has blocked the other one, now or earlier: see dm_settings.go
+	hasBlocks bool // a user of this direct conversation has at some point blocked the other: see dm_settings.go
 
-	// Of a room: see room.go.
+	// Fields that only rooms use: see room.go.
 	namedAt        event.Place  // the place of the event that set the name, if any
 	topic          *logpb.Topic // nil if none was ever set; never changed in place
 	successor      string       // the member who owns the room because no member has the role of owner
@@ -46,7 +46,7 @@ type conversation struct {
 
 	horizon *logpb.Horizon // nil unless a snapshot or a dropped replica has set it: see horizon.go
 
-	imported *logpb.Imported // nil unless it has imported events; never changed in place: see import.go
+	imported *logpb.Imported // nil without imported events; never changed in place: see import.go
 
 	memberships map[string]*logpb.Membership // cached memberships of some users, as stored
 }

@@ -12,7 +12,7 @@ import (
 // they name, which may become a dup later. So readers look under all copies of a message, and return references to
 // the first.
 
-// copiesOf returns the ID of an event and, if it is a message, those of its dups.
+// copiesOf returns the ID of an event and, if it is a message, the IDs of its dups.
 func (r Reader) copiesOf(e *event.Event) ([]event.ID, error) {
 	ids := []event.ID{e.ID()}
 	if e.Kind != event.KindMessage {
@@ -34,8 +34,8 @@ func (r Reader) copiesOfID(conv event.Conv, id event.ID) ([]event.ID, error) {
 	return r.copiesOf(e)
 }
 
-// latestEditOf returns the latest edit of any of an event's copies for which isCounted is true, or nil. It refers to
-// the first copy.
+// latestEditOf returns the latest edit of any of an event's copies for which isCounted is true, or nil. The returned
+// edit refers to the first copy.
 func (r Reader) latestEditOf(
 	conv event.Conv, copies []event.ID, isCounted func(*event.Event) bool,
 ) (latest *event.Event, err error) {
@@ -65,14 +65,15 @@ func (r Reader) AffectedMessage(e *event.Event) (event.ID, error) {
 	switch {
 	case err != nil || target == nil:
 		return e.Ref, err
-	case target.Kind == event.KindEdit: // e repeats an edit, and may have been the latest one
+	case target.Kind == event.KindEdit: // e duplicates an edit, and may have been the latest edit
 		return r.originalID(e.Conv, target.Ref)
 	}
 	return target.ID(), nil
 }
 
-// eachThreadEvent is eachEvent for the events of the thread q.Thread, and of the threads of its dups. A thread lacks
-// the dups themselves, by which clients resolve references elsewhere.
+// eachThreadEvent is eachEvent for the events of the thread q.Thread, and of the threads of its dups. Elsewhere,
+// clients use the dups to resolve references, but a thread doesn't include the dups, so this function resolves the
+// references itself.
 func (r Reader) eachThreadEvent(c *conversation, q Query, f func(*event.Event) (more bool)) error {
 	roots, err := r.copiesOfID(c.id, q.Thread)
 	if err != nil {
@@ -117,9 +118,9 @@ func (r Reader) eachThreadEvent(c *conversation, q Query, f func(*event.Event) (
 	return err
 }
 
-// indexEdit lists an edit under its target, and reports whether that is deleted. If the target arrived as a dup, the
-// first copy may lie below the history start, where no idempotency key leads from it to the dup. So the edit is listed
-// under that too.
+// indexEdit lists an edit under its target, and reports whether the target is deleted. If the target arrived as a dup,
+// the first copy may lie below the history start, where no idempotency key leads from it to the dup. So the edit is
+// listed under the first copy too.
 func (t *txn) indexEdit(e *event.Event) (isDeleted bool, err error) {
 	targets := []event.ID{e.Ref}
 	if t.version >= versionMovedEdits {

@@ -7,17 +7,17 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A recovered log gets back what its database has, in the steps of logpb.RestoreStep. The region serves clients and
-// reconciles meanwhile, so what is restored may be older than what the log has got since:
+// A recovered log restores the contents of its database, in the steps of logpb.RestoreStep. The region serves clients
+// and reconciles meanwhile, so what is restored may be older than what the log has received since:
 //
-//   - A deactivation takes effect with the early records. The events that it calls for wait for the late ones, because
-//     the database usually has them, and the owners of a room aren't known before.
-//   - A conversation returns even if the region has no member in it, so that deletions reach its content. The leaves
-//     and deletions that have arrived first still apply (former_replicas.go).
+//   - A deactivation takes effect with the early records. The events that it triggers are deferred until the late
+//     records, because the database usually contains those events already, and a room's owners aren't known until then.
+//   - A conversation is restored even if the region has no member in it, so that deletions reach its content. The
+//     leaves and deletions that have arrived first still apply (former_replicas.go).
 //   - Restored leaves and bans end the memberships that were granted without knowing of them.
 
-// restoreFromDatabase writes what the region's database holds of a lost log. It skips what the log has already. The
-// regions with a replica fetch what they lack, as after a reconciliation.
+// restoreFromDatabase writes what the region's database has kept from a lost log. It skips what the log has already.
+// The regions with a replica fetch what they lack, as after a reconciliation.
 func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error) {
 	if t.version >= VersionRestore {
 		t.restoreStep = batch.GetRestoreStep()
@@ -51,10 +51,10 @@ func (t *txn) enforceRestoredBans(items []*logpb.ReplicationItem) error {
 	return t.writeEvictions()
 }
 
-// isRestoringConversation reports whether the batch being applied has a conversation from the database.
+// isRestoringConversation reports whether the batch being applied contains a conversation from the database.
 func (t *txn) isRestoringConversation() bool { return t.restoreStep == logpb.RestoreStep_CONVERSATION }
 
-// ConversationCopyPrefixes returns the beginnings of the keys of the late records that a log takes only if it has a
+// ConversationCopyPrefixes returns the key prefixes of the late database copies that a log accepts only if it has the
 // conversation.
 func ConversationCopyPrefixes(conv event.Conv) [][]byte {
 	threads, _ := ThreadCopiesRange(conv)

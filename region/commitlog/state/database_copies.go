@@ -11,17 +11,18 @@ import (
 )
 
 // Besides events, a recovery must not lose most kinds of records, thread marks, the tombstones of rooms, or the
-// settings of direct conversations. The database keeps a copy of each, in the form in which another region would send
-// it. A recovered log merges these copies as it would in a reconciliation, so an old copy never undoes a later change.
+// settings of direct conversations. The database stores each of these as a database copy, in the form in which another
+// region would send it. A recovered log merges these copies as it would in a reconciliation, so an old copy never
+// undoes a later change.
 
 // DatabaseCopy is what the database should store under a key.
 type DatabaseCopy struct {
-	Key     []byte                 // as in the state
+	Key     []byte                 // the same key as in the state
 	Item    *logpb.ReplicationItem // nil if the copy should be deleted
 	Expires int64                  // when the copy may be removed, in Unix milliseconds; 0 for never
 }
 
-// restoreStep says when a recovered log merges a table's copies: the most urgent first.
+// restoreStep says when a recovered log merges a table's database copies: the most urgent first.
 type restoreStep int
 
 const (
@@ -41,11 +42,11 @@ const (
 // restoredTable is a table that the database has copies of.
 type restoredTable struct {
 	table byte
-	since uint32 // the first version of entries that can restore it
+	since uint32 // the first entry version that can restore it
 	step  restoreStep
 }
 
-// restoredTables returns those tables in the order of their steps.
+// restoredTables returns the tables that have database copies, in the order of their restore steps.
 func restoredTables() []restoredTable {
 	tables := []restoredTable{
 		{tableReadMark, versionDMSettings, restoreBlocks},
@@ -63,8 +64,8 @@ func restoredTables() []restoredTable {
 	return tables
 }
 
-// CopyPrefixes returns the beginnings of the keys of the copies that entries of a version can restore, the most
-// urgent first. Those in late must follow the events.
+// CopyPrefixes returns the key prefixes of the database copies that entries of the given version can restore, the most
+// urgent first. The copies under the late prefixes must be restored after the events.
 func CopyPrefixes(version uint32) (early, late [][]byte) {
 	for _, t := range restoredTables() {
 		if t.since <= version && t.step < restoreEvents {
@@ -79,18 +80,18 @@ func CopyPrefixes(version uint32) (early, late [][]byte) {
 	return early, late
 }
 
-// DirectCopiesPrefix returns the beginning of the keys of a direct conversation's copies. They can only be restored
-// to a log that has the conversation.
+// DirectCopiesPrefix returns the key prefix of a direct conversation's database copies. They can only be restored to a
+// log that has the conversation.
 func DirectCopiesPrefix(conv event.Conv) []byte { return readMarkKey(conv, "") }
 
-// ThreadCopiesRange returns the keys between which the thread marks of a conversation lie, without the upper one.
-// They end with a ReplicaDropped row, and have no rows of their own then.
+// ThreadCopiesRange returns the half-open key range [from, to) of a conversation's thread marks. A ReplicaDropped row
+// removes all of these marks, without a separate row for each.
 func ThreadCopiesRange(conv event.Conv) (from, to []byte) {
 	from = append([]byte{tableThreadMark}, conv[:]...)
 	return from, keyAfter(from)
 }
 
-// UserCopyKeys returns the keys of the copies that are named after a user.
+// UserCopyKeys returns the keys of the database copies that are keyed by a user's name.
 func UserCopyKeys(user string) (keys [][]byte) {
 	for _, k := range recordKinds {
 		if x := namedAfter(k.carrier.none, user); x != nil && k.restore.step != 0 {
@@ -111,7 +112,7 @@ func CopySources(row *Row) [][]byte {
 	return nil
 }
 
-// conversationSource is CopySources for the rows of conversations, which have one at most.
+// conversationSource is CopySources for the rows of conversations, which have at most one source.
 func conversationSource(row *Row) []byte {
 	switch c := row.Change.(type) {
 	case *ReadMarksRaised:
@@ -135,7 +136,7 @@ func conversationSource(row *Row) []byte {
 	return nil
 }
 
-// DatabaseCopies returns the copies for a result of CopySources.
+// DatabaseCopies returns the database copies for a result of CopySources.
 func (r Reader) DatabaseCopies(source []byte) (copies []DatabaseCopy, err error) {
 	err = r.lookUp(source, func(key, value []byte) (err error) {
 		copies, err = r.decodeCopies(key, value)
@@ -147,8 +148,8 @@ func (r Reader) DatabaseCopies(source []byte) (copies []DatabaseCopy, err error)
 	return copies, err
 }
 
-// AllDatabaseCopies returns a page of all copies. start is nil for the first call, and then next from the call before.
-// next is nil at the end.
+// AllDatabaseCopies returns a page of all database copies. start is nil for the first call, and then the value of next
+// from the previous call. next is nil at the end.
 func (r Reader) AllDatabaseCopies(start []byte) (copies []DatabaseCopy, next []byte, err error) {
 	keys, size := 0, 0
 	tables := restoredTables()
@@ -156,7 +157,7 @@ func (r Reader) AllDatabaseCopies(start []byte) (copies []DatabaseCopy, next []b
 	for _, t := range tables {
 		from, end := slices.MaxFunc([][]byte{start, {t.table}}, bytes.Compare), []byte{t.table + 1}
 		if from[0] != t.table || t.table == tableReadMark {
-			continue // an earlier call has returned it, or conversationCopies does
+			continue // an earlier call has returned this table, or conversationCopies covers it
 		}
 		err := r.scan(from, end, func(key, value []byte) (bool, error) {
 			keys++
@@ -177,7 +178,7 @@ func (r Reader) AllDatabaseCopies(start []byte) (copies []DatabaseCopy, next []b
 	return copies, nil, nil
 }
 
-// decodeCopies returns the copies for a key of restoredTables and its value.
+// decodeCopies returns the database copies for a key of restoredTables and its value.
 func (r Reader) decodeCopies(key, value []byte) ([]DatabaseCopy, error) {
 	switch key[0] {
 	case tableConv:

@@ -15,9 +15,9 @@ import (
 )
 
 // Joins, leaves, roles, bans and settings are decisions about rights. Each such event carries the authority that it
-// rests on, and what its region had seen. From those, package authority says which rights are held (conflicts.go).
-// Events apply by stamp, so where that gives another result, the region writes the events that correct it (undo.go).
-// Decisions about accounts follow the same rule (account_decisions.go).
+// rests on, and what its region had seen. From these, package authority determines which rights are held
+// (conflicts.go). Events apply by stamp, so where that gives a different result, the region writes the events that
+// correct it (undo.go). Decisions about accounts follow the same rule (account_decisions.go).
 //
 // This file turns events into decisions, and stores them.
 
@@ -25,7 +25,7 @@ func rightChange(right logpb.Right, user string, isGrant bool) *logpb.RightChang
 	return &logpb.RightChange{Right: right, User: user, IsGrant: isGrant, WasHeld: !isGrant}
 }
 
-// changesIn returns the rights that an event of a room gives or takes.
+// changesIn returns the rights that an event of a room grants or revokes.
 func (t *txn) changesIn(e *event.Event) (changes []*logpb.RightChange) {
 	if e.Kind == event.KindSetting && e.IsRoomChange() {
 		return t.changesInSetting(e.From, e.Text)
@@ -62,7 +62,7 @@ func (t *txn) changesInSetting(by, text string) (changes []*logpb.RightChange) {
 	if by != event.Administrator || !isBanned {
 		changes = append(changes, rightChange(logpb.Right_NO_BAN_BY_OWNER, user, !isBanned))
 	}
-	if isBanned { // also of someone who isn't in the room here
+	if isBanned { // even if the user isn't a member in this region
 		changes = append(changes,
 			rightChange(logpb.Right_MEMBERSHIP, user, false), rightChange(logpb.Right_OWNERSHIP, user, false))
 	}
@@ -71,12 +71,12 @@ func (t *txn) changesInSetting(by, text string) (changes []*logpb.RightChange) {
 
 func isRestriction(c *logpb.RightChange) bool { return !c.GetIsGrant() }
 
-// restricts reports whether a decision takes any right.
+// restricts reports whether a decision revokes any right.
 func restricts(d *logpb.Decision) bool { return slices.ContainsFunc(d.GetChanges(), isRestriction) }
 
 func isUndo(e *event.Event) bool { return string(e.Data) == event.Undo }
 
-// decisionOf returns the decision that an event is, or nil.
+// decisionOf returns the decision that an event represents, or nil.
 func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
 	if t.version < VersionDecisions || c.kind != event.ConvRoom || e.Kind == event.KindMessage {
 		return nil
@@ -91,7 +91,7 @@ func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
 	}
 	basis := &logpb.Basis{}
 	if len(e.Basis) == 0 || basis.UnmarshalVT(e.Basis) != nil {
-		return d // nothing can void it, so an undo among such events counts like the others
+		return d // without a basis nothing can void it, and even an undo counts as an ordinary decision
 	}
 	isUnchanged := make(map[authority.Right]bool, len(basis.GetUnchanged()))
 	for _, x := range basis.GetUnchanged() {
@@ -123,14 +123,14 @@ func decisionKey(conv event.Conv, d *logpb.Decision) []byte {
 	return appendID(decisionPrefix(conv, class), event.ID{Origin: d.GetOrigin(), Seq: d.GetSeq()})
 }
 
-// authoredKey returns the key that lists a decision under the account of its author. subject is its key in
-// tableDecision, or that of the account that has it.
+// authoredKey returns the key that lists a decision under the account of its author. subject is the decision's key in
+// tableDecision, or the key of the account that contains the decision.
 func authoredKey(user string, subject []byte) []byte {
 	return append(append(append([]byte{tableAuthored}, user...), 0), subject...)
 }
 
-// addDecision stores a decision, and reports whether it is new. One with a basis replaces one without,
-// and so does one whose inherited bases an earlier version has ignored.
+// addDecision stores a decision, and reports whether it is new. It replaces a stored copy if d has a basis and the copy
+// has none, or if an earlier version ignored the copy's inherited bases.
 func (t *txn) addDecision(c *conversation, d *logpb.Decision) (isNew bool, err error) {
 	key, old := decisionKey(c.id, d), &logpb.Decision{}
 	isKnown, err := t.get(key, old)
@@ -187,7 +187,7 @@ func (r Reader) allDecisions(conv event.Conv) ([]*logpb.Decision, error) {
 	return r.scanDecisions(decisionPrefix(conv), keyAfter(decisionPrefix(conv)))
 }
 
-// unseenBy returns the decisions of a class that the region of d didn't have.
+// unseenBy returns the decisions of a class that d's region hadn't seen.
 func (r Reader) unseenBy(c *conversation, d *logpb.Decision, class byte) (unseen []*logpb.Decision, err error) {
 	seen := logpb.ToCursor(d.GetSeen())
 	for _, head := range c.heads {
@@ -205,7 +205,8 @@ func (r Reader) unseenBy(c *conversation, d *logpb.Decision, class byte) (unseen
 	return unseen, nil
 }
 
-// hasSeenAll reports whether the region of d had all other decisions that are here. It reads two keys for each origin.
+// hasSeenAll reports whether d's region had seen every other decision that is stored here. It reads two keys for each
+// origin.
 func (r Reader) hasSeenAll(conv event.Conv, d *logpb.Decision) (bool, error) {
 	seen := logpb.ToCursor(d.GetSeen()).With(d.GetOrigin(), d.GetSeq())
 	classLen, end := len(decisionPrefix(conv, grantClass)), keyAfter(decisionPrefix(conv))

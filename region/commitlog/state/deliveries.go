@@ -8,24 +8,25 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// Pushes and digests carry messages to where no token is checked. So each push subscription, and the address for
-// digests, records the token that set it up, and ends when that token is revoked. Each region with a copy of the
+// Pushes and digests carry messages to places where no token is checked. So each push subscription, and the digest
+// address, records the token that set it up, and ends when that token is revoked. Each region with a copy of the
 // settings applies this itself, whether the revocation or the settings arrive first. They also end with a generation:
 // see generations.go.
 
-// tokenUsePrefix returns the beginning of a token's keys in tableTokenUse.
+// tokenUsePrefix returns the prefix of a token's keys in tableTokenUse.
 func tokenUsePrefix(tokenID string) []byte {
 	hash := sha256.Sum256([]byte(tokenID))
 	return append([]byte{tableTokenUse}, hash[:16]...)
 }
 
-// emailIssued returns when the token was issued that set the address for digests, in Unix seconds. If that was not
-// recorded, it returns the latest time that it can have been.
+// emailIssued returns the issue time of the token that set the digest address, in Unix seconds. If that time wasn't
+// recorded, it returns the latest possible time.
 func emailIssued(x *logpb.NotificationSettings) int64 {
 	return cmp.Or(x.GetEmailIssued(), x.GetTs()/1000)
 }
 
-// removeRevoked removes from settings what was set up with revoked tokens. It reports whether there was anything.
+// removeRevoked removes the push subscriptions and digest address that were set up with revoked tokens. It reports
+// whether it removed anything.
 func (t *txn) removeRevoked(x *logpb.NotificationSettings, revocation *logpb.Revocation) bool {
 	tokenID := revocation.GetTokenId()
 	remaining := slices.DeleteFunc(slices.Clone(x.GetSubscriptions()), func(s *logpb.PushSubscription) bool {
@@ -46,7 +47,7 @@ func (t *txn) removeRevoked(x *logpb.NotificationSettings, revocation *logpb.Rev
 	return hasChanged
 }
 
-// removeEmail removes the address for digests from settings.
+// removeEmail removes the digest address from settings.
 func (t *txn) removeEmail(x *logpb.NotificationSettings) {
 	x.Email, x.EmailCode, x.EmailIssued = "", nil, 0
 	if t.version >= VersionGenerations {
@@ -54,7 +55,8 @@ func (t *txn) removeEmail(x *logpb.NotificationSettings) {
 	}
 }
 
-// applyRevocations removes from new settings what has ended with the stored revocations, or with a generation.
+// applyRevocations removes the push subscriptions and digest address from new settings if a stored revocation or the
+// end of a generation has invalidated them.
 func (t *txn) applyRevocations(x *logpb.NotificationSettings) error {
 	if hasEnded, err := t.hasGenerationEnded(x.GetUser(), x.GetEmailGeneration()); err != nil {
 		return err
@@ -80,7 +82,7 @@ func (t *txn) applyRevocations(x *logpb.NotificationSettings) error {
 	return nil
 }
 
-// endDeliveries removes from the stored settings what a new revocation ends.
+// endDeliveries removes the stored push subscriptions and digest addresses that a new revocation invalidates.
 func (t *txn) endDeliveries(revocation *logpb.Revocation) error {
 	var users []string
 	if revocation.GetTokenId() == "" {
@@ -111,7 +113,8 @@ func (t *txn) endDeliveries(revocation *logpb.Revocation) error {
 	return nil
 }
 
-// storeNotifications stores settings, and lists the tokens of their subscriptions in place of those of the former ones.
+// storeNotifications stores settings, and updates the token index: it removes the tokens of the former subscriptions,
+// and adds the tokens of the current subscriptions.
 func (t *txn) storeNotifications(x *logpb.NotificationSettings, former []*logpb.PushSubscription) error {
 	for i, s := range slices.Concat(former, x.GetSubscriptions()) {
 		if s.GetTokenId() == "" || t.version < versionGrants {

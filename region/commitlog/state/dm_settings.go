@@ -8,9 +8,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The members of a direct conversation never change. Each can leave it, which hides it from their list until there is
-// a message that their region didn't have then, and can block the other one unless it is a group. These settings travel
-// with the user's read mark, and the others are not told. The latest change of each setting counts: see fields.go.
+// The members of a direct conversation never change. Each member can leave it, which hides it from their list until
+// there is a message that their region didn't have then, and can block the other user unless the conversation is a
+// group. These settings travel with the user's read mark, and the other members are not told. The latest change of each
+// setting wins: see fields.go.
 //
 // Two users may have both a plain and an encrypted conversation, in the same shard. A block in either holds in both.
 
@@ -26,7 +27,7 @@ func (t *txn) otherDirect(c *conversation) (*conversation, error) {
 	return t.loadConversation(plain)
 }
 
-// shareBlocks sets hasBlocks of both conversations of two users, if either has it.
+// shareBlocks sets hasBlocks on both the plain and the encrypted conversation of two users, if it is set on either.
 func (t *txn) shareBlocks(c *conversation) error {
 	other, err := t.otherDirect(c)
 	if other != nil && c.hasBlocks != other.hasBlocks {
@@ -37,7 +38,7 @@ func (t *txn) shareBlocks(c *conversation) error {
 	return err
 }
 
-// createDirect creates a direct conversation, unless its creator is blocked in the other one.
+// createDirect creates a direct conversation, unless its creator is blocked in the two users' other conversation.
 func (t *txn) createDirect(c *conversation, by string, members []event.Member) (Result, error) {
 	hasBlocked, isBlocked, err := t.blocksBetween(c.id, by)
 	if err != nil || isBlocked {
@@ -117,7 +118,8 @@ const (
 	fieldLeft   = "left"
 )
 
-// dmFields takes settings apart. The stamp of a field is their time, followed by the 16 bits of their counter.
+// dmFields splits settings into their fields. A field's stamp is the settings' timestamp, followed by their 16-bit
+// counter.
 func dmFields(x *logpb.DMSettings) *fieldSet[logpb.DMSettings] {
 	s := newFieldSet[logpb.DMSettings](min(x.GetTs(), math.MaxInt64>>16)<<16|int64(x.GetN()&math.MaxUint16),
 		x.GetStamps())
@@ -135,7 +137,7 @@ func dmSettingsOf(s *fieldSet[logpb.DMSettings]) *logpb.DMSettings {
 	return x
 }
 
-// mergeDMSettings returns what received settings make of stored ones, or nil if they change nothing.
+// mergeDMSettings merges received settings into the stored settings. It returns the result, or nil if nothing changes.
 func (t *txn) mergeDMSettings(stored, received *logpb.DMSettings) *logpb.DMSettings {
 	switch {
 	case stored == nil:
@@ -203,8 +205,8 @@ func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
 	return nil, nil
 }
 
-// checkBlocksFor is checkBlocks for an event. A blocked user may still delete each of their messages, by an event that
-// says nothing else.
+// checkBlocksFor is checkBlocks for an event. A blocked user may still delete each of their messages, as long as the
+// deletion carries no content.
 func (t *txn) checkBlocksFor(c *conversation, e *event.Event) (*Refusal, error) {
 	if e.Kind != event.KindDelete {
 		return t.checkBlocks(c, e.From)
@@ -228,7 +230,8 @@ func (t *txn) checkBlocksFor(c *conversation, e *event.Event) (*Refusal, error) 
 	return nil, nil
 }
 
-// isBlocked reports whether the other user of a direct conversation blocks a user, for the rules from version 4 on.
+// isBlocked reports whether the other user of a direct conversation blocks a user. It always returns false before
+// version 4.
 func (t *txn) isBlocked(c *conversation, user string) (bool, error) {
 	if t.version < versionGrants || !c.hasBlocks || t.isGroup(c.id) {
 		return false, nil
@@ -237,7 +240,7 @@ func (t *txn) isBlocked(c *conversation, user string) (bool, error) {
 	return isBlocked, err
 }
 
-// blocksBetween reports whether a user of a direct conversation has blocked the other one, and whether the other has
+// blocksBetween reports whether a user of a direct conversation has blocked the other user, and whether the other has
 // blocked them.
 func (r Reader) blocksBetween(conv event.Conv, user string) (hasBlocked, isBlocked bool, err error) {
 	plain, encrypted := conv.DirectPair()
@@ -253,9 +256,10 @@ func (r Reader) blocksBetween(conv event.Conv, user string) (hasBlocked, isBlock
 	return hasBlocked, isBlocked, cmp.Or(err, otherErr)
 }
 
-// isStillHidden reports whether the user of a read mark has left a direct conversation, and their region then had all
-// of its messages and calls. Stamps don't tell, because a late message can sort before those that the user has seen.
-// The conversation is shown if this replica can't tell: it lacks some of the other events, or there are too many.
+// isStillHidden reports whether the user of a read mark has left a direct conversation, and their region had all of the
+// conversation's current messages and calls at that time. Stamps can't answer this, because a late message can sort
+// before messages that the user has seen. The conversation is shown if this replica can't decide, because it lacks some
+// of the newer events or there are too many to examine.
 func (r Reader) isStillHidden(c *conversation, m *logpb.ReadMark) (bool, error) {
 	left := logpb.ToCursor(m.GetDmSettings().GetLeft())
 	if len(left) == 0 || !left.Covers(c.historyStart) {

@@ -3,27 +3,29 @@
 //
 // # Guarantees
 //
-//   - The state depends on the entries alone: no clock, no configuration, no order of a map. All voters that have
+//   - The state depends on the entries alone: no clock, no configuration, no map iteration order. All voters that have
 //     applied the same entries hold the same state.
-//   - Apply writes all changes of an entry at once, together with the entry's index. It skips entries that are applied.
+//   - Apply writes all changes of an entry at once, together with the entry's index. It skips entries that were already
+//     applied.
 //   - Regions that have replicated the same events hold the same events and members, in whatever order they arrived.
-//   - No row or reconciliation of a pinned room is for a region outside its zone, and such a region refuses the room.
+//   - No row or reconciliation of a pinned room is sent to a region outside its zone, and such a region refuses the
+//     room.
 //   - A new bootstrap, on this state or on an empty one, never reuses an event ID.
-//   - A Snapshot shows the state between two entries. Reads without one may see part of a later entry.
+//   - A Snapshot shows the state between two entries. Reads without a Snapshot may see part of a later entry.
 //   - A request that is applied twice changes nothing the second time, and returns the first outcome.
-//   - A command that is newer than its entry is refused as Unsupported. commands.go has the version of each.
+//   - A command that is newer than its entry is refused as Unsupported. commands.go lists each command's version.
 //   - A replicated record goes only to its audience, within its zone. record_kinds.go declares each kind.
 //   - Invalid commands and invalid replicated items are refused. They never make Apply fail.
 //
 // # Finding your way
 //
-// apply.go applies an entry, commands.go registers the commands, and versions.go has the entry version that each
+// apply.go applies an entry, commands.go registers the commands, and versions.go lists the entry version that each
 // feature needs. Most features have a file whose header comment explains the design. The sections below connect the
 // features that span several files.
 //
 // # Replicated records
 //
-// Records, such as profiles and revocations, travel between regions beside the events, and merge in any order.
+// Records, such as profiles and revocations, travel between regions alongside the events, and merge in any order.
 // record_kinds.go declares each kind's key, merge rule, audience, zone and restore step. fields.go explains how
 // profiles and settings merge field by field, and the two cases in which that loses a concurrent change. Read marks
 // (read_mark.go) and thread marks (thread_mark.go) also merge in any order.
@@ -32,7 +34,7 @@
 //
 // A decision is a grant or a restriction of rights: a join, leave, role, ban or setting in a room (decisions.go), or a
 // deactivation, reactivation, promotion or demotion of an account (account_decisions.go). Regions settle decisions that
-// they took during a partition like this:
+// they made during a partition like this:
 //
 //  1. Each decision carries its basis: its author's rank, and what its region had seen (basis.go).
 //  2. Package authority judges a replicated decision as it arrives, together with the verdicts that depend on it
@@ -40,7 +42,7 @@
 //  3. The event applies by its stamp. The region writes undo events for whatever then differs from the verdict, in the
 //     same entry (undo.go). No row announces a room to a user whose join is void.
 //  4. If a decision from a third region later changes the verdict, the region writes further undo events. Undo events
-//     themselves have no say in a verdict.
+//     themselves don't affect a verdict.
 //
 // A repeated grant is a decision of its own (confirmations.go). A successor's basis lists the decisions that have made
 // them the successor (inheritance.go).
@@ -49,8 +51,9 @@
 // seen there. Instead it records how far it had read each region's log (read_positions.go). The user's decisions in
 // later rows count as concurrent.
 //
-// A snapshot has all decisions of its room. horizon.go says what a region does if it may still lack some. Entries of
-// version 5 judge a room only when two decisions conflict directly, and grants.go has the narrower rule of version 4.
+// A snapshot contains all decisions of its room. horizon.go says what a region does if it may still lack some. Entries
+// of version 5 judge a room only when two decisions conflict directly, and grants.go implements the narrower rule of
+// version 4.
 //
 // Some grants are records instead of events: one-time links, retention policies, bots and invitations. Each carries a
 // warrant, which names the role or token that it rests on (warrants.go). A void grant of this kind ends for good, even
@@ -75,22 +78,22 @@
 // Clients do all cryptography. The state keeps plain text out of encrypted conversations (end_to_end.go), and stores
 // the clients' signed records without verifying them. signed_records.go explains their quotas,
 // signed_records_reserve.go what protects a user whose quota a thief has filled, and replicate_signed_records.go which
-// regions get them. The server checks signatures in one place only: package accounts does so to choose the records that
-// outlast an erasure.
+// regions get them. The server checks signatures in one place only: package accounts does so to choose the signed
+// records that survive an erasure.
 //
 // # Storage and deletion
 //
 //   - compact.go drops old rows, and trim.go drops content that the database has.
-//   - database_copies.go defines what else the database keeps, and database.go restores a recovered log from
-//     it.
+//   - database_copies.go defines the database copies, which the database keeps besides events, and database.go restores
+//     a recovered log from the database.
 //   - purge.go explains why rows refer to content instead of copying it.
 //   - retention.go and expire.go delete old messages, and guard against wrong clocks.
 //   - hidden_rooms.go and room_deletion.go are the two stages of deleting a room.
 //
 // # Left to others
 //
-// Writes do not wait for the disk. After a crash the state may be older than Raft's log, which applies the rest again;
-// Flush makes the state durable. The package does not elect leaders and sends nothing.
+// Writes do not wait for the disk. After a crash the state may be older than Raft's log, and the missing entries are
+// applied again; Flush makes the state durable. The package does not elect leaders and sends nothing.
 //
 // # Edge cases and reasons
 //

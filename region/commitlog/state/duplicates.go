@@ -8,7 +8,7 @@ import (
 )
 
 // Several events may have the same sender, conversation and idempotency key, because a client sent a message again in
-// another region. The first in the order of the conversation counts. The others become dups: they keep their sequence
+// another region. The first in the order of the conversation wins. The others become dups: they keep their sequence
 // number and stamp, lose their content, and refer to the first. Deleting one of them deletes them all, with their
 // edits. The result depends only on the set of events, not on the order in which they arrived or on changes that
 // another region had already made to them.
@@ -127,7 +127,8 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 	return t.addRow(&EventReplaced{e})
 }
 
-// updateLastListed finds the latest event that a conversation list shows, after the previous one has changed.
+// updateLastListed finds the latest event that a conversation list shows, after the previously listed event has
+// changed.
 func (t *txn) updateLastListed(c *conversation) error {
 	before := c.lastListedAt
 	c.lastListed, c.lastListedAt = event.ID{}, event.Place{}
@@ -202,8 +203,9 @@ func (t *txn) deleteEvent(c *conversation, id event.ID) error {
 	return t.deleteCopies(c, k)
 }
 
-// isDeletedByID reports whether the deletion of a stored event is recorded like that of a missing one. Server events
-// have no idempotency key to record it. A region that has one below its history start can still pin and delete it.
+// isDeletedByID reports whether the deletion of a stored event is recorded by ID, in the same way as for a missing
+// event. Server events have no idempotency key under which to record it. A region can still pin and delete such an
+// event if it lies below the region's history start.
 func (t *txn) isDeletedByID(e *event.Event) bool {
 	return t.version >= versionDeletedPins && (e.ServerMade() || t.isRoomChange(e))
 }
@@ -242,7 +244,7 @@ func (t *txn) deleteCopies(c *conversation, k *logpb.IdempotencyKey) error {
 }
 
 // deleteEditsAndPin removes the content of a deleted event's edits, and ends its pin. It also deletes the files that
-// the event had when it was removed with its replica: it may have come back since, without them.
+// the event had when it was removed with its replica: the event may have been stored again since, without its files.
 func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
 	prefix := idKey(tableEdit, c.id, id)
 	var edits []event.ID

@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// maxCodeFailures is how many wrong codes a user can enter before the right one is refused too.
+// maxCodeFailures is how many wrong codes a user can enter before the correct code is refused too.
 const maxCodeFailures = 5
 
 // ConfirmedEmail returns the address to which digests may be sent, or "".
@@ -62,7 +62,7 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 	return Result{}, t.put(key, &logpb.MailQuota{Count: count.GetCount() + 1})
 }
 
-// refundMail takes back one of today's counts of a subject.
+// refundMail decrements today's email count for a subject.
 func (t *txn) refundMail(subject []byte) (Result, error) {
 	key, count := slices.Concat(t.todaysMailCounts(), subject), &logpb.MailQuota{}
 	if _, err := t.get(key, count); err != nil || count.GetCount() == 0 {

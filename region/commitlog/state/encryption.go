@@ -2,7 +2,8 @@ package state
 
 import "github.com/parley-chat/parley/region/commitlog/logpb"
 
-// setKeysInUse replaces the IDs of the region's encryption keys, if the new revision follows the stored one.
+// setKeysInUse replaces the IDs of the region's encryption keys, if the new revision directly follows the stored
+// revision.
 func (t *txn) setKeysInUse(keys *logpb.KeysInUse) (Result, error) {
 	if shard := t.s.meta.GetBootstrap().GetShard(); shard != 0 {
 		return refuse(BadRequest, "keys in use: sent to shard %d: want shard 0", shard), nil
@@ -17,8 +18,8 @@ func (t *txn) setKeysInUse(keys *logpb.KeysInUse) (Result, error) {
 	return Result{}, t.put([]byte{tableKeysInUse}, keys)
 }
 
-// KeysInUse returns the IDs of the region's encryption keys, or nil if it has never encrypted. They outlast a
-// recovery, as the storage does.
+// KeysInUse returns the IDs of the region's encryption keys, or nil if it has never encrypted. The IDs survive a
+// recovery, just as the encrypted storage does.
 func (r Reader) KeysInUse() (*logpb.KeysInUse, error) {
 	keys := &logpb.KeysInUse{}
 	if found, err := r.get([]byte{tableKeysInUse}, keys); !found {

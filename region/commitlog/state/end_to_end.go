@@ -15,7 +15,8 @@ func (t *txn) isEncrypted(c *conversation) bool {
 	return t.version >= VersionEncryption && c.id.IsEncrypted()
 }
 
-// checkCiphertext refuses a user's event in an encrypted conversation if it has anything that the server could read.
+// checkCiphertext refuses a user's event in an encrypted conversation if it contains anything that the server could
+// read.
 func (t *txn) checkCiphertext(c *conversation, e *event.Event) *Refusal {
 	if !t.isEncrypted(c) {
 		return nil
@@ -26,7 +27,7 @@ func (t *txn) checkCiphertext(c *conversation, e *event.Event) *Refusal {
 		isPlain = isPlain || !bytes.HasPrefix(e.Data, []byte(event.CiphertextPrefix))
 	case event.KindDelete:
 		isPlain = isPlain || len(e.Data) > 0
-	default: // the server has worded it
+	default: // the server wrote the text
 		return nil
 	}
 	// A file without a size is missing, which has its own refusal.

@@ -8,8 +8,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// eraseEvents deletes events of a user on their behalf, and messages that others have forwarded from them, also after
-// they have left the conversation. Result.Progress is the number of deletions written.
+// eraseEvents deletes events of a user on their behalf, and messages that others have forwarded from them, even after
+// the user has left the conversation. Result.Progress is the number of deletions written.
 func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err == nil {
@@ -80,7 +80,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 // maxForwardedKeys is how many events one call of ForwardedMessages examines.
 const maxForwardedKeys = 10_000
 
-// ForwardedMessages returns a part of the messages that are forwarded from an author, by conversation. after is as in
+// ForwardedMessages returns a page of the messages that are forwarded from an author, by conversation. after is as in
 // Messages.
 func (r Reader) ForwardedMessages(author string, after []byte) (messages []*event.Event, next []byte, err error) {
 	return r.messagesWith(after, maxForwardedKeys, func(x *logpb.Event) bool { return x.GetForwarded() == author })

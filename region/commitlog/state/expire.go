@@ -10,8 +10,8 @@ import (
 // An event expires like a deleted one, except that no event announces it: it loses its content, edits, files and pin,
 // and keeps its sender and place. Joins, leaves and changes of a room stay, because the room consists of them.
 //
-// Events expire in the order of their conversation, so a message that a slow clock has dated too early waits for those
-// before it.
+// Events expire in the order of their conversation, so a message that a slow clock has dated too early waits for the
+// messages before it.
 
 const (
 	// maxExpired is how many events one command examines. The shard's other commands wait meanwhile.
@@ -20,8 +20,8 @@ const (
 	maxCountedOld = 50_000
 )
 
-// expireEvents deletes the expired events of some conversations. Result.Progress is the number of conversations, from
-// the first on, that have none left.
+// expireEvents deletes the expired events of the given conversations. Result.Progress is the number of leading
+// conversations in convs that have no expired events left.
 func (t *txn) expireEvents(convs [][]byte) (Result, error) {
 	installation, err := t.retention(nil)
 	if err != nil {
@@ -74,8 +74,8 @@ func (t *txn) expireIn(id event.Conv, installation *logpb.Retention, limit int) 
 	return len(events), t.expireOlderPins(c, before)
 }
 
-// expiredEvents returns the oldest events from before a time that retention has yet to handle, at most limit. now is
-// the retention clock.
+// expiredEvents returns up to limit of the oldest events that predate before and that retention hasn't handled yet. now
+// is the retention clock.
 func (r Reader) expiredEvents(c *conversation, before, now int64, limit int) (events []*event.Event, err error) {
 	if before == 0 || c.settings.IsDeleted() { // a deleted room loses its events anyway
 		return nil, nil
@@ -93,8 +93,8 @@ func (r Reader) expiredEvents(c *conversation, before, now int64, limit int) (ev
 	return events, cmp.Or(readErr, err)
 }
 
-// hasLaterEpochBefore reports whether an epoch after the given one has an event from before a time. That dates an
-// event which a fast clock has stamped in the future, and which would otherwise hold up all later ones.
+// hasLaterEpochBefore reports whether any later epoch contains an event that predates before. This establishes the age
+// of an event that a fast clock stamped in the future, and that would otherwise block the expiry of all later events.
 func (r Reader) hasLaterEpochBefore(c *conversation, epoch uint16, before int64) (found bool, err error) {
 	for epoch++; epoch <= c.latestStamp.Epoch && !found && err == nil; epoch++ {
 		end := event.Place{Stamp: event.Stamp{Epoch: epoch, TS: before}, Origin: "\x00"}
@@ -106,7 +106,7 @@ func (r Reader) hasLaterEpochBefore(c *conversation, epoch uint16, before int64)
 	return found, err
 }
 
-// expireOlderPins ends the pins of messages below the history start, once all of those have expired.
+// expireOlderPins ends the pins of messages below the history start, once all of those messages have expired.
 func (t *txn) expireOlderPins(c *conversation, before int64) error {
 	if len(c.historyStart) == 0 || c.historyStartStamp.TS >= before {
 		return nil
@@ -124,7 +124,7 @@ func (t *txn) expireOlderPins(c *conversation, before int64) error {
 type Expiring struct {
 	Conv   event.Conv
 	Before int64 // earlier messages are to be deleted, in Unix milliseconds
-	IsDue  bool  // the log has such events
+	IsDue  bool  // the log still stores expired content
 	// Older covers the events that the database may have copied from another region, and the log lacks.
 	Older event.Cursor
 }
@@ -171,8 +171,8 @@ func (r Reader) expiring(installation *logpb.Retention, id event.Conv) (Expiring
 	return Expiring{Conv: id, Before: before, IsDue: isDue, Older: c.historyStart}, cmp.Or(err, reportsErr)
 }
 
-// countMessagesBefore returns a lower bound of the messages from before a time: in a conversation or, if conv is empty,
-// in all that follow the installation.
+// countMessagesBefore returns a lower bound on the number of messages that predate before. It counts in conv or, if
+// conv is empty, in all conversations that use the installation's policy.
 func (r Reader) countMessagesBefore(conv []byte, before int64) (count uint64, err error) {
 	prefix, remaining := append([]byte{tableConv}, conv...), maxCountedOld
 	err = r.scan(prefix, keyAfter(prefix), func(key, value []byte) (bool, error) {

@@ -5,8 +5,8 @@ import "github.com/parley-chat/parley/region/commitlog/logpb"
 // maxTarget is the maximum length of an export target's name, in bytes.
 const maxTarget = 63
 
-// setExportPosition records how far an export target has the events of this log. A former leader may report a lower row
-// than the present one, and is ignored.
+// setExportPosition records how far an export target has received the events of this log. A former leader may report a
+// lower row than the stored position; such a report is ignored.
 func (t *txn) setExportPosition(x *logpb.ExportPosition) (Result, error) {
 	if n := len(x.GetTarget()); n == 0 || n > maxTarget || x.GetRow() > t.s.meta.GetRows() {
 		return refuse(BadRequest,
@@ -20,7 +20,7 @@ func (t *txn) setExportPosition(x *logpb.ExportPosition) (Result, error) {
 	return Result{}, t.put(exportKey(x.GetTarget()), x)
 }
 
-// ExportPosition returns how far an export target has the events of this log, or nil if it has none.
+// ExportPosition returns how far an export target has received the events of this log, or nil if no position is stored.
 func (r Reader) ExportPosition(target string) (*logpb.ExportPosition, error) {
 	p := &logpb.ExportPosition{}
 	found, err := r.get(exportKey(target), p)

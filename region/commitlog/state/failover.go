@@ -5,7 +5,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// setFailover records whether this region, as the standby of another one, serves that region's users.
+// setFailover records whether this region, as the standby of another region, serves that region's users.
 func (t *txn) setFailover(x *logpb.Failover) (Result, error) {
 	if err := event.CheckRegion(x.GetRegion()); err != nil || x.GetRegion() == t.s.region {
 		return refuse(BadRequest, "region: %q: want another region", x.GetRegion()), nil
@@ -21,7 +21,7 @@ func (t *txn) setFailover(x *logpb.Failover) (Result, error) {
 	})
 }
 
-// Failovers returns the regions whose standby this region is, by name.
+// Failovers returns the regions for which this region is the standby, sorted by name.
 func (r Reader) Failovers() (all []*logpb.Failover, err error) {
 	err = r.scan([]byte{tableFailover}, []byte{tableFailover + 1}, func(_, value []byte) (bool, error) {
 		f := &logpb.Failover{}

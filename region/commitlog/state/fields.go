@@ -11,21 +11,21 @@ import (
 )
 
 // Two regions may change different parts of a user's profile or settings while they cannot reach each other. So these
-// records are merged field by field: the change with the latest stamp counts, and a removal wins a tie. A field that a
+// records are merged field by field: the change with the latest stamp wins, and a removal wins a tie. A field that a
 // record does not mention was removed at the record's base stamp. The merge takes the maximum for each field and for
 // the base, so it is commutative, associative and idempotent.
 //
 // The base serves three purposes:
 //
 //   - An erasure is a record with a new base and no fields.
-//   - A record of an earlier version has one stamp. That is its base, and the stamp of all its fields.
+//   - A record of an earlier version has one stamp. That stamp is its base, and the stamp of all its fields.
 //   - A record forgets its oldest tombstones by raising its base to their stamps. This never brings a value back. It
-//     can remove one that was set in another region before those removals, and has not arrived yet.
+//     can remove a value that was set in another region before those removals, and has not arrived yet.
 
 // maxTombstones is how many removed fields a record remembers after a change.
 const maxTombstones = 256
 
-// stampedField is a field of a record of type R, or the tombstone of one.
+// stampedField is a field of a record of type R, or a removed field's tombstone.
 type stampedField[R any] struct {
 	stamp int64
 	value string   // an encoding, for comparisons; empty in a tombstone
@@ -43,7 +43,7 @@ func (f stampedField[R]) isLaterThan(other stampedField[R]) bool {
 	return f.value > other.value
 }
 
-// fieldSet is a record of type R, taken apart into its fields.
+// fieldSet is a record of type R, split into its fields.
 type fieldSet[R any] struct {
 	latest int64 // the stamp of the whole record, by which earlier versions and clients compare it
 	base   int64
@@ -85,7 +85,7 @@ func (s *fieldSet[R]) get(id uint64) stampedField[R] {
 	return stampedField[R]{stamp: s.base}
 }
 
-// put sets a field. It omits a tombstone for which the base stands.
+// put sets a field. It omits a tombstone that the base stamp already implies.
 func (s *fieldSet[R]) put(id uint64, f stampedField[R]) {
 	if f.value == "" && f.stamp == s.base {
 		delete(s.fields, id)
@@ -120,7 +120,7 @@ func (s *fieldSet[R]) merge(other *fieldSet[R]) (hasChanged bool) {
 }
 
 // update gives s the values of a changed record, and a stamp that must be above s.latest. The fields that differ get
-// that stamp. So do the named ones, which the user has chosen even though this region had those values already.
+// that stamp. So do the named fields, which the user has chosen even though this region had those values already.
 func (s *fieldSet[R]) update(changed *fieldSet[R], stamp int64, named ...string) {
 	ids := slices.DeleteFunc(s.idsWith(changed), func(id uint64) bool {
 		return s.get(id).value == changed.get(id).value
@@ -137,8 +137,8 @@ func (s *fieldSet[R]) update(changed *fieldSet[R], stamp int64, named ...string)
 	s.forgetTombstones()
 }
 
-// amend takes one field from a changed record, before update. The new value replaces the present one, but no change
-// that another region has made since that was set.
+// amend copies one field from a changed record, and must be called before update. The new value replaces the current
+// value, but loses to any change that another region has made since the current value was set.
 func (s *fieldSet[R]) amend(changed *fieldSet[R], name string) {
 	id := fieldID(name)
 	if old, f := s.get(id), changed.get(id); f.value != old.value {
@@ -147,13 +147,13 @@ func (s *fieldSet[R]) amend(changed *fieldSet[R], name string) {
 	}
 }
 
-// erase removes all fields, including those that other regions have set before stamp, which must be above s.latest.
+// erase removes all fields, including fields that other regions have set before stamp, which must be above s.latest.
 func (s *fieldSet[R]) erase(stamp int64) {
 	clear(s.fields)
 	s.base, s.latest = stamp, stamp
 }
 
-// forgetTombstones removes the oldest tombstones above maxTombstones.
+// forgetTombstones removes the oldest tombstones in excess of maxTombstones.
 func (s *fieldSet[R]) forgetTombstones() {
 	var stamps []int64
 	for _, f := range s.fields {
@@ -170,7 +170,7 @@ func (s *fieldSet[R]) forgetTombstones() {
 }
 
 // writeTo sets the fields in an empty record, the oldest first. It returns the stamps for the record, or nil if
-// s.latest says it all.
+// s.latest is the only stamp needed.
 func (s *fieldSet[R]) writeTo(record *R) *logpb.FieldStamps {
 	stamps := &logpb.FieldStamps{Latest: s.latest, Base: s.base}
 	var values []stampedField[R]
@@ -195,7 +195,7 @@ func (s *fieldSet[R]) writeTo(record *R) *logpb.FieldStamps {
 
 // messageValue returns a message as the value of a field. It is empty for a nil or empty message.
 func messageValue(m interface{ MarshalVT() ([]byte, error) }) string {
-	data, _ := m.MarshalVT() // generated code without a failing case
+	data, _ := m.MarshalVT() // the generated code never fails
 	return string(data)
 }
 

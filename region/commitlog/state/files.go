@@ -9,13 +9,13 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The log knows which messages use a file, and which files were deleted. The region's store removes those, and reports
-// them with the command removed_files.
+// The log knows which messages use a file, and which files were deleted. The region's file storage removes the deleted
+// files, and reports them with the command removed_files.
 
 // deletedFile is the value in tableFile of a message that was deleted.
 var deletedFile = []byte{1}
 
-// filesOf returns the files of an event. Earlier programs ignore them, so entries before version 3 have none.
+// filesOf returns the files of an event. Earlier binaries ignore them, so entries before version 3 have none.
 func (t *txn) filesOf(x *logpb.Event) []event.File {
 	if t.version < versionFiles {
 		return nil
@@ -23,8 +23,8 @@ func (t *txn) filesOf(x *logpb.Event) []event.File {
 	return logpb.ToFiles(x.GetFiles())
 }
 
-// refuseMissingFiles refuses files that the sender has not uploaded: a session that does not find a file passes on its
-// ID alone.
+// refuseMissingFiles refuses files that the sender has not uploaded: a session that does not find a file passes on only
+// its ID.
 func refuseMissingFiles(files []event.File) *Refusal {
 	for i := range files {
 		if files[i].Name == "" {
@@ -52,8 +52,8 @@ func fileUseKey(file string, conv event.Conv, id event.ID) []byte {
 }
 
 // recordFileUses records that event e uses its files. before lists the event's files until this change. If e has no
-// files any more, those in before are deleted. If e has become a duplicate, only its records are removed: the first
-// event still uses the files.
+// files any more, the files in before are deleted. If e has become a duplicate, only its index entries are removed: the
+// first event still uses the files.
 func (t *txn) recordFileUses(e *event.Event, before []event.File) error {
 	for i := range e.Files {
 		if err := t.set(fileUseKey(e.Files[i].ID, e.Conv, e.ID()), nil); err != nil {
@@ -82,9 +82,9 @@ func (t *txn) deleteFile(file string, conv event.Conv, id event.ID) error {
 	return t.set(append([]byte{tableDeletedFile}, file...), nil)
 }
 
-// removeFileUses updates the records of files for an event that is removed with its replica. The message continues to
-// exist, and its deletion must still find the files that this region stores. Copies of other regions' files are no
-// longer needed.
+// removeFileUses updates the file index for an event that is removed with its replica. The message continues to exist,
+// and its deletion must still find the files that this region stores. Copies of other regions' files are no longer
+// needed.
 func (t *txn) removeFileUses(e *event.Event) error {
 	for i := range e.Files {
 		file := e.Files[i].ID
@@ -136,7 +136,8 @@ func (t *txn) forgetFiles(files []string) (Result, error) {
 	return Result{}, nil
 }
 
-// DeletedFiles returns at most limit files that the region's store has to remove, unless another message uses them.
+// DeletedFiles returns at most limit files that the region's file storage has to remove, unless another message uses
+// them.
 func (r Reader) DeletedFiles(limit int) (files []string, err error) {
 	err = r.scan([]byte{tableDeletedFile}, []byte{tableDeletedFile + 1}, func(key, _ []byte) (bool, error) {
 		files = append(files, string(key[1:]))
@@ -145,7 +146,7 @@ func (r Reader) DeletedFiles(limit int) (files []string, err error) {
 	return files, err
 }
 
-// FileUses returns the messages that use some files, or did until they were deleted.
+// FileUses returns the messages that use the given files, or did until they were deleted.
 func (r Reader) FileUses(files []string) (uses []*logpb.FileUse, err error) {
 	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
@@ -171,7 +172,7 @@ func (r Reader) FileUses(files []string) (uses []*logpb.FileUse, err error) {
 	return uses, nil
 }
 
-// describeFileUse adds what decides where the file of a message is kept.
+// describeFileUse adds the fields that determine where a message's file is stored.
 func (r Reader) describeFileUse(use *logpb.FileUse, conv event.Conv, id event.ID) error {
 	c, err := r.conversation(conv)
 	if err != nil || c == nil {

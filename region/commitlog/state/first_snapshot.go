@@ -6,7 +6,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// A new room's first snapshot precedes its first event. It has no members, but it has the name and the initial
+// A new room's first snapshot precedes its first event. It has no members, but it contains the name and the initial
 // settings, because the first join announces the room with them. An initial setting has no stamp, and the setting's
 // event replaces it.
 //
@@ -27,7 +27,7 @@ func (t *txn) setInitialSettings(c *conversation, texts []string) {
 }
 
 // discardInitialSettings removes the initial settings of a room without members, unless they are from origin or the
-// room has events of their own origin. If their log isn't lost after all, their events set them again.
+// room contains events from the log that wrote them. If that log isn't lost after all, their events set them again.
 func (t *txn) discardInitialSettings(c *conversation, origin string) error {
 	if t.version < versionLostCreations || c.memberCount() > 0 {
 		return nil
@@ -43,8 +43,8 @@ func (t *txn) discardInitialSettings(c *conversation, origin string) error {
 	return t.indexRoom(c)
 }
 
-// replaceInitialName takes the name in a snapshot, if the room has never been renamed and has no member in this region
-// who could have seen its name. The caller updates the directory.
+// replaceInitialName adopts the name from a snapshot, if the room has never been renamed and has no member in this
+// region who could have seen its name. The caller updates the directory.
 func (t *txn) replaceInitialName(c *conversation, snapshot *logpb.ConversationSnapshot) {
 	hasName := !snapshot.GetBrief() && !t.hasOnlyLeaves(snapshot)
 	if t.version >= versionLostCreations && hasName && c.namedAt.Origin == "" && c.membersAt(t.s.region) == 0 {

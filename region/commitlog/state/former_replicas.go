@@ -7,16 +7,17 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A region that no longer needs a replica gets no more events, but keeps the memberships. They count again when their
-// user's home or standby comes to be there, so the region must learn of each leave. It gets a snapshot that has only
-// the ended memberships and no heads, and therefore fetches no events.
+// A region that no longer needs a replica gets no more events, but keeps the memberships. They become relevant again if
+// the region becomes their user's home or standby, so the region must learn of each leave. It gets a snapshot that
+// contains only the ended memberships and no heads, and therefore fetches no events.
 //
-// A replica may not know all former ones, so each region passes on the leaves that are new to it.
+// A replica may not know all former replicas, so each region passes on the leaves that are new to it.
 //
 // A recovered region may get leaves and deletions of a conversation that it has lost. It keeps them, because its
-// database may bring the conversation back later, as it was before them.
+// database may bring the conversation back later, as it was before those leaves and deletions.
 
-// sendLeaves sends those of some memberships that have ended to all regions that may have a copy of c, with exceptions.
+// sendLeaves sends the ended memberships in the list to every region that may have a copy of c, other than the regions
+// in except.
 func (t *txn) sendLeaves(c *conversation, memberships []*logpb.Membership, except ...string) error {
 	if t.version < versionFormerReplicas || !slices.ContainsFunc(memberships, (*logpb.Membership).GetLeft) {
 		return nil
@@ -35,7 +36,7 @@ func (t *txn) sendLeaves(c *conversation, memberships []*logpb.Membership, excep
 	return nil
 }
 
-// applyLeaves stores the later memberships of a snapshot that has only leaves, and passes them on.
+// applyLeaves stores the later memberships of a snapshot that contains only leaves, and passes them on.
 func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.ConversationSnapshot, later []*logpb.Membership,
 	info *ConversationInfo,
 ) error {
@@ -48,7 +49,8 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 	if err := t.findSuccessor(c); err != nil {
 		return err
 	}
-	// The homes that the sender names get the event. If this overtook it, the users' clients would not receive it.
+	// The home regions that the sender names will get the leave event. If this snapshot overtook that event, the users'
+	// clients would never receive the event.
 	informed := []string{from}
 	for _, membership := range snapshot.GetMemberships() {
 		informed = union(informed, []string{membership.GetMember().GetHome(), membership.GetNextHome()})
@@ -86,7 +88,8 @@ func (t *txn) keepLeaves(conv event.Conv, leaves []*logpb.Membership) error {
 	return nil
 }
 
-// withKeptLeaves returns the memberships with which a replica starts, preceded by the later ones of keepLeaves.
+// withKeptLeaves returns the memberships with which a replica starts, preceded by any newer leaves that keepLeaves has
+// stored.
 func (t *txn) withKeptLeaves(conv event.Conv, memberships []*logpb.Membership) (all []*logpb.Membership, err error) {
 	if t.version >= VersionRestore {
 		err = t.eachMembership(conv, "", func(leave *logpb.Membership) bool {
@@ -126,7 +129,7 @@ func (t *txn) keepStrayDeletion(c *conversation, e *event.Event) error {
 	return t.put(idKey(tableDeletion, c.id, e.ID()), logpb.FromEvent(e))
 }
 
-// hasOnlyLeaves reports whether a snapshot is like those of sendLeaves.
+// hasOnlyLeaves reports whether a snapshot has the form that sendLeaves writes: only ended memberships, and no heads.
 func (t *txn) hasOnlyLeaves(snapshot *logpb.ConversationSnapshot) bool {
 	memberships := snapshot.GetMemberships()
 	return t.version >= versionFormerReplicas && len(snapshot.GetHeads()) == 0 && len(memberships) > 0 &&

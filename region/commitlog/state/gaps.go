@@ -8,12 +8,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// gap is a range of an origin's events that this replica lacks although it has later ones. The log that numbered them
+// gap is a range of an origin's events that this replica lacks although it has later events. The log that numbered them
 // was lost, and no region that answered had them. Some events within the range may be present: a gap is widened and
 // never split, so an origin has one gap at most.
 type gap struct {
 	origin      string
-	after, upto uint64 // sequence numbers: the gap has the events from after+1 to upto
+	after, upto uint64 // sequence numbers: the gap spans the events from after+1 to upto
 }
 
 // skipLost raises the head of an origin past events that were not found.

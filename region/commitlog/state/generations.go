@@ -11,23 +11,24 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// Every way of taking an account back changes its login so that a new generation starts. A reset, a new password, a
-// revocation of the user and a new binding sign out all devices, and a void reset link erases the login. Whatever gives
-// access without a session records the generation in which it was set up, and ends with that generation:
+// Every way of regaining control of an account changes its login so that a new generation starts. A reset, a new
+// password, a revocation of the user and a new binding sign out all devices, and a void reset link erases the login.
+// Whatever gives access without a session records the generation in which it was set up, and ends with that generation:
 //
 //   - Devices and one-time links are part of the login: see sign_outs.go.
 //   - Bots are suspended, and the digest address and push subscriptions removed. They are in the user's shard, which
-//     judges them when it gets them or the login.
+//     judges them when it receives either these records or the login.
 //   - Invitations are in the shards of their rooms, so package invitations judges them when they are used.
 //
-// A generation follows from what a region has seen, not from its clock. So what a cut-off region sets up ends too.
+// A generation follows from what a region has seen, not from its clock. So access that is set up in a partitioned
+// region ends too.
 
 // GenerationOf returns the current generation of a login, which may be nil.
 func GenerationOf(l *logpb.Login) *logpb.Generation {
 	return &logpb.Generation{Claim: l.GetClaim(), Erased: l.GetErased(), SignOuts: sumOfSignOuts(l)}
 }
 
-// IsPastGeneration reports whether a generation has ended. nil stands for the first one, since earlier versions
+// IsPastGeneration reports whether a generation has ended. nil stands for the first generation, since earlier versions
 // recorded none.
 func IsPastGeneration(e, current *logpb.Generation) bool {
 	if e != nil && len(current.GetClaim()) > 0 && !bytes.Equal(e.GetClaim(), current.GetClaim()) {
@@ -44,8 +45,9 @@ func (r Reader) generation(user string) (*logpb.Generation, error) {
 	return GenerationOf(l), err
 }
 
-// hasGenerationEnded judges the generation of a record that is about to be stored. One without a generation is from a
-// region of an earlier version, and may be later than the last sign-out, so it ends only with the next one.
+// hasGenerationEnded checks the generation of a record that is about to be stored. A record without a generation comes
+// from a region on an earlier version. It may have been created after the last sign-out, so it ends only with the next
+// sign-out.
 func (t *txn) hasGenerationEnded(user string, e *logpb.Generation) (bool, error) {
 	if e == nil || t.version < VersionGenerations {
 		return false, nil
@@ -54,8 +56,8 @@ func (t *txn) hasGenerationEnded(user string, e *logpb.Generation) (bool, error)
 	return IsPastGeneration(e, current), err
 }
 
-// endGeneration ends what the user of a login has set up in earlier generations, if its generation differs from that of
-// its old form.
+// endGeneration ends what the user of a login has set up in earlier generations, if the generation has changed between
+// old and l.
 func (t *txn) endGeneration(old, l *logpb.Login) error {
 	current := GenerationOf(l)
 	if t.version < VersionGenerations || proto.Equal(GenerationOf(old), current) {

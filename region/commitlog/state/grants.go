@@ -16,8 +16,8 @@ import (
 // which have no basis.
 //
 // Whatever a user sets up rests on a token, on an account or on a membership, and ends with it. The state records what
-// each thing rests on, and each region ends it when it applies that end, so all regions agree however late they learn
-// of it.
+// each thing rests on, and each region ends it when it applies the revocation, deactivation or leave, so all regions
+// agree however late they learn of it.
 //
 //	rests on      what                                             recorded in         ended by
 //	a token       push subscriptions, the address for digests      the settings        endDeliveries (deliveries.go)
@@ -25,14 +25,14 @@ import (
 //	a membership  invitations, and the members whom a user backs   tableAdmission      this file
 //
 // A user backs their own bots in a room, and the joins that they made by adding somebody or by an invitation. A leave
-// always ends the former. It ends a join only if the join sorts after it and was written without knowing of it, as
-// happens in a partition. What those members backed ends in turn. Each region that finds such a member writes an
-// ordinary leave, so clients, databases and regions of earlier versions need to know nothing of this.
+// always ends the bots' memberships. It ends a join only if the join sorts after the leave and was written without
+// knowing of it, as happens in a partition. What those members backed ends in turn. Each region that finds such a
+// member writes an ordinary leave, so clients, databases and regions of earlier versions need to know nothing of this.
 
 // maxEvicted is how many members one leave of writeEvictions names. Their names fit into the text of an event.
 const maxEvicted = 200
 
-// eviction is a membership that has lost its backing.
+// eviction is a membership that must end because it has lost its backing.
 type eviction struct {
 	c      *conversation
 	user   string
@@ -40,7 +40,7 @@ type eviction struct {
 	by     string      // the sender of the leave
 }
 
-// userPrefix returns the beginning of the keys of a user in a conversation, in tableAdmission or tableLapse.
+// userPrefix returns the prefix of the keys of a user in a conversation, in tableAdmission or tableLapse.
 func userPrefix(table byte, conv event.Conv, user string) []byte {
 	return append(append(append([]byte{table}, conv[:]...), user...), 0)
 }
@@ -66,12 +66,12 @@ func lapsePlace(l *logpb.Lapse) event.Place {
 	return event.Place{Stamp: logpb.ToStamp(l.GetTs(), l.GetN()), Origin: l.GetOrigin()}
 }
 
-// lapseFrom returns a lapse with the cause of l that begins at another place.
+// lapseFrom returns a lapse that has the same cause as l, but begins at since.
 func lapseFrom(l *logpb.Lapse, since event.Place) *logpb.Lapse {
 	return newLapse(since, event.ID{Origin: l.GetLeaveOrigin(), Seq: l.GetLeaveSeq()}, l.GetBy())
 }
 
-// knows reports whether a join was written in a region that had the leave which caused a lapse.
+// knows reports whether a join was written in a region that had seen the leave which caused a lapse.
 func knows(join *event.Event, l *logpb.Lapse) bool {
 	return join.Before.Get(l.GetLeaveOrigin()) >= l.GetLeaveSeq()
 }
@@ -96,16 +96,16 @@ func admittedBy(join *event.Event) string {
 	return join.From
 }
 
-// isReturnByOwnBot reports whether a join that is sent by a user would bring back that user's creator, who has left.
-// former is the membership of whoever joins, or nil.
+// isReturnByOwnBot reports whether a join sent by a bot would bring back the bot's own creator, who has left. former is
+// the membership of whoever joins, or nil.
 func (t *txn) isReturnByOwnBot(former *logpb.Membership, by string) bool {
 	return t.version >= versionGrants && former.GetLeft() && former.GetMember().GetUser() == BotCreator(by)
 }
 
 // trackMemberEvent records what a join rests on, or whose backing a leave ends. An event from another region is
-// compared with those that this region has, in writeEvictions. An event of this region was written knowing all of them,
-// and one from the database or from below the history start was compared when it was new. A leave from the database is
-// compared again, with the joins that were written since the recovery.
+// compared with the events that this region has, in writeEvictions. An event of this region was written knowing all of
+// them, and an event from the database or from below the history start was compared when it was new. A leave from the
+// database is compared again, with the joins that were written since the recovery.
 func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSource) error {
 	if t.version < versionGrants || c.kind != event.ConvRoom {
 		return nil
@@ -134,7 +134,7 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 	return nil
 }
 
-// trackLapse records that an event ends what a backer may let in.
+// trackLapse records that an event ends a backer's right to let others in.
 func (t *txn) trackLapse(c *conversation, backer string, e *event.Event, source eventSource) error {
 	if len(e.Basis) > 0 {
 		return nil
@@ -149,7 +149,8 @@ func (t *txn) trackLapse(c *conversation, backer string, e *event.Event, source 
 
 func (s eventSource) isFromOtherThan(region string) bool { return s.region != "" && s.region != region }
 
-// compareWithLapses ends what a join owes to a backer who had lost the right to be in the room.
+// compareWithLapses evicts the users whom a join admitted on the authority of a backer who had lost the right to be in
+// the room.
 func (t *txn) compareWithLapses(c *conversation, join *event.Event, backer string) error {
 	var unknown []*logpb.Lapse
 	prefix := userPrefix(tableLapse, c.id, backer)
@@ -172,7 +173,8 @@ func (t *txn) compareWithLapses(c *conversation, join *event.Event, backer strin
 	return nil
 }
 
-// addLapse records a lapse of a user, and ends what the user has backed since.
+// addLapse records a lapse, and ends what the user has backed since. A lapse marks the place in a room's events after
+// which a user had no right to be in the room.
 func (t *txn) addLapse(c *conversation, user string, l *logpb.Lapse) error {
 	key := lapseKey(c.id, user, l)
 	if isKnown, err := t.has(key); err != nil || isKnown || c.settings.IsDeleted() {
@@ -193,7 +195,7 @@ func (t *txn) addLapse(c *conversation, user string, l *logpb.Lapse) error {
 	return t.evictBots(c, user, l)
 }
 
-// joinsBackedBy returns the joins that rest on a user, from a place on.
+// joinsBackedBy returns the joins that rest on a user, starting at the given place.
 func (t *txn) joinsBackedBy(c *conversation, backer string, from event.Place) (joins []*event.Event, err error) {
 	prefix := userPrefix(tableAdmission, c.id, backer)
 	err = t.scan(appendPlace(bytes.Clone(prefix), from), keyAfter(prefix), func(key, _ []byte) (bool, error) {
@@ -266,8 +268,9 @@ func (t *txn) botsIn(c *conversation, creator string) (bots []*logpb.Membership,
 	return bots, err
 }
 
-// undoJoinsAfterDeactivation evicts those whom a member let in after being deactivated elsewhere. Only the region that
-// wrote such a join, or stands by for the member's home that wrote it, is sure that it did not follow a reactivation.
+// undoJoinsAfterDeactivation evicts the users whom a member let in after being deactivated elsewhere. Only the region
+// that wrote such a join, or the standby of the member's home if the home wrote it, can be sure that the join did not
+// follow a reactivation.
 func (t *txn) undoJoinsAfterDeactivation(c *conversation, backer *logpb.Membership, deactivated int64) error {
 	user := backer.GetMember().GetUser()
 	joins, err := t.joinsBackedBy(c, user, event.Place{Stamp: event.Stamp{Epoch: c.latestStamp.Epoch, TS: deactivated}})
@@ -289,8 +292,8 @@ func (t *txn) undoJoinsAfterDeactivation(c *conversation, backer *logpb.Membersh
 	return nil
 }
 
-// evict ends the membership that a user has had since a place, at the end of the entry, and all that the user has
-// backed during the lapse.
+// evict schedules the end of the user's membership that began at joined; the leave is written at the end of the entry.
+// It also ends everything that the user has backed during the lapse.
 func (t *txn) evict(c *conversation, user string, joined event.Place, l *logpb.Lapse) error {
 	t.evictions = append(t.evictions, eviction{c: c, user: user, joined: joined, by: l.GetBy()})
 	return t.addLapse(c, user, l)
@@ -333,13 +336,14 @@ func (t *txn) writeEvictions() error {
 	return nil
 }
 
-// canWriteIn reports whether this region follows a room, so that it may write events that nobody has requested.
+// canWriteIn reports whether this region has an active replica of a room, so that it may write events that nobody has
+// requested.
 func (t *txn) canWriteIn(c *conversation) bool {
 	return c.membersAt(t.s.region) > 0 && len(c.heads) > 0
 }
 
-// writeLeave removes members from a room, and passes it on if they were its last owners. Their bots leave first, so
-// that no other region finds a bot without its creator.
+// writeLeave removes members from a room, and hands the room to its successor if they were its last owners. Their bots
+// leave first, so that no other region finds a bot without its creator.
 func (t *txn) writeLeave(c *conversation, by string, members []event.Member) (Result, error) {
 	if t.version >= versionGrants {
 		if r, err := t.removeBots(c, by, members); err != nil || r.Refusal != nil {
@@ -353,7 +357,7 @@ func (t *txn) writeLeave(c *conversation, by string, members []event.Member) (Re
 	return r, t.announceSuccessor(c)
 }
 
-// removeBots removes the bots of some users from a room, except those that are among these users.
+// removeBots removes the bots of the given users from a room, except for bots that are themselves listed in creators.
 func (t *txn) removeBots(c *conversation, by string, creators []event.Member) (Result, error) {
 	var bots []event.Member
 	for _, m := range creators {

@@ -7,9 +7,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A group is a direct conversation of three to nine users, whose ID shows that it is one. It differs only in having no
-// blocks. A region at an earlier version treats its replica as any direct conversation, so it stores the same events
-// and lets nobody change the members. It may accept a block, which has no effect from VersionGroups on.
+// A group is a direct conversation of three to nine users, whose ID marks it as a group. It differs only in having no
+// blocks. A region at an earlier version treats its replica like any other direct conversation, so it stores the same
+// events and lets nobody change the members. It may accept a block, which has no effect from VersionGroups on.
 
 // NoGroupBlocks is the reason why a block is refused in a group.
 const NoGroupBlocks = "You can't block a group. Mute or hide it instead."

@@ -10,20 +10,20 @@ import (
 )
 
 // Another region may have withdrawn the authority of whoever deleted a room. So the event of the deletion only hides
-// the room, and a later event may restore it. The latest of them by stamp counts. Package rooms decides when a
-// deletion is final, and the room is then buried (room_deletion.go).
+// the room, and a later event may restore it. The event with the latest stamp wins. Package rooms decides when a
+// deletion is final, and the room is then replaced by a tombstone (room_deletion.go).
 //
-// To users, a hidden room is a deleted one: txn.memberOf and Reader.isMember find no members, and no list has it.
+// To users, a hidden room looks deleted: txn.memberOf and Reader.isMember find no members, and no list includes it.
 // Underneath, it keeps its memberships and is replicated like any other room.
 //
 // A former replica gets no events, but may still make a deletion final. So each region passes on the changes that are
 // new to it to the former replicas that it knows, in a snapshot without heads. A former replica may also hide a room
-// again after a recovery, since its database has only events. It then tells the others, and they correct it.
+// again after a recovery, since its database stores only events. It then tells the other regions, and they correct it.
 
 // MaxHidden is how long a deletion waits for confirmations. After that, any region makes it final.
 const MaxHidden = 24 * time.Hour
 
-// visibilityPair has the texts under which a room's settings store the values of roomDeletion.
+// visibilityPair holds the texts under which a room's settings store the values of roomDeletion.
 var visibilityPair = [2]string{logpb.SettingHidden, event.SettingRestored}
 
 func hiddenRoomKey(id event.Conv) []byte { return append([]byte{tableHiddenRoom}, id[:]...) }
@@ -71,7 +71,7 @@ func (t *txn) applyVisibilityEvent(c *conversation, e *event.Event, row *EventAd
 	return t.sendVisibility(c, c.replicaRegions(t.s.region))
 }
 
-// mergeVisibility hides or restores a room by the settings in a snapshot.
+// mergeVisibility hides or restores a room according to the settings in a snapshot.
 func (t *txn) mergeVisibility(c *conversation, x *logpb.RoomSettings) error {
 	info, err := t.setVisibility(c, visibilityIn(x))
 	switch {
@@ -79,13 +79,13 @@ func (t *txn) mergeVisibility(c *conversation, x *logpb.RoomSettings) error {
 		return err
 	case info != nil:
 		return t.addRow(&MembersChanged{Info: info, Snapshot: c.briefSnapshot()}, t.s.region)
-	case x.IsHidden() && c.settings.Has(event.SettingRestored): // the sender has missed that
+	case x.IsHidden() && c.settings.Has(event.SettingRestored): // the sender has missed the restore
 		return t.sendVisibility(c, c.formerReplicas(t.s.region))
 	}
 	return nil
 }
 
-// setVisibility applies a setting of visibilityPair, unless it is nil or there is a later one. It returns what the
+// setVisibility applies a setting of visibilityPair, unless it is nil or a newer setting is stored. It returns what the
 // members in this region must be told, or nil.
 func (t *txn) setVisibility(c *conversation, s *logpb.RoomSetting) (*ConversationInfo, error) {
 	wasHidden := c.settings.IsHidden()
@@ -115,7 +115,7 @@ func (c *conversation) formerReplicas(self string) []string {
 	})
 }
 
-// sendVisibility tells some regions whether a room is hidden.
+// sendVisibility tells the given regions whether a room is hidden.
 func (t *txn) sendVisibility(c *conversation, regions []string) error {
 	snapshot := &logpb.ConversationSnapshot{
 		Conv: c.id[:], Kind: c.kind, Zone: c.zone, Settings: c.visibilitySettings(), Brief: true,
@@ -127,7 +127,7 @@ func (t *txn) sendVisibility(c *conversation, regions []string) error {
 	return errors.Join(errs...)
 }
 
-// describeVisibility describes a room that was just hidden as if its members had left, and a restored one as if they
+// describeVisibility describes a room that was just hidden as if its members had left, and a restored room as if they
 // had joined.
 func (t *txn) describeVisibility(c *conversation) (*ConversationInfo, error) {
 	info := c.info()
@@ -142,7 +142,8 @@ func (t *txn) describeVisibility(c *conversation) (*ConversationInfo, error) {
 	return info, errors.Join(err, t.describeMembers(info, c))
 }
 
-// finalizeDeletion buries a hidden room. It does nothing unless the deletion that x names is still in force.
+// finalizeDeletion replaces a hidden room with its tombstone. It does nothing unless the deletion that x names is still
+// in force.
 func (t *txn) finalizeDeletion(x *logpb.HiddenRoom) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {

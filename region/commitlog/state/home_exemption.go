@@ -14,7 +14,7 @@ func exemptionKey(user string) []byte { return append([]byte{tableExemption}, us
 
 func checkExemption(x *logpb.HomeExemption) error { return event.CheckUser(x.GetUser()) }
 
-// setExemption exempts a user, or ends that.
+// setExemption exempts a user, or removes the exemption.
 func (t *txn) setExemption(x *logpb.HomeExemption) (Result, error) {
 	if err := checkExemption(x); err != nil {
 		return refuse(BadRequest, "%v", err), nil
@@ -27,8 +27,8 @@ func (t *txn) setExemption(x *logpb.HomeExemption) (Result, error) {
 	return Result{}, t.addExemption(x)
 }
 
-// addExemption stores a record unless there is a later one, and writes a row for the destinations, or for all regions
-// if there are none. Of two records with the same time, the one that exempts the user wins.
+// addExemption stores a record unless a newer record is stored, and writes a row for the destinations, or for all
+// regions if there are none. Of two records with the same time, the one that exempts the user wins.
 func (t *txn) addExemption(x *logpb.HomeExemption, destinations ...string) error {
 	old := &logpb.HomeExemption{}
 	isKnown, err := t.get(exemptionKey(x.GetUser()), old)

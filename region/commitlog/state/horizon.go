@@ -13,14 +13,15 @@ import (
 // The region's horizon is a cursor that covers all decisions which it may lack. It is usually empty.
 //
 // A missing restriction makes void grants look valid. So a region with a horizon takes rights away as usual, but gives
-// one back only if the conflict lies wholly after the horizon. It leaves the others to the regions that know more.
+// one back only if the conflict lies wholly after the horizon. It leaves other conflicts to the regions that know more.
 //
-// Heads cover lost events too. So a decision lists those that its region lacks, and overrides no restriction among them
-// that turns up later. The decisions that a snapshot leaves out for their size count as seen: it has their effects.
+// Heads cover lost events too. So a decision lists the lost events that its region lacks, and doesn't override a
+// restriction among them that turns up later. Decisions that a snapshot omits because of its size limit count as seen,
+// because the snapshot includes their effects.
 
 const (
-	// minSentDecisions is how many of a room's latest decisions every snapshot has. Before versionAllDecisions, the
-	// snapshots in rows have no more.
+	// minSentDecisions is how many of a room's latest decisions every snapshot includes. Before versionAllDecisions,
+	// the snapshots in rows include at most this many.
 	minSentDecisions = 2000
 	// maxSentDecisionBytes bounds the decisions of a snapshot, which must fit into one message and one entry.
 	maxSentDecisionBytes = 8 << 20
@@ -28,7 +29,7 @@ const (
 	maxUnseenSpans = 64
 )
 
-// horizonWith returns the horizon of a room of which this region has a number of decisions.
+// horizonWith returns a room's horizon, given the number of the room's decisions that this region stores.
 func (c *conversation) horizonWith(decisions int) (horizon event.Cursor) {
 	if c.horizon != nil {
 		horizon = c.historyStart.Min(logpb.ToCursor(c.horizon.GetUpto()))
@@ -41,8 +42,8 @@ func (c *conversation) horizonWith(decisions int) (horizon event.Cursor) {
 	return horizon
 }
 
-// horizonAt returns the record of a horizon, with the gaps that begin below it: this replica's, and those that it has
-// inherited. It has one for each origin.
+// horizonAt returns the stored form of a horizon, including the gaps that begin below it: both this replica's own gaps
+// and inherited gaps. They are merged into one gap per origin.
 func (c *conversation) horizonAt(upto event.Cursor) *logpb.Horizon {
 	merged, h := conversation{gaps: slices.Clone(c.gaps)}, &logpb.Horizon{Upto: logpb.FromCursor(upto)}
 	for _, s := range c.horizon.GetLost() {
@@ -56,7 +57,7 @@ func (c *conversation) horizonAt(upto event.Cursor) *logpb.Horizon {
 	return h
 }
 
-// unseenIn returns the gaps of a room, without the decisions in them that this region has.
+// unseenIn returns the spans of a room's lost events, excluding any decisions within them that this region does have.
 func (r Reader) unseenIn(c *conversation) (unseen []*logpb.Span, err error) {
 	for _, g := range c.horizonAt(c.horizonWith(0)).GetLost() {
 		ends := []uint64{g.GetUpto() + 1}
@@ -81,7 +82,7 @@ func (r Reader) unseenIn(c *conversation) (unseen []*logpb.Span, err error) {
 			}
 			after = end
 		}
-		if len(spans) > maxUnseenSpans { // a gap grows by losses at its ends
+		if len(spans) > maxUnseenSpans { // keep both ends, because new losses extend a gap there
 			spans = slices.Delete(spans, maxUnseenSpans/2, len(spans)-maxUnseenSpans/2)
 		}
 		unseen = append(unseen, spans...)
@@ -111,16 +112,18 @@ func (t *txn) keepHorizon(c *conversation) {
 	}
 }
 
-// mayGrantAfter reports whether a region with a horizon may give back a right whose last change is given. The cause of
-// an undo may be missing, and so may that of the restriction which another one only repeats.
+// mayGrantAfter reports whether a region with a horizon may give back a right whose last change is given. The region
+// may be missing the decision that caused an undo, or the cause of an earlier restriction that the last change only
+// repeats.
 func mayGrantAfter(last *authority.Change, horizon event.Cursor) bool {
 	isOwnCause := last.GetIsGrant() || (last.GetWasHeld() && !last.Of.GetIsUndo())
 	return len(horizon) == 0 || (isOwnCause && logpb.ToCursor(last.Of.GetSeen()).Covers(horizon))
 }
 
-// keepsLackOfAccount reports whether a decision from a snapshot stays void, as its sender has found, whatever its
-// author's account says here. The cause may be on its way, unless this region knows of a void decision that can be it.
-// Its arrival has the decision judged again.
+// keepsLackOfAccount reports whether a decision that a snapshot's sender found void stays void, regardless of the state
+// of its author's account in this region. The account decision that voided it may still be in transit, unless this
+// region knows a void account decision that could have been the cause. When the cause arrives, the decision is judged
+// again.
 func (t *txn) keepsLackOfAccount(d *logpb.Decision) (bool, error) {
 	if t.version < versionAllDecisions || !d.GetLacksAccount() {
 		return false, nil
@@ -136,8 +139,8 @@ func (t *txn) keepsLackOfAccount(d *logpb.Decision) (bool, error) {
 	return true, nil
 }
 
-// addDecisions adds the decisions of a room to its snapshot, and the horizon of a region that has only those. If
-// they exceed maxBytes, it leaves out the earliest.
+// addDecisions adds the decisions of a room to its snapshot, and the horizon of a region that knows only those
+// decisions. If they exceed maxBytes, it leaves out the earliest.
 func (r Reader) addDecisions(c *conversation, snapshot *logpb.ConversationSnapshot, maxBytes int) error {
 	all, err := r.allDecisions(c.id)
 	if err != nil || c.kind != event.ConvRoom {

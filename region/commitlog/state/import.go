@@ -10,14 +10,14 @@ import (
 )
 
 // An import writes history from another service as ordinary events, which are marked and have their original times.
-// Stamps can't go back, so a conversation takes more history only while all of its events are imported. To keep it so,
-// a room is archived, and admits no visitors, until its import ends.
+// Stamps can't go back, so a conversation accepts more history only while all of its events are imported. To keep it
+// that way, a room is archived, and admits no visitors, until its import ends.
 //
 // Every step of a command is idempotent, so an importer simply repeats a command whose outcome it doesn't know. The
-// keys of a conversation's messages ascend, and the highest one tells a later run where to continue.
+// keys of a conversation's messages ascend, and the highest key tells a later run where to continue.
 //
-// Imported events rest on no user's rights, so no conflict undoes them. Everybody has read them, they have no delivery
-// trace, and their replies make nobody follow a thread.
+// Imported events rest on no user's rights, so no conflict undoes them. They count as read by everybody, they have no
+// delivery trace, and their replies make nobody follow a thread.
 
 // maxImportedJoin is how many members one imported join or leave names. Their names fit into the text of an event.
 const maxImportedJoin = 200
@@ -32,7 +32,8 @@ func isOnlyImported(latest event.Stamp, x *logpb.Imported) bool {
 }
 
 // isBeingImported reports whether a room awaits the end of its import, which a join would prevent. The only trace that
-// the end leaves in an archived room is that its members have read all of it, so markRead ignores them until then.
+// the end leaves in an archived room is that its members have read all of it, so markRead ignores their read marks
+// until then.
 func (t *txn) isBeingImported(c *conversation) (bool, error) {
 	if !c.settings.IsArchived() || c.imported == nil || !isOnlyImported(c.latestStamp, c.imported) {
 		return false, nil
@@ -114,7 +115,7 @@ func (t *txn) importHistory(x *logpb.Import) (Result, error) {
 	return Result{}, t.endImport(c, x.GetEnd())
 }
 
-// checkImport checks all of a command, so that it is applied whole or not at all.
+// checkImport checks the whole command, so that it is applied completely or not at all.
 func (t *txn) checkImport(x *logpb.Import) (event.Conv, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	switch {
@@ -171,9 +172,9 @@ func initialSettings(x *logpb.Import) []string {
 	return []string{event.SettingArchived}
 }
 
-// importMembers writes the joins and leaves of those who have never been in a conversation. An author who is no member
-// gets a leave, because an erasure looks only where a user is or was a member. A command with later messages comes from
-// a later export, so its members replace the earlier ones.
+// importMembers writes the joins and leaves of users who have never been in a conversation. An author who isn't a
+// member gets a leave, because an erasure looks only where a user is or was a member. A command with later messages
+// comes from a later export, so its members replace the earlier members.
 func (t *txn) importMembers(c *conversation, x *logpb.Import) (Result, error) {
 	isNew := len(c.heads) == 0
 	if c.kind == event.ConvDM {
@@ -217,7 +218,7 @@ func (t *txn) importMembers(c *conversation, x *logpb.Import) (Result, error) {
 	return Result{}, t.importMemberEvents(c, event.Administrator, event.KindLeave, former)
 }
 
-// replaceImportedMembers makes some users the only members of a room.
+// replaceImportedMembers makes the given users the only members of a room.
 func (t *txn) replaceImportedMembers(c *conversation, members []event.Member) error {
 	missing := make(map[string]bool, len(members))
 	for i := range members {
@@ -239,7 +240,7 @@ func (t *txn) replaceImportedMembers(c *conversation, members []event.Member) er
 	return t.importMemberEvents(c, event.Administrator, event.KindLeave, logpb.ToMembers(leaving))
 }
 
-// strangersAmong returns the users who have never been members, each once.
+// strangersAmong returns the users who have never been members, without duplicates.
 func (t *txn) strangersAmong(c *conversation, users []*logpb.Member) (strangers []event.Member, _ error) {
 	for _, m := range uniqueMembers(users) {
 		membership, err := t.membership(c, m.User)
@@ -264,7 +265,8 @@ func (t *txn) importMemberEvents(c *conversation, by, kind string, members []eve
 	return nil
 }
 
-// importSettings writes an event for each of some settings, unless the entry's version doesn't know it.
+// importSettings writes an event for each of the given settings, unless the entry's version doesn't support the
+// setting.
 func (t *txn) importSettings(c *conversation, texts ...string) error {
 	for _, text := range texts {
 		if SettingsVersion(text) > t.version {
@@ -322,7 +324,7 @@ func importedEdit(message *event.Event) *event.Event {
 }
 
 // importMessage writes a message with its edit, its reactions and its pin, unless the conversation has it already. A
-// reply to a message that is missing stands on its own.
+// reply to a message that is missing becomes a top-level message.
 func (t *txn) importMessage(c *conversation, x *logpb.ImportedMessage) error {
 	e := importedMessage(c.id, x.GetMessage())
 	if x.GetRootKey() != "" {
@@ -353,7 +355,7 @@ func (t *txn) importMessage(c *conversation, x *logpb.ImportedMessage) error {
 		return nil
 	}
 	pin := &logpb.ConversationChange{By: x.GetPinnedBy(), Kind: event.KindPin, Event: logpb.FromID(e.ID())}
-	_, err := t.changePin(c, pin) // which refuses those beyond the limit
+	_, err := t.changePin(c, pin) // ignores the refusal of pins beyond the limit
 	return err
 }
 

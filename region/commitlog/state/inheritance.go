@@ -14,8 +14,9 @@ import (
 
 // Nobody grants a successor their authority (successor.go). It rests on the decisions that have cleared the way: the
 // deactivations, removals and demotions of the room's owners and of its more senior members. The basis of a successor's
-// decisions lists those, and so does that of the event which announces the heir. If any of them is void, so is what
-// rests on it, whether a decision about an account has voided it (lacksAccount) or one in the room (package authority).
+// decisions lists these causes, and so does the basis of the event that announces the successor. If any cause is void,
+// so is everything that rests on it. A cause can be voided by a decision about an account (lacksAccount), or by a
+// decision in the room (package authority).
 
 // actAsSuccessor completes the basis of an owner who has only inherited the room.
 func (t *txn) actAsSuccessor(c *conversation) error {
@@ -24,7 +25,7 @@ func (t *txn) actAsSuccessor(c *conversation) error {
 		return err
 	}
 	if hadVoidRole(decisions, c.successor) {
-		t.basis.Rank = logpb.Basis_MEMBER // an owner's decisions would seem to rest on that grant
+		t.basis.Rank = logpb.Basis_MEMBER // with the owner rank, decisions would seem to rest on the void grant
 	}
 	t.basis.Inherited, err = t.inheritanceOf(c, decisions)
 	return err
@@ -39,8 +40,9 @@ func hadVoidRole(decisions []*logpb.Decision, user string) bool {
 	})
 }
 
-// announceLateHeir announces a successor who has just joined, if owners have removed those who would precede them. The
-// last owner found nobody to hand the room to. The event completes that owner's leave, and so falls with their role.
+// announceLateHeir announces a successor who has just joined, if owners have removed the members who would precede
+// them. The last owner found nobody to hand the room to. The event completes that owner's leave, so it is void if that
+// owner's role is.
 func (t *txn) announceLateHeir(c *conversation) error {
 	if t.version < versionInheritance {
 		return nil
@@ -65,7 +67,7 @@ func (t *txn) announceLateHeir(c *conversation) error {
 	return t.announceSuccessor(c)
 }
 
-// basisOfHeir returns the basis for the event that announces a successor: that of the command, and the inheritance.
+// basisOfHeir returns the basis for the event that announces a successor: the command's basis, plus the inheritance.
 func (t *txn) basisOfHeir(c *conversation) (*logpb.Basis, error) {
 	if t.version < versionInheritance {
 		return t.basis, nil
@@ -78,7 +80,7 @@ func (t *txn) basisOfHeir(c *conversation) (*logpb.Basis, error) {
 	return basis, err
 }
 
-// inheritanceOf returns the decisions without which a room would have another owner than its successor, and that may
+// inheritanceOf returns the decisions without which a room would have an owner other than its successor, and that may
 // yet turn out to be void.
 func (t *txn) inheritanceOf(c *conversation, decisions []*logpb.Decision) ([]*logpb.Inheritance, error) {
 	heir, err := t.membership(c, c.successor)
@@ -108,7 +110,7 @@ func (t *txn) inheritanceOf(c *conversation, decisions []*logpb.Decision) ([]*lo
 }
 
 // voidableRestriction returns the first of the restrictions that keep a user from holding a right. It returns nil if
-// there are none, or if one can never be void, like a resignation or an operator's decision.
+// there are none, or if any of them can never be void, like a resignation or an operator's decision.
 func voidableRestriction(ledger *authority.Ledger, kind logpb.Right, user string) *authority.Change {
 	obstacles := ledger.Obstacles(authority.Right{Kind: kind, User: user})
 	isFinal := func(x *authority.Change) bool { return accountBehind(x.Of) == "" || isResignation(x.Of, x.RightChange) }
@@ -119,9 +121,9 @@ func voidableRestriction(ledger *authority.Ledger, kind logpb.Right, user string
 	return obstacles[first]
 }
 
-// summarizeCauses keeps the first and the last decision that each author took in one log during one term of office,
-// however many members they removed. If any of those decisions is void, so is one of the two: a concurrent restriction
-// voids the last, and a void grant of the author's rank voids the first.
+// summarizeCauses keeps the first and the last decision that each author made in one log while continuously holding one
+// rank, however many members they removed. If any of those decisions is void, so is one of the two: a concurrent
+// restriction voids the last, and a void grant of the author's rank voids the first.
 func summarizeCauses(causes []*authority.Change) (kept []*logpb.Inheritance) {
 	slices.SortStableFunc(causes, func(a, b *authority.Change) int { return authority.Order(a.Of, b.Of) })
 	termOf := func(x *authority.Change) string {
@@ -153,7 +155,7 @@ func summarizeCauses(causes []*authority.Change) (kept []*logpb.Inheritance) {
 	return kept
 }
 
-// voidableDeactivations returns the deactivations in force that administrators have imposed on some users.
+// voidableDeactivations returns the deactivations in force that administrators have imposed on the given users.
 func (t *txn) voidableDeactivations(users []string) (found []*logpb.Inheritance, err error) {
 	for _, user := range users {
 		a, err := t.Account(user)

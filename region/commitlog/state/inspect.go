@@ -35,7 +35,7 @@ func openUnpacked(fs vfs.FS, dir, region string, log *slog.Logger) (*pebble.DB, 
 		FS:       fs,
 		ReadOnly: true,
 		Logger:   pebbleLogger{log},
-		// By default, damage is fatal. The read that finds it returns an error too.
+		// By default, Pebble treats corruption as fatal. The read that detects it also returns an error.
 		EventListener: &pebble.EventListener{DataCorruption: func(pebble.DataCorruptionInfo) {}},
 	})
 	if err != nil {
@@ -53,8 +53,9 @@ func openUnpacked(fs vfs.FS, dir, region string, log *slog.Logger) (*pebble.DB, 
 	return db, nil
 }
 
-// checkManifest reads all records of the list of tables in dir. Pebble takes a damaged record for a write that a crash
-// has cut short, and opens the older state before it. The manifest of a checkpoint has no such write.
+// checkManifest reads the whole of Pebble's manifest in dir. Pebble mistakes a corrupt manifest record for a write that
+// a crash has truncated, and opens the older state that precedes it. A checkpoint's manifest never contains a truncated
+// write.
 func checkManifest(fs vfs.FS, dir string) error {
 	db, err := pebble.Peek(dir, fs)
 	if err != nil || !db.Exists {

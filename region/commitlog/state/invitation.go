@@ -8,18 +8,18 @@ import (
 )
 
 // An invitation lets users join a room. It exists only in one region, which counts the users who join, so their number
-// is exact: the region that made it, or the one to which it has moved with its maker. It ends when it expires, is used
-// up or withdrawn, and when its maker leaves the room or is deactivated. All regions record its uses and its end: see
-// spent_invitations.go.
+// is exact: the region that made it, or the region to which it has moved with its creator. It ends when it expires, is
+// used up or revoked, and when its creator leaves the room or is deactivated. All regions record its uses and its end:
+// see spent_invitations.go.
 
 const (
-	// maxInvitations is how many invitations to a room a region has.
+	// maxInvitations is how many valid invitations a region can hold for each room.
 	maxInvitations = 100
-	// MaxInvitationAge is how far ahead an invitation may end, in milliseconds.
+	// MaxInvitationAge is the longest lifetime of an invitation, in milliseconds.
 	MaxInvitationAge = 366 * 24 * 60 * 60 * 1000
 	// maxSecret bounds the secret of an invitation, in bytes.
 	maxSecret = 64
-	// MaxJoins is how many users can join in one event, whose text has all their names.
+	// MaxJoins is how many users can join in one event, whose text lists all their names.
 	MaxJoins = event.MaxText / (event.MaxUser + 1)
 )
 
@@ -27,8 +27,8 @@ func invitationKey(conv event.Conv, secret string) []byte {
 	return append(append([]byte{tableInvitation}, conv[:]...), secret...)
 }
 
-// Invitations returns the invitations to a conversation that this region has made, also those that have ended. A
-// hidden room has none.
+// Invitations returns the invitations to a conversation that this region has made or adopted, including ended
+// invitations. A hidden room has none.
 func (r Reader) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
 	if isHidden, err := r.isHidden(conv); err != nil || isHidden {
 		return nil, err
@@ -36,7 +36,8 @@ func (r Reader) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
 	return r.invitations(conv, r.countSpent)
 }
 
-// Invitations is Reader.Invitations by the rules of the entry's version, and also for a hidden room.
+// Invitations is like Reader.Invitations, but follows the rules of the entry's version, and also works for a hidden
+// room.
 func (t *txn) Invitations(conv event.Conv) ([]*logpb.Invitation, error) {
 	return t.invitations(conv, t.countSpent)
 }
@@ -55,7 +56,7 @@ func (r Reader) invitations(conv event.Conv, countSpent func(*logpb.Invitation) 
 	return all, err
 }
 
-// HasEnded reports whether nobody can join by an invitation any more.
+// HasEnded reports whether an invitation has expired or is used up.
 func HasEnded(x *logpb.Invitation, now int64) bool {
 	return x.GetExpires() <= now || x.GetUsed() >= x.GetUses()
 }
@@ -110,7 +111,7 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 			continue
 		}
 		if old.GetMovedTo() != "" && old.GetExpires() > t.now {
-			continue // it leads to the region that has it now
+			continue // keep the pointer to the region that holds the invitation now
 		}
 		if err := t.delete(invitationKey(conv, old.GetSecret())); err != nil {
 			return Result{}, err
@@ -125,7 +126,7 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 	}, t.tokenWarrant(x.GetBy(), x.GetWarrant()))
 }
 
-// addInvitation stores an invitation with its warrant, unless that is void. w may be nil.
+// addInvitation stores an invitation with its warrant, unless the warrant is void. w may be nil.
 func (t *txn) addInvitation(x *logpb.Invitation, w *logpb.Warrant) error {
 	isVoid, err := t.hasLostToken(w)
 	if err != nil {
@@ -136,7 +137,8 @@ func (t *txn) addInvitation(x *logpb.Invitation, w *logpb.Warrant) error {
 		if isVoid {
 			return t.auditVoidInvitation(x)
 		}
-		err = t.addRevocation(invitationRevocation(x, 0)) // the row by which other regions have read the invitation
+		// Write a row, so that other regions' positions show whether they have seen the invitation.
+		err = t.addRevocation(invitationRevocation(x, 0))
 	}
 	return errors.Join(err, t.put(invitationKey(event.Conv(x.GetConv()), x.GetSecret()), x))
 }
@@ -155,8 +157,8 @@ func (t *txn) endInvitations(c *conversation, maker string) error {
 	return err
 }
 
-// backedInvitation returns an invitation and its room, or nil if it does not exist or its maker no longer backs it. The
-// caller checks HasEnded for each user who joins, and writes the join with the maker as its sender.
+// backedInvitation returns an invitation and its room, or nil if it does not exist or its creator no longer backs it.
+// The caller checks HasEnded for each user who joins, and writes the join with the creator as its sender.
 func (t *txn) backedInvitation(conv event.Conv, secret string) (*logpb.Invitation, *conversation, error) {
 	x := &logpb.Invitation{}
 	if exists, err := t.get(invitationKey(conv, secret), x); err != nil || !exists || x.GetMovedTo() != "" {
@@ -169,7 +171,7 @@ func (t *txn) backedInvitation(conv event.Conv, secret string) (*logpb.Invitatio
 	return x, c, t.countSpent(x)
 }
 
-// joinTogether adds several users to a room in one event. The result has the room's number of members in Progress.
+// joinTogether adds several users to a room in one event. Result.Progress is the room's member count.
 func (t *txn) joinTogether(x *logpb.Joins) (Result, error) {
 	conv, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
@@ -239,7 +241,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))
 }
 
-// markInvited marks the joins that are written until its result is called.
+// markInvited marks subsequent joins as invited, until the returned function is called.
 func (t *txn) markInvited() (end func()) {
 	t.isInvited = t.version >= versionInvitedJoins
 	return func() { t.isInvited = false }

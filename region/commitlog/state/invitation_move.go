@@ -7,9 +7,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// An invitation moves to the home of its maker in three steps, each of which can be repeated. First its region stops
-// counting uses, then the other region adopts it, and last the first one records that. So at most one region admits
-// users at any time. The former region keeps an ended record until the invitation expires, which leads to the new one.
+// An invitation moves to the home of its creator in three steps, each of which can be repeated. First its region stops
+// counting uses, then the other region adopts it, and finally the original region records the adoption. So at most one
+// region admits users at any time. The former region keeps an ended copy that points to the new region, until the
+// invitation expires.
 
 // moveInvitation applies one of these steps.
 func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
@@ -48,7 +49,7 @@ func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
 }
 
 // adoptInvitation stores an invitation of another region, unless it has ended: that region may not have learned that
-// its maker has left the room.
+// its creator has left the room.
 func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, error) {
 	if event.CheckRegion(x.GetMadeIn()) != nil || x.GetUses() > event.MaxInvitationUses {
 		return refuse(BadRequest, "invitation: want a region and at most %d uses", event.MaxInvitationUses), nil

@@ -8,11 +8,12 @@ import (
 )
 
 // The keeper of an empty room is the region in which its last member left. Every region that had the room learns of all
-// leaves, so they agree on the keeper. Usually it has all events.
+// leaves, so they agree on the keeper. Usually the keeper has all events.
 //
-// But a region stops sending events to another one when it removes that region's last member. If someone leaves there
-// concurrently, the other region may take itself for the keeper although it has missed events, and even members. No
-// region can tell that from its own state, so package rooms compares the heads of all copies before it trusts a keeper.
+// But a region stops sending events to another region when it removes that region's last member. If someone leaves
+// there concurrently, the other region may believe that it is the keeper although it has missed events, and even
+// members. No region can tell that from its own state, so package rooms compares the heads of all copies before it
+// trusts a keeper.
 //
 // Two rules repair such a copy. Both send it a brief snapshot, which makes it fetch what it lacks:
 //
@@ -61,8 +62,8 @@ func (t *txn) repairCopies(c *conversation, e *event.Event, source eventSource, 
 
 // sendHeadsToKeeper does nothing unless c is an empty room.
 func (t *txn) sendHeadsToKeeper(c *conversation) error {
-	// A region that has withheld events from the keeper also has one of the keeper's. Any other needn't send its heads,
-	// which an export would take for an event of a dropped replica.
+	// A region that has withheld events from the keeper also stores at least one event from the keeper. Other regions
+	// needn't send their heads, which an export would mistake for an event of a dropped replica.
 	hasOnlyOwnEvents := len(c.heads) == 1 && event.RegionOf(c.heads[0].Origin) == t.s.region
 	if t.version < versionKeepers || hasOnlyOwnEvents {
 		return nil
@@ -81,13 +82,14 @@ func (t *txn) sendHeads(c *conversation, region string) error {
 	return t.addRow(&SnapshotSent{c.briefSnapshot()}, region)
 }
 
-// headsForKeeper returns what a region that reconciles needs of a room if it is the keeper, or else nil.
+// headsForKeeper returns a snapshot with a room's heads if the reconciling region is the room's keeper, or nil
+// otherwise.
 func (r Reader) headsForKeeper(c *conversation, region string) (*logpb.ConversationSnapshot, error) {
 	keeper, err := r.keeperOf(c)
 	if err != nil || keeper != region || !c.zone.Allows(region) {
 		return nil, err
 	}
 	snapshot := c.briefSnapshot()
-	snapshot.Brief = false // a region that has lost the room would refuse a brief one, but it skips this one
+	snapshot.Brief = false // a region that has lost the room refuses a brief snapshot, but skips a full one
 	return snapshot, nil
 }

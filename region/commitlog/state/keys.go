@@ -30,19 +30,19 @@ const (
 
 	tableRole       = 'a' // conversation, user -> Role
 	tablePin        = 'z' // conversation, origin, 0, seq -> Pin
-	tableRemovedPin = 's' // likewise, of messages that are no longer pinned
+	tableRemovedPin = 's' // like tablePin, for messages that are no longer pinned
 	tableRevocation = 'v' // 'u' and user, or 't' and token id -> Revocation
 	tableExpiry     = 'w' // expiry, 'u' or 't', user or token ID -> nothing
-	tableOutcome    = 'Q' // generation, request -> Outcome
+	tableOutcome    = 'Q' // bucket, request -> Outcome
 
 	tableRetention = '$' // conversation, or nothing for the installation -> Retention
 
 	tableBan         = '(' // conversation, user -> Ban
 	tableReport      = ')' // ID -> Report
-	tableReportIndex = '[' // 'o' (open) or 'c' (closed), time, ID -> nothing; 'u', reporter, 0, ID of an open one
+	tableReportIndex = '[' // 'o' (open) or 'c' (closed), time, ID -> nothing; 'u', reporter, 0, open report's ID
 
-	// A set is 'u', user, 0 or 'c', conversation.
-	tableSignedSet    = '2' // set -> SignedSet, without records
+	// The key of a signed set is either 'u', user, 0 or 'c', conversation.
+	tableSignedSet    = '2' // set -> SignedSet, without its signed records
 	tableSignedRecord = '3' // set, hash -> SignedRecord, without its text
 	tableSignedText   = '4' // set, hash -> SignedRecord, with only its text
 	tableReportedText = '5' // ID of a report -> Report, with only its text
@@ -60,23 +60,24 @@ const (
 
 	tableStoredZone = 'Z' // name and regions of a zone -> Zone: the zones of the pinned rooms
 
-	tableAccount   = 'C' // user -> Account: users who are or were deactivated
+	tableAccount   = 'C' // user -> Account: users who were ever deactivated, promoted or demoted
 	tableAdmission = 'E' // conversation, user, 0, stamp, origin, 0, seq -> nothing: the joins that rest on a user
 	tableLapse     = 'L' // conversation, user, 0, origin, 0, seq, stamp, origin -> Lapse
-	tableTokenUse  = 'K' // hash of a token's ID, user -> nothing: it has set up a push subscription or a grant
+	tableTokenUse  = 'K' // hash of a token's ID, user -> nothing: the token set up a push subscription or a grant
 
 	tableDecision = '<' // conversation, class, origin, 0, seq -> Decision
 	tableAuthored = '>' // user, 0, the key of a decision or a record -> nothing: what rests on the user's account
-	// tableConfirmed keeps an author from confirming a right twice while nothing can have voided the first time.
+	// tableConfirmed keeps an author from confirming a right twice unless something may have voided the first
+	// confirmation.
 	tableConfirmed = '=' // conversation, rank, author, 0, grant, 0, user -> what the region knew
 
-	// tableThread has the Thread of an event with replies, and after it the events of that thread by place.
+	// tableThread stores the Thread of an event with replies, followed by the thread's events, sorted by place.
 	tableThread = 't' // conversation, origin, 0, seq -> Thread; and then stamp, origin, 0, seq -> nothing
 
 	tableThreadMark   = 'T' // conversation, user, 0, root's origin, 0, seq -> ThreadMark
 	tableThreadReader = 'U' // conversation, root's origin, 0, seq, user -> nothing: the users with a ThreadMark
 
-	// tableActivity has the mentions of a user ('m'), and the reactions to their messages ('r').
+	// tableActivity indexes the mentions of a user ('m'), and the reactions to their messages ('r').
 	tableActivity = 'J' // conversation, user, 0, 'm' or 'r', stamp, conversation, origin, 0, seq -> nothing
 
 	tableProfile     = 'P' // user -> Profile, without the picture
@@ -96,7 +97,7 @@ const (
 	// home, 0, whether it is held, time, user, 0, conversation or nothing -> nothing: when a notice is due
 	tableNoticeDue = 'D'
 
-	tableAudit = '7' // time in Unix microseconds, ID -> AuditEntry
+	tableAudit = '7' // inverted time in Unix microseconds (see auditKey), ID -> AuditEntry
 	tableSeen  = '8' // user -> when they were last connected to this region
 
 	tableRoaming   = '^' // user -> Roaming
@@ -107,17 +108,17 @@ const (
 
 	// file, 0, conversation, origin, 0, seq -> nothing, or deletedFile: the messages that use a file
 	tableFile = 'y'
-	// conversation, origin, 0, seq, file -> nothing: as tableFile, of an event that was removed with its replica
+	// conversation, origin, 0, seq, file -> nothing: like tableFile, for an event that was removed with its replica
 	tableRemovedFile = 'j'
-	tableDeletedFile = 'g' // file -> nothing: a message with it was deleted, and the store may still have it
+	tableDeletedFile = 'g' // file -> nothing: its message was deleted, but it may still be in file storage
 
 	tableMoving   = 'b' // user -> Moving: moves that have not ended
-	tableFailover = 'F' // region -> Failover: the regions whose standby this one is
+	tableFailover = 'F' // region -> Failover: the regions for which this region is the standby
 
 	tableTenure = '&' // tenure -> number of the last row before it and, from version 7 on, time of the last event
 	tableAge    = 'A' // time -> number of the last row at that time
 	tableReader = 'R' // region -> ReaderPosition: how far that region has replicated this log
-	tableExport = 'X' // target -> ExportPosition: how far an export target has the events of this log
+	tableExport = 'X' // target -> ExportPosition: how far an export target has received this log's events
 
 	tableHeartbeat = 'H' // -> Heartbeat
 	tableIncident  = 'I' // start, kind, text and reporter -> Incident

@@ -8,8 +8,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Apply keeps the ledgers of the rooms that it has judged, so that a further decision costs only the verdicts that it
-// puts in doubt. They are a cache: a ledger that is read again from the stored decisions gives the same verdicts.
+// Apply keeps the ledgers of the rooms that it has judged, so that a new decision only requires recomputing the
+// verdicts that it may affect. They are a cache: a ledger that is read again from the stored decisions gives the same
+// verdicts.
 
 // maxCachedChanges bounds the changes of rights in the cached ledgers, unless a single room has more.
 const maxCachedChanges = 100_000
@@ -25,7 +26,7 @@ func (s *State) addToLedger(conv event.Conv, d *logpb.Decision) {
 	s.countChanges(conv, len(d.GetChanges()))
 }
 
-// countChanges records that the ledger of a room has grown. If the cache is full, it drops all others.
+// countChanges records that the ledger of a room has grown. If the cache is full, it drops all other ledgers.
 func (s *State) countChanges(conv event.Conv, n int) {
 	s.changeCount += n
 	if s.changeCount > maxCachedChanges {
@@ -35,7 +36,7 @@ func (s *State) countChanges(conv event.Conv, n int) {
 }
 
 // judge brings the verdicts on a room's decisions up to date, and stores them. It returns the room's ledger, and the
-// rights of the changes that have a new verdict. The caller must make the room agree with those.
+// rights of the changes that have a new verdict. The caller must make the room agree with the new verdicts.
 func (t *txn) judge(c *conversation) (ledger *authority.Ledger, flipped []authority.Right, err error) {
 	ledger = t.s.ledgers[c.id]
 	if ledger == nil {

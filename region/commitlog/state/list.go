@@ -10,7 +10,7 @@ import (
 )
 
 // The lists for administrators follow the order of their tables, so a page costs the same wherever it begins. A search
-// reads on until its page is full. Among many users, it continues in the index of profiles.
+// keeps reading until its page is full. If there are many users, it switches to the profile index.
 
 const (
 	// listChunk is how many users are read together while a page is filled.
@@ -40,7 +40,7 @@ func (r Reader) List(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	return nil, unsupportedCommand()
 }
 
-// containsAll reports whether each word occurs in one of the texts, in any case.
+// containsAll reports whether each word occurs in one of the texts, ignoring case.
 func containsAll(words []string, texts ...string) bool {
 	for _, word := range words {
 		hasWord := func(text string) bool { return strings.Contains(strings.ToLower(text), word) }
@@ -51,7 +51,7 @@ func containsAll(words []string, texts ...string) bool {
 	return true
 }
 
-// scanAfter is scan for the keys of a table that sort after a key without its first byte.
+// scanAfter scans the keys of a table that sort after the given key. after omits the table's prefix byte.
 func (r Reader) scanAfter(table byte, after string, f func(key, value []byte) (more bool, err error)) error {
 	return r.scan(append(append([]byte{table}, after...), 0), []byte{table + 1}, f)
 }
@@ -72,7 +72,7 @@ func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) 
 			if users, ok, err := r.usersContaining(q.GetWords()); err != nil {
 				return nil, err
 			} else if ok {
-				users = append(users, q.GetWords()[0]) // the whole user name of an erased user
+				users = append(users, q.GetWords()[0]) // an erased user matches only by their exact user name
 				isPassed := func(user string) bool { return user <= after || !isListed(user) }
 				return r.appendKnownUsers(page, slices.DeleteFunc(users, isPassed), q)
 			}
@@ -96,7 +96,7 @@ func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) 
 	return page, nil
 }
 
-// appendKnownUsers is appendUsers for any number of names in any order. It skips those without a home in this log.
+// appendKnownUsers is appendUsers for any number of names in any order. It skips users without a home in this log.
 func (r Reader) appendKnownUsers(page []*logpb.Listed, names []string, q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	slices.Sort(names)
 	for chunk := range slices.Chunk(slices.Compact(names), listChunk) {
@@ -116,7 +116,7 @@ func (r Reader) appendKnownUsers(page []*logpb.Listed, names []string, q *logpb.
 	return page, nil
 }
 
-// appendUsers adds the people among some users who match a query to a page, until that is full.
+// appendUsers appends the named users who match a query to page, until the page is full. It skips bots.
 func (r Reader) appendUsers(page []*logpb.Listed, names []string, q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	found, err := r.Profiles(names)
 	if err != nil {
@@ -135,7 +135,7 @@ func (r Reader) appendUsers(page []*logpb.Listed, names []string, q *logpb.ListQ
 		return nil, err
 	}
 	for _, user := range names {
-		// Another shard knows whether a name with a colon is a bot's. But only people are ever seen.
+		// Only another shard knows whether a name with a colon belongs to a bot. But only people have a last-seen time.
 		if (IsBot(user) && seen[user] == 0) || len(page) == int(q.GetLimit()) {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A login has the credentials, one-time links, devices and role of a user. Every region stores all logins, so they do
+// A login holds the credentials, one-time links, devices and role of a user. Every region stores all logins, so they do
 // not depend on a user's home, and a recovered region gets back the changes that it has lost.
 
 // TermAdministrator finds the logins of administrators.
@@ -24,7 +24,7 @@ const TermAdministrator = "administrator"
 // HandleTerm returns the term that finds the login with a handle.
 func HandleTerm(handle []byte) string { return fmt.Sprintf("handle:%x", handle) }
 
-// EmailTerm returns the term that finds the logins with an e-mail address in any case.
+// EmailTerm returns the term that finds the logins with the given email address, ignoring case.
 func EmailTerm(address string) string { return "email:" + strings.ToLower(address) }
 
 func loginKey(user string) []byte { return append([]byte{tableLogin}, user...) }
@@ -70,7 +70,8 @@ func (r Reader) storedLogin(user string) (*logpb.Login, error) {
 	return l, err
 }
 
-// currentLogin returns a user's login without the fields that have ended, apart from those that have only expired.
+// currentLogin returns a user's login without the fields that have ended. Fields that have merely expired are still
+// included.
 func (r Reader) currentLogin(user string) (*logpb.Login, error) {
 	l, err := r.storedLogin(user)
 	if err != nil {
@@ -85,9 +86,9 @@ func (r Reader) currentLogin(user string) (*logpb.Login, error) {
 	}
 	l.Deactivated = IsDeactivated(account)
 	if l.GetDeactivated() {
-		l.Fields = slices.DeleteFunc(l.Fields, isGrant) // later ones stay stored: a reactivation may be on its way
+		l.Fields = slices.DeleteFunc(l.Fields, isGrant) // later grants stay stored: a reactivation may be on its way
 	}
-	if HasLostRole(account) { // it stays stored: the verdict may change
+	if HasLostRole(account) { // the role stays stored: the verdict may change
 		l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
 			return f.GetName() == FieldAdministrator && !f.GetRemoved()
 		})
@@ -96,7 +97,7 @@ func (r Reader) currentLogin(user string) (*logpb.Login, error) {
 	return l, err
 }
 
-// Logins answers a query. For a user without a login, it returns one without a claim and fields.
+// Logins answers a query. For a user without a login, it returns a login with no claim and no fields.
 func (r Reader) Logins(q *logpb.LoginsQuery) (found *logpb.Logins, err error) {
 	found = &logpb.Logins{}
 	var users []string
@@ -244,8 +245,8 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 }
 
 // mergeLogins returns the union of two copies of a login. Regions that were not linked may have given a name to two
-// people. The earlier registration then stands alone, also against a user without one, and lost has the fields of the
-// other.
+// people. In that case only the earlier registration is kept, and lost holds the fields of the other login. A
+// registered login also wins over an unregistered login.
 func mergeLogins(a, b *logpb.Login) (merged *logpb.Login, lost []*logpb.LoginField) {
 	isEarlier := cmp.Or(cmp.Compare(b.GetCreated(), a.GetCreated()), bytes.Compare(b.GetClaim(), a.GetClaim())) < 0
 	if IsClaimed(b) && (!IsClaimed(a) || isEarlier) {
@@ -255,7 +256,7 @@ func mergeLogins(a, b *logpb.Login) (merged *logpb.Login, lost []*logpb.LoginFie
 		lost, b = b.GetFields(), nil
 	}
 	merged = ClaimOf(a)
-	merged.Handle = slices.MaxFunc([][]byte{a.GetHandle(), b.GetHandle()}, bytes.Compare) // a bare claim has none
+	merged.Handle = slices.MaxFunc([][]byte{a.GetHandle(), b.GetHandle()}, bytes.Compare) // a bare claim has no handle
 	merged.Erased = max(a.GetErased(), b.GetErased())
 	merged.Fields = latestLoginFields(slices.Concat(a.GetFields(), b.GetFields()))
 	return merged, lost

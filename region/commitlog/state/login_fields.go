@@ -14,21 +14,21 @@ import (
 )
 
 // Regions merge a login field by field, so a device that a standby adds, or a link that a recovered region issues,
-// never brings back an old password. A removed field stays as a tombstone. Devices need none: the name of a device is
-// the ID of its token, and the revocation of that token stands for its removal.
+// never brings back an old password. A removed field stays as a tombstone. Devices need no tombstone: the name of a
+// device is the ID of its token, and the revocation of that token represents its removal.
 
-// The names of the fields of a login, or their beginnings.
+// The names of a login's fields, or their prefixes.
 const (
 	FieldPassword      = "password"
 	FieldEmail         = "email"
 	FieldAdministrator = "administrator"
-	FieldPasskey       = "passkey:" // and the passkey's ID
-	FieldPasskeyUse    = "used:"    // and the name of the passkey's field; apart from it, because a standby writes it
-	FieldLink          = "link:"    // and the link's purpose
-	// FieldReset has the warrant of the administrator's link that the credentials go back to.
+	FieldPasskey       = "passkey:" // followed by the passkey's ID
+	FieldPasskeyUse    = "used:"    // followed by the passkey's field name; separate because a standby writes it
+	FieldLink          = "link:"    // followed by the link's purpose
+	// FieldReset holds the warrant of the administrator's reset link from which the current credentials originate.
 	FieldReset = "reset"
-	// FieldDevice is followed by an ID with which the whole name belongs to the user's shard. It marks the tokens that
-	// a claimed name accepts, so no issuer should choose it by accident.
+	// FieldDevice is followed by an ID that is chosen so that the whole name hashes to the user's shard. It marks the
+	// tokens that a claimed name accepts, so no issuer should choose it by accident.
 	FieldDevice = "parley-device:"
 	// FieldImported is followed by the ID that the user has in a service whose history was imported.
 	FieldImported = "imported:"
@@ -39,7 +39,7 @@ const (
 )
 
 const (
-	// maxDevices bounds the devices of a user. A further one ends the oldest.
+	// maxDevices bounds the devices of a user. Adding another device signs out the oldest.
 	maxDevices = 50
 	// maxRemovedPasskeys bounds the tombstones of a user's passkeys.
 	maxRemovedPasskeys = 100
@@ -51,10 +51,10 @@ const (
 	deviceLeeway = 24 * 60 * 60 * 1000
 )
 
-// IsDeviceID reports whether a token ID is that of a device that has signed in to a built-in account.
+// IsDeviceID reports whether a token ID belongs to a device that has signed in to a built-in account.
 func IsDeviceID(tokenID string) bool { return strings.HasPrefix(tokenID, FieldDevice) }
 
-// DeviceRevocation returns the revocation of a device that expires at a time, in Unix milliseconds.
+// DeviceRevocation returns the revocation of a device that expires at the given time, in Unix milliseconds.
 func DeviceRevocation(id string, expires int64) *logpb.Revocation {
 	return &logpb.Revocation{TokenId: id, Expires: expires + deviceLeeway}
 }
@@ -68,7 +68,7 @@ func LoginField(l *logpb.Login, name string) *logpb.LoginField {
 	return l.GetFields()[i]
 }
 
-// LoginFields returns the fields of a login whose names have a beginning, without removed ones, the oldest first.
+// LoginFields returns the fields of a login whose names start with prefix, oldest first. It omits removed fields.
 func LoginFields(l *logpb.Login, prefix string) (found []*logpb.LoginField) {
 	for _, f := range l.GetFields() {
 		if !f.GetRemoved() && strings.HasPrefix(f.GetName(), prefix) {
@@ -151,7 +151,7 @@ func applyLoginChange(l *logpb.Login, c *logpb.LoginChange, stamp int64) {
 	}
 }
 
-// latestLoginFields returns the latest of the fields with each name, sorted by name. A removal wins a tie.
+// latestLoginFields returns the newest field for each name, sorted by name. A removal wins a tie.
 func latestLoginFields(fields []*logpb.LoginField) []*logpb.LoginField {
 	slices.SortFunc(fields, func(a, b *logpb.LoginField) int {
 		order := cmp.Or(strings.Compare(a.GetName(), b.GetName()), cmp.Compare(b.GetStamp(), a.GetStamp()))
@@ -192,7 +192,7 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 	drop(func(f *logpb.LoginField) bool {
 		name := f.GetName()
 		switch passkey, isUse := strings.CutPrefix(name, FieldPasskeyUse); {
-		case strings.HasPrefix(name, FieldImported): // or a repeated import would undo an erasure
+		case strings.HasPrefix(name, FieldImported): // otherwise a repeated import would undo an erasure
 			return false
 		case f.GetStamp() <= l.GetErased(), isGrant(f) && f.GetStamp() <= account.GetDeactivated():
 			return true
@@ -223,8 +223,8 @@ func (r Reader) dropEndedFields(l *logpb.Login, account *logpb.Account) (ended [
 	return ended, err
 }
 
-// hasLostSecrets reports whether the later form of a login has erased, removed or replaced a password, a passkey or an
-// e-mail address of the earlier one.
+// hasLostSecrets reports whether a password, passkey or email address in the earlier copy of a login has been erased,
+// removed or replaced in the later copy.
 func hasLostSecrets(earlier, later *logpb.Login) bool {
 	return slices.ContainsFunc(earlier.GetFields(), func(f *logpb.LoginField) bool {
 		name := f.GetName()

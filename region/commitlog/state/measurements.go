@@ -25,7 +25,7 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 		if last.GetAt() != next.GetPrevious() {
 			return refuse(WrongPosition, "heartbeat after %d: want it after %d", next.GetPrevious(), last.GetAt()), nil
 		}
-		if x.GetRows() { // they could be refused after the heartbeat is stored
+		if x.GetRows() { // the rows could be refused after the heartbeat is stored
 			return refuse(BadRequest, "heartbeat: want it without rows"), nil
 		}
 		if err := t.put([]byte{tableHeartbeat}, next); err != nil {

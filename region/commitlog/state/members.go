@@ -10,7 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// addMembers adds users to a room. It confirms those who are members already.
+// addMembers adds users to a room. It writes a confirmation for users who are already members.
 func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
@@ -56,7 +56,8 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 	return r, t.confirmRole(c, m.GetBy(), event.RoleMember, present)
 }
 
-// removeMembers removes members from a room. It skips those who have left already, unless it must record that.
+// removeMembers removes members from a room. It skips users who have already left, unless mustRecord requires the
+// removal to be recorded.
 func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
@@ -64,7 +65,7 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	}
 	memberOf := t.memberOf
 	if users := m.GetMembers(); IsBot(m.GetBy()) && len(users) == 1 && users[0].GetUser() == m.GetBy() {
-		memberOf = t.storedMemberOf // a deleted bot must not return with a hidden room
+		memberOf = t.storedMemberOf // a deleted bot must not come back if a hidden room is restored
 	}
 	c, actor, err := memberOf(id, m.GetBy())
 	if err != nil {
@@ -190,7 +191,7 @@ func memberNames(members []event.Member) string {
 	return strings.Join(names, " ")
 }
 
-// checkJoin returns a refusal if a room can't take the members of a join.
+// checkJoin returns a refusal if a room can't admit the members of a join.
 func (t *txn) checkJoin(c *conversation, join *event.Event) (Result, error) {
 	if c.settings.IsArchived() && string(join.Data) != event.SelfJoin { // visitors come to read
 		return refuseArchived(), nil
@@ -205,8 +206,9 @@ func (t *txn) checkJoin(c *conversation, join *event.Event) (Result, error) {
 	return Result{Refusal: refusal}, err
 }
 
-// applyMemberEvent applies a join or leave to the memberships, and describes the result in the event's row. The
-// latest membership of each user by stamp counts, in whatever order the events arrive. d is its decision, or nil.
+// applyMemberEvent applies a join or leave to the memberships, and describes the result in the event's row. For each
+// user, the membership with the latest stamp wins, in whatever order the events arrive. d is the event's decision, or
+// nil.
 func (t *txn) applyMemberEvent(
 	c *conversation, e *event.Event, d *logpb.Decision, source eventSource, row *EventAdded,
 ) error {
@@ -282,7 +284,7 @@ func (t *txn) updateMemberships(c *conversation, received []*logpb.Membership) e
 	if err := t.startReplicasIn(c, t.regionsToJoin(c, later...)); err != nil {
 		return err
 	}
-	replicas := c.replicaRegions(t.s.region) // these get the event
+	replicas := c.replicaRegions(t.s.region) // these regions get the event itself
 	for _, membership := range later {
 		if err := t.setMembership(c, membership); err != nil {
 			return err
@@ -301,8 +303,8 @@ func (t *txn) describeFormerReplica(c *conversation, info *ConversationInfo) err
 	return t.addRow(&MembersChanged{Info: info, Snapshot: snapshot}, t.s.region)
 }
 
-// laterMemberships returns the received memberships that replace stored ones, and those that they replace (nil for a
-// new member). It updates the homes in the returned ones to the latest that are known.
+// laterMemberships returns the received memberships that supersede stored memberships, along with the memberships that
+// they replace (nil for a new member). It updates the homes in later to the latest known homes.
 func (t *txn) laterMemberships(
 	c *conversation, received []*logpb.Membership,
 ) (later, replaced []*logpb.Membership, err error) {
@@ -370,7 +372,7 @@ func (t *txn) setMembership(c *conversation, membership *logpb.Membership) error
 	if old != nil && !old.GetLeft() {
 		c.countMember(old, -1)
 	}
-	if old != nil && old.GetLeft() != membership.GetLeft() { // also on a return: earlier versions kept them
+	if old != nil && old.GetLeft() != membership.GetLeft() { // on a rejoin too: earlier versions kept invitations
 		if err := t.endInvitations(c, user); err != nil {
 			return err
 		}

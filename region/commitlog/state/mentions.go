@@ -7,8 +7,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// resolveMentions returns mentions with the usernames as the members spell them, each once. A name stays as it is if it
-// is exactly that of a present or former member, or if it matches no member or several.
+// resolveMentions returns mentions with the usernames as the members spell them, without duplicates. A name stays as it
+// is if it exactly matches a current or former member, or if it matches no member or several.
 func (t *txn) resolveMentions(c *conversation, names []string) ([]string, error) {
 	if t.version < versionMentionCase || len(names) == 0 || len(names) > event.MaxMentions {
 		return names, nil

@@ -19,7 +19,7 @@ func (r Reader) LatestEdit(conv event.Conv, id event.ID) (*event.Event, error) {
 	return r.latestEditOf(conv, copies, func(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() })
 }
 
-// MessagesWithEdits returns those of some messages that are stored here, and the latest edit of each. An edit may be
+// MessagesWithEdits returns the requested messages that are stored here, and the latest edit of each. An edit may be
 // stored here without its message.
 func (r Reader) MessagesWithEdits(conv event.Conv, ids []event.ID) (events []*event.Event, err error) {
 	for _, id := range ids {
@@ -37,12 +37,12 @@ func (r Reader) MessagesWithEdits(conv event.Conv, ids []event.ID) (events []*ev
 }
 
 // Messages examines at most limit events, and returns the messages among them, by conversation. after is nil for the
-// first call, and then the value of next from the call before. next is nil at the end.
+// first call, and then the value of next from the previous call. next is nil at the end.
 func (r Reader) Messages(after []byte, limit int) (messages []*event.Event, next []byte, err error) {
 	return r.messagesWith(after, limit, func(*logpb.Event) bool { return true })
 }
 
-// messagesWith is Messages for those that have a property.
+// messagesWith is like Messages, but returns only the messages for which has returns true.
 func (r Reader) messagesWith(
 	after []byte, limit int, has func(*logpb.Event) bool,
 ) (messages []*event.Event, next []byte, err error) {

@@ -27,7 +27,7 @@ func needsReplicaIn(membership *logpb.Membership, region string) bool {
 	return !membership.GetLeft() && hasHomeIn(membership, region)
 }
 
-// hasHomeIn reports whether region is a user's home or next home, also if they have left the conversation.
+// hasHomeIn reports whether region is a user's home or next home, even if they have left the conversation.
 func hasHomeIn(membership *logpb.Membership, region string) bool {
 	return membership.GetMember().GetHome() == region || membership.GetNextHome() == region
 }
@@ -38,8 +38,8 @@ func (t *txn) hasMovedHere(membership *logpb.Membership) bool {
 	return membership.GetMoves() > 0 && needsReplicaIn(membership, t.s.region)
 }
 
-// updateHomes gives new memberships the latest homes that this region knows. replaced has the previous memberships of
-// these users, or nil for those without one.
+// updateHomes gives new memberships the latest homes that this region knows. replaced holds the previous memberships of
+// these users, or nil for users who had none.
 func (t *txn) updateHomes(memberships, replaced []*logpb.Membership) error {
 	users := make([]string, len(memberships))
 	for i, membership := range memberships {
@@ -109,8 +109,8 @@ func (t *txn) moveUser(u *logpb.UserHome) (Result, error) {
 	return Result{Home: u.GetHome()}, err
 }
 
-// prepareMove updates a user's memberships in some conversations for a move that is not announced yet. A snapshot of
-// a large conversation takes some milliseconds, so a single entry for all conversations would block the shard.
+// prepareMove updates a user's memberships in the given conversations for a move that is not announced yet. A snapshot
+// of a large conversation takes some milliseconds, so a single entry for all conversations would block the shard.
 func (t *txn) prepareMove(x *logpb.PrepareMove) (Result, error) {
 	u := x.GetUserHome()
 	if err := checkUserHome(u); err != nil || u.GetHome() != t.s.region || u.GetNextHome() == "" {
@@ -153,7 +153,7 @@ func (t *txn) recordMove(x *logpb.Moving) (Result, error) {
 
 // recordLostMoves records the users whose memberships name a later home than this shard knows. Their move was being
 // prepared or announced when a log was lost, and with it the record of the move. The record may still arrive from
-// another region. Otherwise the home region ends the move, like one that was interrupted.
+// another region. Otherwise the home region ends the move as it would end an interrupted move.
 func (t *txn) recordLostMoves(memberships []*logpb.Membership) error {
 	for _, membership := range memberships {
 		user := membership.GetMember().GetUser()
@@ -186,7 +186,7 @@ func (t *txn) recordLostMoves(memberships []*logpb.Membership) error {
 	return nil
 }
 
-// forgetLostMove removes what recordLostMoves has recorded of a user, once u describes the same move or a later one.
+// forgetLostMove removes what recordLostMoves has recorded about a user, once u describes the same move or a later one.
 func (t *txn) forgetLostMove(u *logpb.UserHome) error {
 	moving := &logpb.Moving{}
 	_, err := t.get(movingKey(u.GetUser()), moving)
@@ -242,8 +242,8 @@ func (t *txn) applyUserHome(u *logpb.UserHome, destinations ...string) error {
 	return t.moveNotices(old, u)
 }
 
-// alignMemberships updates all memberships of a user to their current home. It returns those whose thread marks this
-// region must hand over. It stops at a conversation that is missing.
+// alignMemberships updates all memberships of a user to their current home. It returns the memberships whose thread
+// marks this region must hand over. It stops at a conversation that is missing.
 func (t *txn) alignMemberships(u *logpb.UserHome) (handovers []handover, isComplete bool, err error) {
 	var convs []event.Conv
 	prefix := joinedPrefix(u.GetUser())
@@ -274,7 +274,7 @@ func (t *txn) alignMemberships(u *logpb.UserHome) (handovers []handover, isCompl
 	return handovers, true, nil
 }
 
-// replaceHome replaces a membership with one that has another home.
+// replaceHome replaces a membership with a copy that has a different home.
 func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) error {
 	hadReplica := c.membersAt(t.s.region) > 0
 	if t.version < versionStandby {
@@ -286,7 +286,7 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 	if err := t.setMembership(c, membership); err != nil {
 		return err
 	}
-	// The snapshot must include the new membership, because of which these regions need a replica.
+	// The snapshot must include the new membership, which is the reason why these regions need a replica.
 	if t.version >= versionStandby {
 		if err := t.startReplicasIn(c, to); err != nil {
 			return err
@@ -317,8 +317,8 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 	return t.addRow(&MembersChanged{Info: info, Snapshot: snapshot}, t.s.region)
 }
 
-// UnfinishedMoves returns at most limit users whose latest move began before a time, in Unix milliseconds, and has
-// not ended. They are sorted by name.
+// UnfinishedMoves returns at most limit users whose latest move began before the given time, in Unix milliseconds, and
+// has not ended. They are sorted by name.
 func (r Reader) UnfinishedMoves(before int64, limit int) (users []string, err error) {
 	err = r.scan([]byte{tableMoving}, []byte{tableMoving + 1}, func(_, value []byte) (bool, error) {
 		x := &logpb.Moving{}

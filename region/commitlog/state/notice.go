@@ -52,9 +52,9 @@ func (r Reader) NoticesOf(user string) (all []*logpb.Notice, err error) {
 	return all, err
 }
 
-// DueNotices returns at most limit notices of users with a home region that are due before a time, in Unix
-// milliseconds: those that are held, or the others. The earliest come first. It reads only the keys of those that
-// isWanted rejects.
+// DueNotices returns up to limit notices, earliest first, that are due before the given time in Unix milliseconds and
+// whose users have the given home region. held selects either the held or the unheld notices. For notices that isWanted
+// rejects, it reads only the key.
 func (r Reader) DueNotices(
 	home string, held bool, before int64, limit int, isWanted func(user string, conv []byte) bool,
 ) (due []*logpb.Notice, err error) {
@@ -71,8 +71,8 @@ func (r Reader) DueNotices(
 	return due, err
 }
 
-// LocalMembers returns the memberships of the members of a conversation whose home or next home is this region.
-// It leaves out those who are not notified: deactivated users, and all members of a hidden room.
+// LocalMembers returns the memberships of the members of a conversation whose home or next home is this region. It
+// leaves out members who are not notified: deactivated users, and all members of a hidden room.
 func (r Reader) LocalMembers(conv event.Conv) (members []*logpb.Membership, err error) {
 	if isHidden, err := r.isHidden(conv); err != nil || isHidden {
 		return nil, err
@@ -196,8 +196,8 @@ func noticeOf(user string, n *logpb.Notice) *logpb.Notice {
 	}
 }
 
-// removeNotice removes a notice, unless it is of a later message by now. If it was requested again meanwhile, it is
-// replaced by one that is due at the requested time.
+// removeNotice removes a notice, unless it now refers to a later message. If it was requested again meanwhile, it is
+// replaced by a notice that is due at the requested time.
 func (t *txn) removeNotice(n *logpb.Notice) error {
 	old := &logpb.Notice{}
 	if _, err := t.get(noticeKey(n), old); err != nil || logpb.ToID(old.GetLatest()) != logpb.ToID(n.GetLatest()) {
@@ -214,8 +214,8 @@ func (t *txn) removeNotice(n *logpb.Notice) error {
 	return t.deleteNotice(n)
 }
 
-// putOwnNotice stores a notice of this region's leader. One that is held is dropped if the other region has notified
-// the user meanwhile.
+// putOwnNotice stores a notice of this region's leader. A held notice is dropped if the other region has notified the
+// user meanwhile.
 func (t *txn) putOwnNotice(n *logpb.Notice) error {
 	if n.GetHeld() {
 		old := &logpb.Notice{}
@@ -231,7 +231,7 @@ func wasNotifiedOf(n *logpb.Notice, message *logpb.Pos) bool {
 	return logpb.ToCursor(n.GetNotified()).Get(message.GetOrigin()) >= message.GetSeq()
 }
 
-// putNotice stores a notice in place of the one with the same user and conversation.
+// putNotice stores a notice and replaces any notice for the same user and conversation.
 func (t *txn) putNotice(n *logpb.Notice) error {
 	old, err := t.clearDue(n)
 	if err != nil {

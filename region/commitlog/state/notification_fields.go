@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The names of the fields of notification settings: see fields.go. Those that end with a space are followed by the ID
+// The names of the fields of notification settings: see fields.go. Names that end with a space are followed by the ID
 // of a conversation, or by an endpoint.
 const (
 	fieldLevel        = "level"
@@ -24,7 +24,7 @@ const (
 
 type settingsFields = fieldSet[logpb.NotificationSettings]
 
-// notificationFields takes settings apart. Later changes of x do not affect the result.
+// notificationFields splits settings into their fields. Later changes to x do not affect the result.
 func notificationFields(x *logpb.NotificationSettings) *settingsFields {
 	type settings = logpb.NotificationSettings
 	s := newFieldSet[settings](x.GetTs(), x.GetStamps())
@@ -75,7 +75,8 @@ func notificationsOf(user string, s *settingsFields) *logpb.NotificationSettings
 	return x
 }
 
-// stampNotifications returns the settings that a change has made of former ones, with the stamps of their fields.
+// stampNotifications returns the changed settings with a stamp for each field. former holds the fields as they were
+// before change x.
 func stampNotifications(
 	former *settingsFields, changed *logpb.NotificationSettings, x *logpb.NotificationChange,
 ) *logpb.NotificationSettings {
@@ -109,7 +110,8 @@ func stampNotifications(
 	return notificationsOf(changed.GetUser(), former)
 }
 
-// mergeNotifications merges settings into the stored ones. from is the region that has sent them, or this one.
+// mergeNotifications merges settings into the stored ones. from is the region that has sent them, or this region for a
+// local change.
 func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) error {
 	old := &logpb.NotificationSettings{}
 	isKnown, err := t.get(notificationsKey(x.GetUser()), old)
@@ -129,7 +131,7 @@ func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) err
 	merged := notificationsOf(x.GetUser(), s)
 	bookmarks, hasNewBookmarks := t.mergeBookmarks(old.GetBookmarks(), bookmarksIn(x))
 	merged.Bookmarks = bookmarks
-	if t.version >= versionEmptySettings && looksErased(merged) { // two copies with one stamp have emptied each other
+	if t.version >= versionEmptySettings && looksErased(merged) { // two copies with equal stamps canceled out
 		merged.Bookmarks = &logpb.Bookmarks{}
 	}
 	if hasLostDelivery(old, merged) || hasLostDelivery(x, merged) {
@@ -144,7 +146,7 @@ func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) err
 	return t.storeAndSendNotifications(merged, old.GetSubscriptions(), from)
 }
 
-// hasLostDelivery reports whether settings have an address or a subscription that later ones lack.
+// hasLostDelivery reports whether x contains an email address or a push subscription that is missing from later.
 func hasLostDelivery(x, later *logpb.NotificationSettings) bool {
 	isLost := func(s *logpb.PushSubscription) bool {
 		return !slices.ContainsFunc(later.GetSubscriptions(), func(kept *logpb.PushSubscription) bool {

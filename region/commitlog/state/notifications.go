@@ -11,12 +11,11 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The settings for notifications are in the shard of their user, in the user's home region. The region to which the
-// user moves, or which is their standby, has a copy. The copies are merged field by field: see
-// notification_fields.go.
+// The notification settings are in the shard of their user, in the user's home region. The region to which the user
+// moves, or which is their standby, has a copy. The copies are merged field by field: see notification_fields.go.
 
 const (
-	// MaxSubscriptions is how many browsers of a user are notified. A further one replaces the oldest.
+	// MaxSubscriptions is how many browsers of a user are notified. An additional subscription replaces the oldest.
 	MaxSubscriptions = 20
 	// maxConvsWithSetting is how many conversations of a user can have their own level, be favourites, or be marked as
 	// unread.
@@ -37,7 +36,7 @@ const (
 
 func notificationsKey(user string) []byte { return append([]byte{tableNotifications}, user...) }
 
-// Notifications returns the settings of those users who have some, in any order.
+// Notifications returns the given users' notification settings, in any order. It skips users who have none.
 func (r Reader) Notifications(users []string) ([]*logpb.NotificationSettings, error) {
 	var found []*logpb.NotificationSettings
 	err := r.getForUsers([]byte{tableNotifications}, users, func(_ string, value []byte) error {
@@ -64,7 +63,7 @@ func NotificationLevel(x *logpb.NotificationSettings, conv event.Conv, kind stri
 	return cmp.Or(x.GetLevel(), NotifyMentions)
 }
 
-// indexOfConv returns the place of a conversation in a list of IDs, or -1.
+// indexOfConv returns the byte offset of a conversation in a list of IDs, or -1.
 func indexOfConv(convs, conv []byte) int {
 	for i := 0; i+len(conv) <= len(convs); i += len(conv) {
 		if bytes.Equal(convs[i:i+len(conv)], conv) {
@@ -143,7 +142,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	if x.Email != nil && (x.GetEmail() != settings.GetEmail() || settings.GetEmailCode() != nil) {
 		settings.Email, settings.EmailCode = x.GetEmail(), x.GetNewCode()
 		issued = cmp.Or(x.GetIssued(), t.now/1000)
-		if x.GetEmail() != "" { // whoever reads the former address has no say over this one
+		if x.GetEmail() != "" { // an unsubscribe link sent to the old address must not affect the new address
 			settings.UnsubscribeKey = ""
 		}
 		if t.version >= VersionGenerations {
@@ -244,7 +243,7 @@ func setListed(list *[]byte, conv []byte, isListed bool) {
 	}
 }
 
-// putNotifications stores settings unless there are later ones, before versionFields.
+// putNotifications stores settings unless newer settings are stored. Only entries before versionFields use it.
 func (t *txn) putNotifications(x *logpb.NotificationSettings) error {
 	old := &logpb.NotificationSettings{}
 	known, err := t.get(notificationsKey(x.GetUser()), old)
@@ -294,7 +293,8 @@ func (p *itemPlan) planNotifications(x *logpb.NotificationSettings) *Refusal {
 	return nil
 }
 
-// withoutEmailCode replaces the code in x with one that has ended: a reader of the database must not confirm addresses.
+// withoutEmailCode replaces the code in x with an expired code: a reader of the database must not be able to confirm
+// addresses.
 func withoutEmailCode(x *logpb.NotificationSettings) ReplicatedRecord {
 	if x.GetEmailCode() != nil {
 		x.EmailCode = &logpb.EmailCode{}

@@ -12,8 +12,8 @@ import (
 // state stores the outcomes of recent requests: a second attempt changes nothing and returns the first outcome.
 
 const (
-	// outcomeGeneration is how long a generation of outcomes lasts, in milliseconds. An outcome is kept for at least
-	// that long, unless there are more than maxOutcomes. Nodes stop retrying within seconds.
+	// outcomeGeneration is how long each bucket of outcomes stays current, in milliseconds. An outcome is kept for at
+	// least that long, unless there are more than maxOutcomes. Nodes stop retrying within seconds.
 	outcomeGeneration = 5 * 60 * 1000
 	maxOutcomes       = 50_000
 	// maxRequest bounds a request ID, in bytes.

@@ -127,7 +127,7 @@ type stream struct {
 	head        *event.Event // the next event, or nil
 }
 
-// comesAfter reports whether the next event of s comes after that of other in the direction of reading.
+// comesAfter reports whether the next event of s comes after the next event of other in the direction of reading.
 func (s *stream) comesAfter(other *stream) bool {
 	return event.Order(other.head, s.head) < 0 != s.backward
 }

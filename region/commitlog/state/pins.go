@@ -8,16 +8,16 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Whoever can post in a conversation can pin its messages. For each message the latest change by stamp counts, in
+// Whoever can post in a conversation can pin its messages. For each message the change with the latest stamp wins, in
 // whatever order the changes arrive. A deletion ends the pin of its message for good.
 //
 // A removed pin is kept, so that an earlier pin which arrives later has no effect. Only the latest removals are kept. A
-// region that receives a pin after that many later removals lists its message until the next change.
+// region that receives a pin after that many later removals shows the message as pinned until the next change.
 
 const (
-	// maxPins is how many pinned messages a conversation has. Regions that pin at the same time may exceed it.
+	// maxPins is how many pinned messages a conversation can have. Regions that pin at the same time may exceed it.
 	maxPins = 100
-	// maxRemovedPins is how many removed pins the log keeps of a conversation.
+	// maxRemovedPins is how many removed pins the log keeps for each conversation.
 	maxRemovedPins = 1000
 )
 
@@ -26,7 +26,7 @@ func (t *txn) letsMembersPin(c *conversation) bool {
 	return t.version >= versionMembersPin && !c.settings.IsAnnouncement()
 }
 
-// changePin pins a message or, if m has the kind event.KindUnpin, ends that.
+// changePin pins a message or, if m has the kind event.KindUnpin, unpins it.
 func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	id := pinnedID(m.GetEvent())
 	if err := event.CheckOrigin(id.Origin); err != nil || id.IsZero() {
@@ -70,8 +70,8 @@ func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, e
 	return t.writeServerEvent(c, &event.Event{From: m.GetBy(), Kind: event.KindPin, Text: id.String()})
 }
 
-// unpin ends the pins of a message and of its duplicates: regions may have pinned several before they knew that these
-// are the same.
+// unpin ends the pins of a message and of its duplicates: regions may have pinned several copies before learning that
+// they were the same message.
 func (t *txn) unpin(c *conversation, by string, id event.ID) (result Result, err error) {
 	pins, err := t.scanPins(tablePin, c.id)
 	if err != nil {
@@ -137,7 +137,7 @@ func (r Reader) Pins(conv event.Conv) ([]event.ID, error) {
 	return ids, nil
 }
 
-// allPins returns the pins of a conversation, and the removed ones that the log keeps.
+// allPins returns the pins of a conversation, including the removed pins that the log keeps.
 func (r Reader) allPins(conv event.Conv) ([]*logpb.Pin, error) {
 	pins, err := r.scanPins(tablePin, conv)
 	if err != nil {
@@ -162,7 +162,7 @@ func (r Reader) scanPins(table byte, conv event.Conv) (pins []*logpb.Pin, err er
 func (t *txn) applyPinEvent(c *conversation, e *event.Event) error {
 	id, err := event.ParseID(e.Text)
 	if err != nil {
-		return nil // the text was trimmed or removed, as that of a room's name
+		return nil // the text was trimmed or removed, as can also happen to a rename
 	}
 	return t.setPins(c, &logpb.Pin{
 		Event: &logpb.Pos{Origin: id.Origin, Seq: id.Seq}, Removed: e.Kind == event.KindUnpin,
@@ -217,7 +217,7 @@ func (t *txn) setPins(c *conversation, pins ...*logpb.Pin) error {
 	return nil
 }
 
-// deletePin removes what is stored of a message's pin.
+// deletePin removes all stored state about a message's pin.
 func (t *txn) deletePin(conv event.Conv, id event.ID) error {
 	if err := t.delete(idKey(tablePin, conv, id)); err != nil {
 		return err

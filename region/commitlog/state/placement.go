@@ -6,7 +6,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// setPlacement replaces the placement table, if the new revision follows the stored one.
+// setPlacement replaces the placement table, if the new revision directly follows the stored revision.
 func (t *txn) setPlacement(table *logpb.Placement) (Result, error) {
 	bootstrap := t.s.meta.GetBootstrap()
 	if bootstrap.GetShard() != 0 {

@@ -6,7 +6,7 @@ import (
 )
 
 // UnknownAuthor as the author of a forwarded message means that the session has not found the message with this text.
-// The log then refuses the event, unless it has accepted the same one before.
+// The log then refuses the event, unless it has accepted the same event before.
 const UnknownAuthor = "?"
 
 // postEvent writes a user's event. It looks up the idempotency key before it checks permissions: a user who repeats a
@@ -38,7 +38,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	}
 	if k != nil {
 		if k.GetDeleted() {
-			t.recordDeletion() // the entry has the content again
+			t.recordDeletion() // the Raft entry contains the deleted content again
 		}
 		if k.GetContentHash() != e.ContentHash() && !t.isCall(e) {
 			return refuse(Conflict, "key %q was already used for a different message in this conversation: "+
@@ -106,7 +106,7 @@ func refuseNotMember(conv event.Conv) Result {
 	return refuse(NotFound, "Conversation %s doesn't exist, or you aren't a member of it.", conv)
 }
 
-// memberOf returns a conversation, and the user as its member with the present role. Both are nil if the user is not a
+// memberOf returns a conversation, and the user as its member with the current role. Both are nil if the user is not a
 // member, or if the room is hidden.
 func (t *txn) memberOf(conv event.Conv, user string) (*conversation, *logpb.Member, error) {
 	c, member, err := t.storedMemberOf(conv, user)
@@ -137,7 +137,7 @@ func (t *txn) storedMemberOf(conv event.Conv, user string) (*conversation, *logp
 	return c, membership.GetMember(), nil
 }
 
-// checkReference checks whether a member may write an event that refers to another one.
+// checkReference checks whether a member may write an event that refers to another event.
 func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Member) (*Refusal, error) {
 	if e.Ref.IsZero() {
 		if e.Kind == event.KindEdit || e.Kind == event.KindDelete {

@@ -13,12 +13,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A profile is a user's name, picture and details for others. Every region stores all profiles, so that names are shown
-// and found while other regions are away. Pictures and the index of words have tables of their own, so that reading
-// many names is cheap. The copies are merged field by field: see profile_fields.go.
+// A profile is a user's name, picture and details as others see them. Every region stores all profiles, so that names
+// are shown and found while other regions are unreachable. Pictures and the index of words have tables of their own, so
+// that reading many names is cheap. The copies are merged field by field: see profile_fields.go.
 //
-// A user who has set nothing has a profile too, which only contains the words of their user name. Its Ts is 0, so
-// that any other profile replaces it, also an erased one.
+// A user who has set nothing has a profile too, which only contains the words of their user name. Its Ts is 0, so that
+// any other profile replaces it, even an erased profile.
 
 // MaxProfileWords bounds the words by which a user is found.
 const MaxProfileWords = 64
@@ -34,8 +34,8 @@ func profileWordKey(word, user string) []byte {
 // minInnerLetters is the minimum length of a search term that also matches inside a word, not only at its beginning.
 const minInnerLetters = 3
 
-// wordEndings returns a word and all its endings of at least minInnerLetters letters. An index of these endings finds
-// each part of the word that has so many letters, as the beginning of one of them.
+// wordEndings returns a word and all its suffixes of at least minInnerLetters letters. A prefix search in an index of
+// these suffixes finds any substring of at least that length.
 func wordEndings(word string) []string {
 	endings, letters := []string{word}, utf8.RuneCountInString(word)
 	for rest := word; letters > minInnerLetters; letters-- {
@@ -108,8 +108,8 @@ func (t *txn) addUserName(u *logpb.UserHome) error {
 	return t.addProfile(&logpb.Profile{User: u.GetUser(), Words: userNameWords(u.GetUser())})
 }
 
-// indexUserNames calls addUserName for the users whom the log knew before version 3, from a database key on. The result
-// is as for indexEarlier.
+// indexUserNames calls addUserName for the users whom the log knew before version 3, starting at the given database
+// key. The result has the same meaning as in indexEarlier.
 func (t *txn) indexUserNames(from []byte) (Result, error) {
 	var users []*logpb.UserHome
 	err := t.scan(from, []byte{tableUserHome + 1}, func(key, value []byte) (bool, error) {
@@ -127,7 +127,7 @@ func (t *txn) indexUserNames(from []byte) (Result, error) {
 	return Result{Progress: uint64(len(users))}, err
 }
 
-// putProfile replaces a profile. One without words is erased in all regions.
+// putProfile replaces a profile. A profile without words is erased in all regions.
 func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
 	if t.version >= versionFields {
 		return t.changeProfile(&logpb.ProfileChange{Profile: x})
@@ -149,8 +149,8 @@ func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
 	})
 }
 
-// addProfile stores a profile unless there is a later one, and writes a row for the destinations, or for all regions if
-// there are none.
+// addProfile stores a profile unless a newer profile is stored, and writes a row for the destinations, or for all
+// regions if there are none.
 func (t *txn) addProfile(x *logpb.Profile, destinations ...string) error {
 	if t.version >= versionFields {
 		return t.mergeProfile(x, destinations...)

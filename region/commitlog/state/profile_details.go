@@ -7,9 +7,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The details of a profile are its status, its time zone, and the choice to hide that. The choice is a field of its
-// own, so that it survives a time zone that a device reports on the other side of a partition. Readers must therefore
-// check it before they show the time zone.
+// The details of a profile are its status, its time zone, and the choice to hide the time zone. The choice is a field
+// of its own, so that it survives a time zone that a device reports on the other side of a partition. Readers must
+// therefore check it before they show the time zone.
 
 const (
 	fieldStatus    = "status"
@@ -47,7 +47,8 @@ func addDetails(s *fieldSet[logpb.Profile], x *logpb.Profile) {
 	s.add(fieldHidesTime, flagValue(x.GetHidesTime()), func(to *logpb.Profile) { to.HidesTime = true })
 }
 
-// changeDetails gives a profile the details of the old one after a change. It returns the fields that the change names.
+// changeDetails sets the details of x to the details of old, with a change applied. It returns the fields that the
+// change names.
 func changeDetails(x, old *logpb.Profile, change *logpb.ProfileChange) (named []string) {
 	copyDetails(x, old)
 	if status := change.GetStatus(); status != nil {
@@ -68,7 +69,7 @@ func changeDetails(x, old *logpb.Profile, change *logpb.ProfileChange) (named []
 	return named
 }
 
-// losesDetail reports whether a profile has a status or time zone that the next one lacks.
+// losesDetail reports whether x has a status or time zone that next lacks.
 func losesDetail(x, next *logpb.Profile) bool {
 	return (x.GetStatus().GetText() != "" && x.GetStatus().GetText() != next.GetStatus().GetText()) ||
 		(x.GetTimeZone() != "" && x.GetTimeZone() != next.GetTimeZone())

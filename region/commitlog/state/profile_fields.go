@@ -11,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// profileFields takes a profile with its picture apart: see fields.go. The words belong to the name. A user without a
-// name is found by their user name, unless the profile was erased.
+// profileFields splits a profile, including its picture, into fields: see fields.go. The words belong to the name. A
+// user without a name is found by their user name, unless the profile was erased.
 func profileFields(x *logpb.Profile) *fieldSet[logpb.Profile] {
 	s := newFieldSet[logpb.Profile](x.GetTs(), x.GetStamps())
 	if x.GetName() != "" {
@@ -39,7 +39,8 @@ func profileOf(user string, s *fieldSet[logpb.Profile]) *logpb.Profile {
 	x := &logpb.Profile{User: user, Ts: s.latest}
 	x.Stamps = s.writeTo(x)
 	if x.GetStamps() == nil && len(s.fields) > 0 && s.latest > 0 {
-		x.Stamps = &logpb.FieldStamps{Latest: s.latest, Base: s.base} // or addDetails takes it for an earlier version's
+		// Without stamps, addDetails would assume that an earlier version wrote the profile.
+		x.Stamps = &logpb.FieldStamps{Latest: s.latest, Base: s.base}
 	}
 	return x
 }
@@ -101,7 +102,8 @@ func (t *txn) changeProfile(change *logpb.ProfileChange) (Result, error) {
 	if named := changeDetails(changed, old, change); isEmpty && len(named) == 0 {
 		s.erase(stamp)
 	} else {
-		// A profile with a name cannot show that it is unlisted, so no erasure may remove the flag and spare the name.
+		// A profile that has a name can't be represented as unlisted, so an erasure must never remove the "listed" flag
+		// while leaving the name.
 		s.update(profileFields(changed), stamp, append(named, "listed")...)
 	}
 	return Result{}, t.mergeProfile(profileOf(x.GetUser(), s))

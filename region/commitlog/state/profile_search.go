@@ -13,16 +13,16 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// A search for users reads the index of words for each of its own words, in rounds that go further each time, until it
-// has all users with one of them. So it costs in proportion to its rarest word, and the limits below bound it if all
-// are common. Keys of the index are cheap to read, and profiles are not.
+// A user search looks up each search word in the word index. It reads more keys in each round, until it has found all
+// users who match one of the words. Its cost is therefore proportional to the frequency of the rarest word, and the
+// limits below bound the cost if all words are common. Index keys are cheap to read, but profiles are not.
 
 const (
 	// The rounds read from firstIndexKeys to maxIndexKeys keys for each word, indexKeysGrowth times more each time.
 	firstIndexKeys  = 256
 	indexKeysGrowth = 8
 	maxIndexKeys    = 16_384
-	// maxIndexWords is how many words of a search are looked up in the index. The longest ones are.
+	// maxIndexWords is how many words of a search are looked up in the index. The longest words are chosen.
 	maxIndexWords = 4
 	// maxExaminedProfiles is how many profiles a search reads, and minProfileChunk how many it reads together.
 	maxExaminedProfiles = 2_048
@@ -31,13 +31,14 @@ const (
 
 // candidates are the users who may match a search, as far as one round has read the index.
 type candidates struct {
-	likely     []string // the index has them under each word
-	possible   []string // it has them under one word, and may have them under the others
+	likely     []string // indexed under every word
+	possible   []string // indexed under one word, and possibly under the others
 	isComplete bool     // nobody else can match
 }
 
 // FindProfiles returns at most limit profiles of active users that match all given words, and reports whether more may
-// match. A word matches if a word of the profile begins with it or, from minInnerLetters letters on, contains it.
+// match. A search word matches the start of a word in the profile. A search word of at least minInnerLetters letters
+// also matches inside a word.
 func (r Reader) FindProfiles(words []string, limit int) (found []*logpb.Profile, more bool, err error) {
 	if len(words) == 0 {
 		return nil, false, nil
@@ -70,7 +71,7 @@ func (r Reader) FindProfiles(words []string, limit int) (found []*logpb.Profile,
 	}
 }
 
-// findCandidates reads up to maxKeys keys of the index for each word. There must be a word.
+// findCandidates reads up to maxKeys keys of the index for each word. words must not be empty.
 func (r Reader) findCandidates(words []string, maxKeys int) (c candidates, err error) {
 	words = slices.SortedStableFunc(slices.Values(words), func(a, b string) int { return cmp.Compare(len(b), len(a)) })
 	var lists []wordUsers
@@ -97,11 +98,11 @@ func (r Reader) findCandidates(words []string, maxKeys int) (c candidates, err e
 	return c, nil
 }
 
-// wordUsers are the users whom the index has under the endings that begin with a word.
+// wordUsers are the users who are indexed under a suffix that starts with a search word.
 type wordUsers struct {
-	users      []string // first those whose ending is the word itself
+	users      []string // users whose suffix equals the word come first
 	has        map[string]bool
-	keys       int // how many were seen; one more than were used, unless the list is complete
+	keys       int // keys seen; one more than were used, unless the list is complete
 	isComplete bool
 }
 
@@ -148,11 +149,11 @@ func hasWord(x *logpb.Profile, part string) bool {
 	return slices.ContainsFunc(x.GetWords(), func(word string) bool { return matches(word, part) })
 }
 
-// usersContaining returns all users whose profile may contain each of some texts, sorted. ok is false if the index
+// usersContaining returns all users whose profile may contain each of the given texts, sorted. ok is false if the index
 // can't tell, because the texts are too short or too common.
 func (r Reader) usersContaining(texts []string) (users []string, ok bool, err error) {
 	words := slices.DeleteFunc(userNameWords(strings.Join(texts, " ")), func(word string) bool {
-		isIndexedAsIs := fold.Text(word) == word && norm.NFKD.IsNormalString(word) // Hangul, for one, is decomposed
+		isIndexedAsIs := fold.Text(word) == word && norm.NFKD.IsNormalString(word) // Hangul, say, is decomposed
 		return utf8.RuneCountInString(word) < minInnerLetters || !isIndexedAsIs
 	})
 	for keys := firstIndexKeys; len(words) > 0 && keys <= maxIndexKeys; keys *= indexKeysGrowth {

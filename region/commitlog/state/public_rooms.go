@@ -12,16 +12,18 @@ import (
 )
 
 // Anybody can join a public room, in any region that has a member of it or keeps it while it is empty. Such a join
-// rests on the room being public as others rest on a member (grants.go): it is undone if it sorts after the event that
-// made the room private. Archiving a room undoes no join: from versionArchivedVisits on, anybody can join it to read.
+// rests on the room being public just as other joins rest on a member (grants.go): it is undone if it sorts after the
+// event that made the room private. Archiving a room undoes no join: from versionArchivedVisits on, anybody can join it
+// to read.
 //
 // New users join the default rooms, which may be in any shard of any region. So the user's shard lists them as
 // newcomers from their registration until package rooms reports that it is done.
 
-// publicBacker stands for the room in place of the user on whom a join rests. No user has this name.
+// publicBacker is the backer of a join that rests on the room being public, rather than on a user. No user has this
+// name.
 const publicBacker = "#public"
 
-// ProbePrefix begins the names of the users of parley probe, who sign in with tokens. People never see them.
+// ProbePrefix is the name prefix of the users of parley probe, who sign in with tokens. People never see these users.
 const ProbePrefix = "parley-probe."
 
 const (
@@ -42,7 +44,7 @@ func (t *txn) joinPublicRoom(id event.Conv, users []*logpb.Member) (Result, erro
 	return t.joinRoomIn(logpb.RoomsQuery_PUBLIC, id, users)
 }
 
-// joinDefaultRoom is joinPublicRoom for newcomers. It skips those who are banned, or have left the room since an
+// joinDefaultRoom is joinPublicRoom for newcomers. It skips users who are banned, or have left the room since an
 // earlier attempt.
 func (t *txn) joinDefaultRoom(x *logpb.Joins) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
@@ -89,7 +91,7 @@ func (t *txn) joinRoomIn(scope logpb.RoomsQuery_Scope, id event.Conv, users []*l
 	return r, t.confirmRole(c, present[0], event.RoleMember, present)
 }
 
-// admitVisitors writes the join of some users to a public room, if there are any.
+// admitVisitors writes the join of the given users to a public room, if there are any.
 func (t *txn) admitVisitors(c *conversation, joining []event.Member) (Result, error) {
 	if len(joining) == 0 {
 		return Result{}, nil
@@ -131,7 +133,7 @@ func newcomerKey(x *logpb.Newcomer) []byte {
 	return append(key, x.GetUser()...)
 }
 
-// addNewcomer lists a person whom this region has just registered. It skips those whose home it has only learned from
+// addNewcomer lists a person whom this region has just registered. It skips users whose home it has only learned from
 // another region, and all shards but the user's own.
 func (t *txn) addNewcomer(u *logpb.UserHome) error {
 	isPerson := !IsBot(u.GetUser()) && !strings.HasPrefix(u.GetUser(), ProbePrefix)
@@ -159,7 +161,7 @@ func (t *txn) recordWelcome(x *logpb.Newcomers) (Result, error) {
 	return Result{}, errors.Join(errs...)
 }
 
-// Newcomers returns up to MaxJoins users who are due to join the default rooms at a time, in Unix milliseconds.
+// Newcomers returns up to MaxJoins users who are due to join the default rooms at the given time, in Unix milliseconds.
 func (r Reader) Newcomers(now int64) (due []*logpb.Newcomer, err error) {
 	err = r.scan([]byte{tableNewcomer}, newcomerKey(&logpb.Newcomer{Due: now + 1}), func(_, v []byte) (bool, error) {
 		x := &logpb.Newcomer{}

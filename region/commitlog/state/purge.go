@@ -26,7 +26,7 @@ func (t *txn) recordDeletion() {
 }
 
 // recordEarlierDeletions runs before each entry. Earlier versions did not record their deletions, so the upgrade counts
-// as one.
+// as a deletion.
 func (t *txn) recordEarlierDeletions() {
 	if meta := t.s.meta; t.version >= versionPurge && meta.GetVersion() < versionPurge && meta.GetRows() > 0 {
 		meta.LastRowWithContent = meta.GetRows()
@@ -46,8 +46,8 @@ func (t *txn) recordIfDeleted(e *event.Event) error {
 	return err
 }
 
-// removeContent removes the content from a row that is about to be stored, and has a record or nil. It does not change
-// what x points to, except Info.
+// removeContent removes the content from a row that is about to be stored. record is the row's record, or nil. It does
+// not change what x points to, except Info.
 func removeContent(x *logpb.Row, record ReplicatedRecord) {
 	if record != nil {
 		if k := kindOf(record); k.content != keptInRow {

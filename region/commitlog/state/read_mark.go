@@ -9,8 +9,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A read mark is a cursor that only grows: of several marks the largest sequence number of each origin counts. So
-// marks may arrive in any order, by any route, and more than once.
+// A read mark is a cursor that only grows: merging marks takes the highest sequence number for each origin. So marks
+// may arrive in any order, by any route, and more than once.
 //
 // A user who joins has read all earlier events and the join itself, and does not start with years of unread messages.
 // A join that undoes a removal leaves the mark as it was.
@@ -32,7 +32,8 @@ func (t *txn) markRead(m *logpb.ReadMark) (Result, error) {
 	if member == nil {
 		return refuseNotMember(id), nil
 	}
-	if t.version >= versionArchivedVisits { // the mark would pass for the end of the import, which raises it anyway
+	// The mark would be mistaken for the end of the import, which raises the mark anyway.
+	if t.version >= versionArchivedVisits {
 		if isImporting, err := t.isBeingImported(c); err != nil || isImporting {
 			return Result{}, err
 		}

@@ -10,9 +10,9 @@ import (
 // A region that deactivates or demotes a user, or revokes a token, records how far it has read each region's log. What
 // the user did in later rows is concurrent with that restriction, and void.
 //
-// A new or recovered region has no positions, or old ones, and may be unable to reach some regions. So it inherits the
-// positions of each region that it reconciles with: whatever that one had read has also happened before. Inherited
-// positions only order decisions. Links never resume from them.
+// A new or recovered region has no positions, or stale positions, and may be unable to reach some regions. So it
+// inherits the positions of each region that it reconciles with: whatever that region had read also precedes this
+// region's later decisions. Inherited positions only order decisions. Links never resume from them.
 
 // ReadPositions returns this shard's position in each region's log, its own included. Some may be inherited.
 func (r Reader) ReadPositions() ([]*logpb.Pos, error) {
@@ -37,7 +37,7 @@ func (r Reader) readPositionsAt(meta *logpb.Meta) ([]*logpb.Pos, error) {
 	return latestPositions(positions, meta.GetInheritedPositions()), err
 }
 
-// inheritPositions records the positions of a region that this one reconciles with.
+// inheritPositions records the positions of a region that this region reconciles with.
 func (t *txn) inheritPositions(received []*logpb.Pos) {
 	if t.version < versionInheritedPositions {
 		return
@@ -63,8 +63,8 @@ func latestPositions(known, others []*logpb.Pos) []*logpb.Pos {
 	return latest
 }
 
-// hadRead reports whether a region with some positions had read a row. Rows of an earlier log count as read. So do
-// those of a region without a position, such as one that was removed long ago, because they may be years old.
+// hadRead reports whether a region with the given positions had read a row. Rows of an earlier log count as read. So do
+// rows from a region without a position, such as one that was removed long ago, because they may be years old.
 func hadRead(positions []*logpb.Pos, origin string, row uint64) bool {
 	i := indexOfRegion(positions, origin)
 	if i < 0 {

@@ -133,8 +133,8 @@ func (r Reader) Meta() (*logpb.Meta, error) {
 	return m, err
 }
 
-// LinkPosition returns the position up to which another region's log is replicated. It has no origin if the log
-// cannot be read on from there and the regions must reconcile.
+// LinkPosition returns the position up to which another region's log is replicated. It has no origin if reading can't
+// resume from there, and the regions must reconcile.
 func (r Reader) LinkPosition(region string) (*logpb.LinkPosition, error) {
 	p, err := r.linkPosition(region)
 	if p.GetReconcile() {

@@ -8,8 +8,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Receipts returns the read marks of some members that the other members may see. There are none if the conversation
-// has more than maxMembers, or if a user of a direct conversation has blocked the other.
+// Receipts returns the given members' read marks, as far as other members may see them. It returns none if the
+// conversation has more than maxMembers, or if a user of a direct conversation has blocked the other.
 func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int) (marks []*logpb.ReadMark, err error) {
 	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
@@ -22,7 +22,7 @@ func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int
 			return nil, err
 		}
 	}
-	events := make(map[event.ID]*event.Event) // most marks end at the same few
+	events := make(map[event.ID]*event.Event) // a cache, because most marks end at the same few events
 	for _, member := range members {
 		upto, err := r.ReadUpTo(conv, member.User)
 		if err != nil {
@@ -39,8 +39,8 @@ func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int
 	return marks, nil
 }
 
-// hasRead reports whether a user's read mark certainly covers more than their joins have marked as read. events has
-// those that were read so far.
+// hasRead reports whether a user's read mark certainly covers more than their joins have marked as read. events caches
+// the events that have been loaded so far.
 func (r Reader) hasRead(
 	conv event.Conv, user string, mark event.Cursor, events map[event.ID]*event.Event,
 ) (bool, error) {

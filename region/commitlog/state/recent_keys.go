@@ -13,23 +13,23 @@ import (
 )
 
 // Nearly every idempotency key is new. Pebble's tables have Bloom filters that show this quickly, but its memtables
-// have none, and a search for a random key in them misses the processor's cache at each step. recentKeys is that
+// have none, and a search for a random key in them misses the CPU cache at each step. recentKeys provides the missing
 // filter.
 //
-// It must have every key that a memtable may have. Otherwise a voter would accept a message again that others, which
-// flush at other times, recognize. These rules ensure that:
+// The filter must contain every key that may be in a memtable. Otherwise one voter would accept a duplicate message
+// that other voters, which flush at different times, would reject. These rules ensure that:
 //
-//   - txn.set, through which all keys are written, adds them.
-//   - A generation of keys is dropped only when the tables have the last entry that has added to it.
+//   - txn.set, through which all keys are written, adds each key to the filter.
+//   - A keyFilter is dropped only after the last entry that added to it has been flushed to Pebble's tables.
 //   - The memtables are empty when the state is opened, and after Restore.
 //
 // The filter needs no deletions, because only its answer "certainly new" is used.
 
 const (
-	// generationKeys is how many keys a generation takes before the next one may begin. A memtable has fewer, unless
-	// its messages are tiny. More keys only make the filter answer "certainly new" less often.
+	// generationKeys is how many keys a keyFilter receives before it may be rotated. A memtable holds fewer keys,
+	// unless its messages are tiny. More keys only make the filter answer "certainly new" less often.
 	generationKeys = 1 << 15
-	// generationBits and bitsPerKey make that answer miss one new key in a hundred, when both generations are full.
+	// generationBits and bitsPerKey give a false positive rate of 1% when both filters are full.
 	generationBits = 1 << 19
 	bitsPerKey     = 3
 )
@@ -37,7 +37,7 @@ const (
 // keyFilter is a Bloom filter of database keys in tableKey. They are hashes already.
 type keyFilter [generationBits / 8]byte
 
-// bitOf returns the place of one of a key's bits.
+// bitOf returns the byte index and mask of one of a key's bits.
 func bitOf(dbKey []byte, i int) (index uint32, mask byte) {
 	bit := binary.LittleEndian.Uint32(dbKey[1+4*i:]) % generationBits
 	return bit / 8, 1 << (bit % 8)
@@ -50,7 +50,7 @@ func (f *keyFilter) add(dbKey []byte) {
 	}
 }
 
-// mayHave accepts a nil filter.
+// mayHave reports whether the filter may contain a key. A nil filter is empty.
 func (f *keyFilter) mayHave(dbKey []byte) bool {
 	if f == nil {
 		return false
@@ -63,11 +63,11 @@ func (f *keyFilter) mayHave(dbKey []byte) bool {
 	return true
 }
 
-// recentKeys has the idempotency keys that may not be flushed yet, in two generations. The zero value is empty.
+// recentKeys tracks the idempotency keys that may not be flushed yet, in two rotating filters. The zero value is empty.
 type recentKeys struct {
-	current, previous *keyFilter // nil without keys
+	current, previous *keyFilter // nil while empty
 	previousUpto      uint64     // the last entry that has added to previous
-	added             int        // since the last attempt to drop previous
+	added             int        // keys added since the last attempt to drop previous
 }
 
 func (r *recentKeys) add(dbKey []byte) {
@@ -82,8 +82,8 @@ func (r *recentKeys) mayHave(dbKey []byte) bool {
 	return r.current.mayHave(dbKey) || r.previous.mayHave(dbKey)
 }
 
-// rotateRecentKeys begins a new generation, if the current one is full and the previous one is flushed. It runs between
-// two txns.
+// rotateRecentKeys starts a new filter if the current filter is full and the previous filter's keys are flushed. It
+// runs between two txns.
 func (s *State) rotateRecentKeys() error {
 	r := &s.recentKeys
 	if r.added < knob.RecentKeys.Or(generationKeys) {
@@ -119,13 +119,13 @@ func (s *State) lastFlushedEntry() (index uint64, err error) {
 	return meta.GetApplied(), err
 }
 
-// isCertainlyNew reports whether neither a memtable nor a table has an idempotency key.
+// isCertainlyNew reports whether neither a memtable nor a table contains an idempotency key.
 func (t *txn) isCertainlyNew(dbKey []byte) (bool, error) {
 	if t.s.recentKeys.mayHave(dbKey) {
 		return false, nil
 	}
 	isFound, err := t.seekKey(&t.flushedKeys, dbKey)
-	if err != nil || isFound { // a memtable may have its deletion
+	if err != nil || isFound { // a memtable may contain the key's deletion
 		return false, err
 	}
 	if !knob.RecentKeys.IsTurned() {
@@ -145,8 +145,8 @@ type keyIterator struct {
 	skipsMemtables bool
 }
 
-// seekKey reports whether an iterator has a key, and then leaves it there. An iterator uses the Bloom filters of all
-// levels, whereas Get wouldn't use those of the lowest one.
+// seekKey reports whether a key exists and, if so, leaves the iterator positioned on it. An iterator uses the Bloom
+// filters of all levels, whereas Get would skip the lowest level's filters.
 func (t *txn) seekKey(it *keyIterator, dbKey []byte) (isFound bool, err error) {
 	if it.Iterator == nil {
 		it.Iterator, err = t.s.db.NewIter(&pebble.IterOptions{

@@ -10,9 +10,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A region reconciles with another one if it has no position from which it could read the other's log: when it is
-// new, and when a log was lost. The lost log may be its own, the other region's, or that of a third region that the
-// other had read. Some regions may have replicated events of the lost log that others have not.
+// A region reconciles with another region if it has no position from which it could read the other's log: when it is
+// new, and when a log was lost. The lost log may be its own, the other region's, or a third region's log that the other
+// region had read. Some regions may have replicated events of the lost log that others have not.
 //
 // The other region sends snapshots of all conversations that have a replica here. Memberships are applied at once.
 // Events are fetched above the heads and in gaps. Reconciliation may be interrupted anywhere and start again: only
@@ -29,7 +29,7 @@ const (
 //
 // For a conversation of which the region no longer needs a replica, it returns only that region's memberships, the
 // leaves and the deletions, and no thread marks. The keeper of an empty room also gets its heads. It returns the
-// records of recordKinds whose audience and zone have the region.
+// records of recordKinds whose audience and zone include the region.
 func (r Reader) Reconcile(region string, start []byte) (items []*logpb.ReplicationItem, next []byte, err error) {
 	keys, size := 0, 0
 	add := func(item *logpb.ReplicationItem) {
@@ -39,7 +39,7 @@ func (r Reader) Reconcile(region string, start []byte) (items []*logpb.Replicati
 	for _, part := range r.reconciledTables(region, add) {
 		from := []byte{part.table}
 		if len(start) > 0 && start[0] != part.table {
-			continue // an earlier call has returned it
+			continue // an earlier call has returned this table
 		} else if len(start) > 0 {
 			from, start = start, nil
 		}
@@ -114,8 +114,8 @@ func (r Reader) reconciledTables(region string, add func(*logpb.ReplicationItem)
 	return tables
 }
 
-// deletionsFor returns the function for the keys of tableDeletion. That function calls add for each deletion that
-// region needs when it reconciles.
+// deletionsFor returns the callback for the keys of tableDeletion. The callback calls add for each deletion that region
+// needs when it reconciles.
 func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
 	var c *conversation // the conversation of the latest key
 	return func(key, value []byte) error {
@@ -149,8 +149,8 @@ func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) fu
 	}
 }
 
-// reconcileSnapshot returns the snapshot of c for a region that reconciles: all of it if the region needs a replica,
-// and only the ended memberships and those of its own users if it has held events before.
+// reconcileSnapshot returns the snapshot of c for a region that reconciles. A region that needs a replica gets the full
+// snapshot. A region that only held events in the past gets just the ended memberships and its own users' memberships.
 func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.ConversationSnapshot, error) {
 	if c.membersAt(region) > 0 || (c.settings.IsDeleted() && c.zone.Allows(region)) {
 		return r.conversationSnapshot(c, maxSentDecisionBytes)
@@ -169,8 +169,8 @@ func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.Conver
 	return snapshot, err
 }
 
-// applyReconciliation applies the changes that a reconciliation has found. At its end it sets the position from which
-// the log is read on.
+// applyReconciliation applies the changes that a reconciliation has found. The last batch sets the position from which
+// the link resumes reading.
 func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (Result, error) {
 	p, err := t.linkPosition(from)
 	if err != nil {
@@ -193,7 +193,7 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	}
 	if p.GetOrigin() != "" && p.GetOrigin() != batch.GetOrigin() &&
 		(t.version < versionRecovery || !SameLog(p.GetOrigin(), batch.GetOrigin())) {
-		// The former log may have sent events to this region alone, which no other region sends on.
+		// The former log may have sent events to this region alone, and no other region would forward them.
 		if err := t.addRow(&ReconciliationRequested{}); err != nil {
 			return Result{}, err
 		}
@@ -212,8 +212,8 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	return Result{}, t.put(linkKey(from), p)
 }
 
-// keepsPosition reports whether a batch is from a reconciliation that runs while the link reads on. It fetches what the
-// other region has read from a third one that is lost.
+// keepsPosition reports whether a batch is from a reconciliation that runs while the link keeps reading. Such a
+// reconciliation fetches what the other region has read from a third, lost region.
 func (t *txn) keepsPosition(batch *logpb.ReplicationBatch) bool {
 	return t.version >= VersionRemoval && batch.GetReconciliation().GetKeepsPosition()
 }
@@ -248,19 +248,19 @@ func (t *txn) forwardHeads(from string, items []*logpb.ReplicationItem) error {
 	return nil
 }
 
-// sendSnapshotToOthers sends a snapshot of c to all regions with a replica, except one.
+// sendSnapshotToOthers sends a snapshot of c to all regions with a replica, other than the region named by except.
 func (t *txn) sendSnapshotToOthers(c *conversation, except string) error {
 	return t.sendSnapshotTo(c, slices.DeleteFunc(slices.Clone(c.replicaRegions(t.s.region)), func(region string) bool {
 		return region == except
 	}))
 }
 
-// isReadable reports whether the log with this origin can be read on from p.
+// isReadable reports whether reading the log with this origin can resume from p.
 func isReadable(p *logpb.LinkPosition, origin string) bool {
 	return p.GetOrigin() == origin && !p.GetReconcile()
 }
 
-// bootstrap starts the log, or a new log on the state of a former one. The former log may have sent rows that this
+// bootstrap starts the log, or a new log on the state of a former log. The former log may have sent rows that this
 // state lacks, and may have read further in other logs, so this region reconciles with all others.
 func (t *txn) bootstrap(b *logpb.Bootstrap) error {
 	former := t.s.meta.GetBootstrap()
@@ -272,7 +272,7 @@ func (t *txn) bootstrap(b *logpb.Bootstrap) error {
 	return errors.Join(t.delete([]byte{tablePlacement}), t.holdRetention(), t.holdDeletions(), t.reconcileWithAll())
 }
 
-// reconcileWithAll makes this region reconcile with all others before it reads on.
+// reconcileWithAll makes this region reconcile with all others before it resumes reading their logs.
 func (t *txn) reconcileWithAll() error {
 	positions := make(map[string]*logpb.LinkPosition)
 	err := t.scan([]byte{tableLink}, []byte{tableLink + 1}, func(key, value []byte) (bool, error) {

@@ -3,13 +3,13 @@ package state
 import "github.com/parley-chat/parley/region/commitlog/logpb"
 
 // recordKinds declares each kind of record that regions replicate besides the content of conversations. Rows, links,
-// reconciliation, the feeds of nodes and the database know the kinds only from here. record_rules.go has the values
+// reconciliation, the feeds of nodes and the database know the kinds only from here. record_rules.go defines the values
 // for each field. Reconcile returns the kinds in this order. Homes come first, so that carriedBy tries them last.
 var recordKinds []recordKind
 
 // recordKind is an entry of recordKinds. All fields are required.
 type recordKind struct {
-	since   uint32      // the first version of entries that merge the kind; it never changes after a release
+	since   uint32      // the first entry version that merges the kind; it never changes after a release
 	carrier *carrier    // its field in logpb.Envelope
 	key     *recordKey  // where the state stores it
 	merge   mergeRule   // must be idempotent, commutative and associative
@@ -17,7 +17,7 @@ type recordKind struct {
 	nodes   audienceOf  // the nodes of this region that need its rows for their clients
 	zone    *zoneRule   // how it belongs to a pinned room
 	content *rowContent // what a stored row leaves out, so that an erasure reaches all copies
-	restore restoreRule // when a recovered log merges the database's copy
+	restore restoreRule // when a recovered log merges the database copy
 }
 
 //nolint:gochecknoinits // an initializer would be a cycle: merging a record writes a row, which looks up its kind

@@ -17,7 +17,7 @@ type ReplicatedRecord interface {
 	SizeVT() int
 }
 
-// typed adapts a function of one kind's message to the table.
+// typed adapts a function on one kind's message type for use in recordKinds.
 func typed[T ReplicatedRecord, R any](f func(T) R) func(ReplicatedRecord) R {
 	return func(x ReplicatedRecord) R { return f(x.(T)) }
 }
@@ -28,10 +28,11 @@ func userOf(x ReplicatedRecord) string { return x.(interface{ GetUser() string }
 type carrier struct {
 	none   ReplicatedRecord // the nil pointer of the kind's message
 	wrap   func(ReplicatedRecord) *logpb.Envelope
-	unwrap func(*logpb.Envelope) ReplicatedRecord // none for another kind
+	unwrap func(*logpb.Envelope) ReplicatedRecord // returns none if the envelope carries another kind
 }
 
-// carriedIn returns the carrier that uses a field. Its user and its home are valid names that no user or region has.
+// carriedIn returns the carrier that uses the given envelope field. The envelope's user and home are placeholders:
+// valid names that no user or region has.
 func carriedIn[T ReplicatedRecord](user string, field func(*logpb.Envelope) *T) *carrier {
 	wrap := func(x ReplicatedRecord) *logpb.Envelope {
 		u := &logpb.Envelope{User: user, Home: "none"}
@@ -60,7 +61,7 @@ func (c *carrier) accepts(x ReplicatedRecord) bool {
 	return reflect.TypeOf(x) == reflect.TypeOf(c.none)
 }
 
-// namedAfter returns a record of the same kind as x that has only a user, or nil if the kind has no such field.
+// namedAfter returns a record of the same kind as x with only its user field set, or nil if the kind has no such field.
 func namedAfter(x ReplicatedRecord, user string) ReplicatedRecord {
 	m := x.ProtoReflect().New()
 	f := m.Descriptor().Fields().ByName("user")
@@ -78,7 +79,7 @@ type recordKey struct {
 	decode recordDecoder                   // nil if each value is a whole record
 }
 
-// recordDecoder converts a key and its value to a record. It returns nil if they are for this shard only.
+// recordDecoder converts a key and its value to a record. It returns nil if the value is local to this shard.
 type recordDecoder func(r Reader, key, value []byte) (ReplicatedRecord, error)
 
 // byUser is the key of a kind with one record for each user.
@@ -113,7 +114,7 @@ func (k *recordKind) decode(r Reader, key, value []byte) (ReplicatedRecord, erro
 // mergeRule checks a record from another region or from the database, and plans to merge it.
 type mergeRule func(*itemPlan, ReplicatedRecord) *Refusal
 
-// mergedBy is the usual rule. merge's last argument has the destinations of its row: see itemPlan.destinations.
+// mergedBy is the usual rule. merge's last argument lists the destinations of its row: see itemPlan.destinations.
 func mergedBy[T ReplicatedRecord](check func(T) error, merge func(*txn, T, ...string) error) mergeRule {
 	return plannedBy(func(p *itemPlan, x T) *Refusal {
 		if err := check(x); err != nil {
@@ -129,12 +130,12 @@ func plannedBy[T ReplicatedRecord](plan func(*itemPlan, T) *Refusal) mergeRule {
 	return func(p *itemPlan, x ReplicatedRecord) *Refusal { return plan(p, x.(T)) }
 }
 
-// Audience says which regions, or which nodes of a region, need a record. At most one field is set. A row goes to all
-// regions by itself; for User and Conv, its writer names the destinations.
+// Audience says which regions, or which nodes of a region, need a record. At most one field is set. With IsAll, a row
+// goes to all regions automatically. With User or Conv, the row's writer names the destinations.
 type Audience struct {
 	IsAll bool
-	User  string     // those that serve this user, or may have to
-	Conv  event.Conv // those with members of this conversation
+	User  string     // regions or nodes that serve this user, or may have to
+	Conv  event.Conv // regions or nodes with members of this conversation
 }
 
 // audienceOf returns the audience of a record.
@@ -164,15 +165,15 @@ type zoneRule struct {
 	zone func(ReplicatedRecord) *logpb.Zone
 	// conv returns the conversation that a record is part of, if any. The record ends with a deleted room.
 	conv func(ReplicatedRecord) []byte
-	// filter is within for a record with parts of several conversations.
+	// filter implements within for a record that contains parts of several conversations.
 	filter func(ReplicatedRecord, Residency) (ReplicatedRecord, error)
 }
 
-// neverPinned is the rule of a kind that has no data of rooms.
+// neverPinned is the rule of a kind that contains no room data.
 var neverPinned = &zoneRule{}
 
-// Residency reports whether a region may store the data of a pinned room. It gets the room's zone if the record names
-// that, and otherwise the room.
+// Residency reports whether a region may store the data of a pinned room. It receives the room's zone if the record
+// names the zone, and otherwise the room's ID.
 type Residency func(room event.Conv, zone *logpb.Zone) (bool, error)
 
 func (z *zoneRule) zoneOf(x ReplicatedRecord) *logpb.Zone {
@@ -184,7 +185,7 @@ func (z *zoneRule) zoneOf(x ReplicatedRecord) *logpb.Zone {
 
 func (z *zoneRule) convOf(x ReplicatedRecord) (conv event.Conv) {
 	if z.conv != nil {
-		conv, _ = event.ConvFromBytes(z.conv(x)) // the merge rule refuses an invalid one
+		conv, _ = event.ConvFromBytes(z.conv(x)) // the merge rule refuses an invalid ID
 	}
 	return conv
 }
@@ -218,13 +219,13 @@ func FilterRecord(item *logpb.ReplicationItem, allows Residency) (*logpb.Replica
 // rowContent says what the stored rows of a kind leave out: see purge.go.
 type rowContent struct {
 	remove func(ReplicatedRecord) ReplicatedRecord                  // returns a copy
-	add    func(Reader, ReplicatedRecord) (ReplicatedRecord, error) // returns it with the current content
+	add    func(Reader, ReplicatedRecord) (ReplicatedRecord, error) // fills in the current content
 }
 
 var (
 	// keptInRow is for a kind with nothing that an erasure must remove.
 	keptInRow = &rowContent{}
-	// onlyUserInRow is for a kind with one record for each user. Readers of the row get the current one.
+	// onlyUserInRow is for a kind with one record for each user. Readers of the row get the current record.
 	onlyUserInRow = &rowContent{
 		remove: func(x ReplicatedRecord) ReplicatedRecord { return namedAfter(x, userOf(x)) },
 		add: func(r Reader, x ReplicatedRecord) (ReplicatedRecord, error) {
@@ -246,12 +247,12 @@ func leftOutOfRow[T ReplicatedRecord](remove func(T) T, add func(Reader, T) erro
 	}
 }
 
-// restoreRule says whether and how the database keeps the records of a kind: see database_copies.go.
+// restoreRule says whether and how the database keeps copies of a kind's records: see database_copies.go.
 type restoreRule struct {
 	step    restoreStep
 	expires func(ReplicatedRecord) int64            // optional: see DatabaseCopy.Expires
 	redact  func(ReplicatedRecord) ReplicatedRecord // optional: removes what readers of the database must not see
-	whyNot  string                                  // instead of the other fields
+	whyNot  string                                  // why the kind isn't restored; set instead of the other fields
 }
 
 // notRestored is the rule of a kind that the database doesn't keep.

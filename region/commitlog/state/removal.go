@@ -9,7 +9,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// maxRemovedRegions bounds the records of removed regions. Each is kept only while the configuration links its region.
+// maxRemovedRegions bounds the list of removed regions. A region stays on the list only while the configuration still
+// links to it.
 const maxRemovedRegions = 64
 
 // removeRegion records that a lost region is removed, and whether this shard has reconciled since.
@@ -41,14 +42,14 @@ func (t *txn) removeRegion(x *logpb.RemovedRegion) (Result, error) {
 // maxInventoryKeys is how many keys one page of an inventory examines.
 const maxInventoryKeys = 1_000
 
-// scanPage calls add for a page of the keys of some tables, starting at the key start, or at the beginning if that is
-// empty. next is the start of the next page, or nil at the end.
+// scanPage calls add for a page of the keys of the given tables, starting at the key start, or at the beginning if that
+// is empty. next is the start of the next page, or nil at the end.
 func (r Reader) scanPage(tables, start []byte, add func(key, value []byte) error) (next []byte, err error) {
 	keys := 0
 	for _, table := range tables {
 		from := []byte{table}
 		if len(start) > 0 && start[0] != table {
-			continue // an earlier page had it
+			continue // an earlier page covered this table
 		} else if len(start) > 0 {
 			from, start = start, nil
 		}
@@ -105,11 +106,11 @@ type ScannedUser struct {
 	IsStranded bool
 }
 
-// ScanUsers calls visit for a page of the users whose home is none of the regions remaining: once for their
-// registration, and once for each conversation of which they are a member. It also calls visit for all members of
-// stranded rooms. start and next are as in Reconcile.
+// ScanUsers calls visit for a page of the users whose home isn't listed in remaining: once for their registration, and
+// once for each conversation of which they are a member. It also calls visit for all members of stranded rooms. start
+// and next are as in Reconcile.
 func (r Reader) ScanUsers(remaining []string, start []byte, visit func(ScannedUser)) (next []byte, err error) {
-	var pinned *conversation // the latest pinned room
+	var pinned *conversation // the most recently loaded pinned room
 	return r.scanPage([]byte{tableMembership, tableUserHome}, start, func(key, value []byte) (err error) {
 		if key[0] == tableUserHome {
 			u := &logpb.UserHome{}

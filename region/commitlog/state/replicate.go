@@ -75,19 +75,20 @@ func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*Refusal, 
 	return nil, t.writeEvictions()
 }
 
-// itemPlan checks the items of a batch, and collects their changes. It leaves out what the state has already.
+// itemPlan checks the items of a batch, and collects their changes. It leaves out items that the state already
+// contains.
 type itemPlan struct {
 	t    *txn
 	from string // the region from whose log the items were read
 	// The items are from a reconciliation: missing events are fetched afterwards.
 	reconciling bool
 	heads       map[event.Conv]event.Cursor // the heads of conversations after the planned changes
-	// One for each item that changes something; they run when all items are accepted.
+	// One function for each item that changes something. They run once all items are accepted.
 	changes []func() error
 
 	keepsPosition bool         // see txn.keepsPosition
 	deleted       []event.Conv // the rooms whose tombstones are planned
-	recordSets    []string     // the keys of the sets that are planned to change
+	recordSets    []string     // the keys of the signed sets with planned changes
 }
 
 // planItems plans all items. It does not change the state.
@@ -124,10 +125,10 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 // add plans a change.
 func (p *itemPlan) add(apply func() error) { p.changes = append(p.changes, apply) }
 
-// destinations returns the regions that get the row of a user, a bot or a revocation from another region. Usually only
-// this region gets it. The other regions read the row in the log where it was written: if this region forwarded a move,
-// it could arrive before the events from the former home. In a reconciliation the result is nil, which means all
-// regions, because the log with the original row may be lost.
+// destinations returns the regions that get the row of a record from another region. Usually only this region gets it.
+// The other regions read the row in the log where it was written: if this region forwarded a move, it could arrive
+// before the events from the former home. In a reconciliation the result is nil, which means all regions, because the
+// log with the original row may be lost.
 func (p *itemPlan) destinations() []string {
 	if p.reconciling {
 		return nil
@@ -186,7 +187,7 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 	return nil, nil
 }
 
-// applySnapshot starts a replica or, if there is one, adds what it lacks.
+// applySnapshot starts a replica or, if the replica already exists, adds what it lacks.
 func (p *itemPlan) applySnapshot(conv event.Conv, snapshot *logpb.ConversationSnapshot) error {
 	c, err := p.t.loadConversation(conv)
 	if err == nil && p.reconciling && p.t.version >= versionRecovery {
@@ -259,7 +260,7 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		return refuse(BadRequest, "%v", err).Refusal, nil
 	}
 	if p.t.version < versionMessageFields {
-		e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions do not know them
+		e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions lack these fields
 	}
 	e.InThread = e.InThread && p.t.version >= VersionThreads
 	e.Imported = e.Imported && p.t.version >= VersionImport
@@ -307,8 +308,8 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 	return nil, nil
 }
 
-// applyEvent writes an event that is the next one of its origin or lies in a gap. Of earlier events, it applies only
-// deletions.
+// applyEvent writes an event that is next in its origin's sequence, or lies in a gap. Among earlier events, it applies
+// only deletions.
 func (p *itemPlan) applyEvent(e *event.Event, item *logpb.ReplicationItem) error {
 	t := p.t
 	c, err := t.loadConversation(e.Conv)

@@ -9,8 +9,9 @@ import (
 )
 
 // The notices of a user are in all regions that may serve the user: their home region, and their standby or the region
-// to which they move. The region that serves the user changes them, and sends each change to the other one. Whatever
-// ends its service, the other region knows of what the user was notified, and what remains to be done.
+// to which they move. The region that serves the user changes them, and sends each change to the other region. No
+// matter why the first region stops serving the user, the other region knows what the user has been notified of, and
+// what remains to be done.
 //
 // While the regions cannot reach each other, both may change a notice. mergeNotice combines the two.
 
@@ -58,7 +59,7 @@ func noticesIn(region string, x *logpb.Notices, homes map[string]*logpb.UserHome
 }
 
 // sendNotices sends changes to the other regions that may serve their users. It leaves out notices that are held: the
-// other region has them, or learns of their messages from the region where these were written.
+// other region has them, or learns of their messages from the region where those messages were written.
 func (t *txn) sendNotices(x *logpb.Notices, homes map[string]*logpb.UserHome) error {
 	x = &logpb.Notices{
 		Put:    slices.DeleteFunc(slices.Clone(x.GetPut()), (*logpb.Notice).GetHeld),
@@ -88,7 +89,7 @@ func (t *txn) moveNotices(old, u *logpb.UserHome) error {
 		return err
 	}
 	formerHome := cmp.Or(old.GetHome(), t.s.region)
-	// The home region was lost.
+	// Normally the former home sends the notices. If that region was lost, the former next home sends them.
 	isSender := formerHome == t.s.region || (old.GetNextHome() == t.s.region && !mayServe(formerHome, u))
 	for _, region := range []string{u.GetHome(), u.GetNextHome()} {
 		if isSender && region != "" && region != t.s.region && region != formerHome && region != old.GetNextHome() {
@@ -128,7 +129,7 @@ func (p *itemPlan) planNotices(x *logpb.Notices) *Refusal {
 }
 
 // mergeNotice stores a notice from another region. A notification that one of the two regions has planned is dropped if
-// the other one has notified the user of the same message.
+// the other region has notified the user of the same message.
 func (t *txn) mergeNotice(n *logpb.Notice) error {
 	old := &logpb.Notice{}
 	if _, err := t.get(noticeKey(n), old); err != nil {
@@ -144,7 +145,7 @@ func (t *txn) mergeNotice(n *logpb.Notice) error {
 	case n.GetDue() > 0 && old.GetDue() == 0 && wasNotifiedOf(old, n.GetLatest()) && !wasNotifiedOf(n, n.GetLatest()):
 		n.Due, n.Devices, n.Attempts, n.Held = 0, nil, 0, false
 	default:
-		n.Held = false // by the other region
+		n.Held = false // the hold applied only in the other region
 	}
 	n.Notified = logpb.FromCursor(logpb.ToCursor(n.GetNotified()).Max(logpb.ToCursor(old.GetNotified())))
 	n.Mailed = logpb.FromCursor(logpb.ToCursor(n.GetMailed()).Max(logpb.ToCursor(old.GetMailed())))

@@ -11,13 +11,14 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Every region stores the record sets of all users, as it does their profiles. A conversation's set is in the regions
-// with a replica. A new replica gets it after the snapshot, and each region passes on the records that are new to it,
-// because the sender may not know all replicas.
+// Every region stores the signed sets of all users, as it does their profiles. A conversation's set is in the regions
+// with a replica. A new replica gets it after the snapshot, and each region passes on the signed records that are new
+// to it, because the sender may not know all replicas.
 //
-// A replacement or an erasure is a time, up to which a user's records are gone in whichever order they arrive.
+// A replacement or an erasure is stored as a cutoff time. The user's signed records up to that time are dropped, in
+// whatever order they arrive.
 
-// recordRowBytes is the approximate size of a row that takes a set to a new replica.
+// recordRowBytes is the approximate size of a row that carries a signed set to a new replica.
 const recordRowBytes = 128 << 10
 
 func checkSignedSet(x *logpb.SignedSet) error {
@@ -39,8 +40,8 @@ func checkSignedSet(x *logpb.SignedSet) error {
 	return nil
 }
 
-// planSignedSet plans to merge a part of a set from another region, or from the database. No quota applies: each region
-// has enforced its own.
+// planSignedSet plans to merge part of a signed set from another region, or from the database. No quota applies: each
+// region has enforced its own.
 func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *Refusal {
 	if err := checkSignedSet(x); err != nil {
 		return refuse(BadRequest, "record set: %v", err).Refusal
@@ -51,7 +52,7 @@ func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *Refusal {
 		p.recordSets = append(p.recordSets, key)
 	}
 	p.add(func() error {
-		if isFirst { // a reconciliation has an item for each record
+		if isFirst { // a reconciliation has an item for each signed record
 			p.t.comparisons = append(p.t.comparisons, func() error { return p.t.updateDigest(x) })
 		}
 		return p.t.mergeSignedSet(x, p.from, p.destinations()...)
@@ -59,9 +60,9 @@ func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *Refusal {
 	return nil
 }
 
-// mergeSignedSet merges a part of a set into the stored one, and writes a row if that changes it. The row of a user's
-// set is for the destinations, or for all regions if there are none. That of a conversation's is for all replicas but
-// the one that it came from. The caller updates the digest.
+// mergeSignedSet merges part of a signed set into the stored set, and writes a row if that changes it. The row of a
+// user's set is for the destinations, or for all regions if there are none. The row of a conversation's set is for all
+// replicas except the sender. The caller updates the digest.
 func (t *txn) mergeSignedSet(x *logpb.SignedSet, from string, destinations ...string) error {
 	if conv, err := event.ConvFromBytes(x.GetConv()); err == nil {
 		c, err := t.loadConversation(conv)
@@ -90,7 +91,7 @@ func (t *txn) mergeSignedSet(x *logpb.SignedSet, from string, destinations ...st
 	changed.Replaced, changed.Erased = set.GetReplaced(), set.GetErased()
 	for _, record := range x.GetRecords() {
 		if isGone(record) {
-			t.recordDeletion() // the entry has its text
+			t.recordDeletion() // the Raft entry contains the signed record's text
 		} else if isNew, err := t.putSignedRecord(set, record); err != nil {
 			return err
 		} else if isNew {
@@ -103,7 +104,7 @@ func (t *txn) mergeSignedSet(x *logpb.SignedSet, from string, destinations ...st
 	return t.addRow(&RecordChanged{changed}, destinations...)
 }
 
-// putSignedRecord stores a record, unless the set has it with the same time or a later one.
+// putSignedRecord stores a signed record, unless the set already contains it with the same or a later timestamp.
 func (t *txn) putSignedRecord(set *logpb.SignedSet, record *logpb.SignedRecord) (isNew bool, err error) {
 	key, old := signedRecordKey(tableSignedRecord, set, record.GetHash()), &logpb.SignedRecord{}
 	if _, err := t.get(key, old); err != nil || old.GetTs() >= record.GetTs() {
@@ -120,7 +121,7 @@ func withoutText(x *logpb.SignedRecord) *logpb.SignedRecord {
 	}
 }
 
-// withoutTexts returns a part of a set as a stored row has it. Reader.addTexts is the inverse.
+// withoutTexts returns part of a signed set in the form that a row stores. Reader.addTexts is the inverse.
 func withoutTexts(x *logpb.SignedSet) *logpb.SignedSet {
 	stored := emptySet(x)
 	stored.Replaced, stored.Erased, stored.Removed = x.GetReplaced(), x.GetErased(), x.GetRemoved()
@@ -130,7 +131,7 @@ func withoutTexts(x *logpb.SignedSet) *logpb.SignedSet {
 	return stored
 }
 
-// sendSignedSet sends the whole set of a conversation to regions that have just been sent its snapshot.
+// sendSignedSet sends the whole signed set of a conversation to regions that have just been sent its snapshot.
 func (t *txn) sendSignedSet(c *conversation, to ...string) error {
 	if !t.isEncrypted(c) {
 		return nil
@@ -146,7 +147,8 @@ func (t *txn) sendSignedSet(c *conversation, to ...string) error {
 	return err
 }
 
-// decodeSignedSet is the recordDecoder of sets. It returns the times of a user's set, or one signed record.
+// decodeSignedSet is the recordDecoder of signed sets. It returns the replacement and erasure times of a user's set, or
+// one signed record.
 func (r Reader) decodeSignedSet(key, value []byte) (ReplicatedRecord, error) {
 	x := &logpb.SignedSet{}
 	if key[0] == tableSignedSet {
@@ -168,7 +170,7 @@ func (r Reader) decodeSignedSet(key, value []byte) (ReplicatedRecord, error) {
 	return x, r.addTexts(x)
 }
 
-// audienceOfSignedSet returns everyone for a user's set, and the members for a conversation's.
+// audienceOfSignedSet returns everyone for a user's signed set, and the members for a conversation's.
 func audienceOfSignedSet(x *logpb.SignedSet) Audience {
 	if conv, err := event.ConvFromBytes(x.GetConv()); err == nil {
 		return Audience{Conv: conv}
@@ -176,7 +178,7 @@ func audienceOfSignedSet(x *logpb.SignedSet) Audience {
 	return Audience{IsAll: true}
 }
 
-// recordSetKeys returns the keys of a set, and of the records that x adds or removes.
+// recordSetKeys returns the keys of a signed set, and of the signed records that x adds or removes.
 func recordSetKeys(x *logpb.SignedSet) [][]byte {
 	keys := [][]byte{setKey(tableSignedSet, x)}
 	for _, record := range x.GetRecords() {

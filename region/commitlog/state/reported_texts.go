@@ -8,9 +8,9 @@ import (
 )
 
 // A report comes with the text of its message, so that the author cannot delete the evidence. For an encrypted message,
-// that is what the reporter has decrypted. Only the reporter's region stores the text, and only in its log. It goes
-// when the report is closed, the message expires, or its author is erased. A decrypted text also goes when the reporter
-// is erased.
+// that is what the reporter has decrypted. Only the reporter's region stores the text, and only in its log. The text is
+// deleted when the report is closed, the message expires, or its author is erased. A decrypted text is also deleted
+// when the reporter is erased.
 
 func hasReportedText(x *logpb.Report) bool { return x.GetHasText() || x.GetIsKept() }
 
@@ -56,21 +56,22 @@ func (t *txn) deleteReportedText(x *logpb.Report) error {
 	return t.delete(reportedTextKey(x.GetId()))
 }
 
-// eraseReportedTexts deletes the texts that a user has written. Their messages may be gone, so eraseEvents can't.
+// eraseReportedTexts deletes the texts that a user has written. Their messages may be gone, so eraseEvents can't find
+// these texts.
 func (t *txn) eraseReportedTexts(user string) (Result, error) {
 	return Result{}, t.deleteReportedTexts(event.Conv{}, func(x *logpb.Report) bool {
 		return x.GetAuthor() == user || x.GetForwarded() == user
 	})
 }
 
-// endsWith selects the reports whose text goes with a message or an edit.
+// endsWith selects the reports whose text is deleted together with the given message or edit.
 func endsWith(id event.ID) func(*logpb.Report) bool {
 	return func(x *logpb.Report) bool {
 		return !x.GetIsKept() && (x.GetMessage() == id.String() || x.GetEdit() == id.String())
 	}
 }
 
-// wasSentBefore selects the reports of messages from before a time.
+// wasSentBefore selects the reports of messages that were sent before the given time.
 func wasSentBefore(at int64) func(*logpb.Report) bool {
 	return func(x *logpb.Report) bool { return x.GetSent() < at }
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A report asks the administrators to review a message. It names the message and the edit that had its text. Every
-// region in the conversation's zone stores the report, in the conversation's shard. A report changes only by being
-// closed, and then expires. One region also has a copy of the text: see reported_texts.go.
+// A report asks the administrators to review a message. It names the message and the edit that held its text at the
+// time. Every region in the conversation's zone stores the report, in the conversation's shard. A report changes only
+// by being closed, and then expires. One region also has a copy of the text: see reported_texts.go.
 
 const (
 	// maxOpenReports is how many open reports a user may have in a shard.
@@ -49,10 +49,10 @@ func appendReportHash(id []byte, text string) []byte {
 	return append(slices.Clip(id), sum[:reportHashBytes]...)
 }
 
-// reportsOfMessage returns the beginning of the IDs of all reports of the same message as x.
+// reportsOfMessage returns the ID prefix shared by all reports of the same message as x.
 func reportsOfMessage(x *logpb.Report) []byte { return appendReportHash(x.GetConv(), x.GetMessage()) }
 
-// reportPosition returns a key of the open or closed reports. The latest has the first key.
+// reportPosition returns a report's key in the index of open or closed reports. The newest report sorts first.
 func reportPosition(part byte, at int64, id []byte) []byte {
 	return append([]byte{tableReportIndex}, timeKey(part, math.MaxInt64-at, string(id))...)
 }
@@ -61,7 +61,7 @@ func reporterPrefix(user string) []byte {
 	return append(append([]byte{tableReportIndex, usersReports}, user...), 0)
 }
 
-// reportIndexKeys returns the keys of a report in tableReportIndex. Each ends with its ID.
+// reportIndexKeys returns the keys of a report in tableReportIndex. Each key ends with the report's ID.
 func reportIndexKeys(x *logpb.Report) [][]byte {
 	if x.GetOutcome() != "" {
 		return [][]byte{reportPosition(closedReports, x.GetResolvedAt(), x.GetId())}
@@ -71,7 +71,7 @@ func reportIndexKeys(x *logpb.Report) [][]byte {
 	}
 }
 
-// reportExpiry returns when a report may be removed, in Unix milliseconds. It is 0 for an open one, and for nil.
+// reportExpiry returns when a report may be removed, in Unix milliseconds. It is 0 for an open report, and for nil.
 func reportExpiry(x *logpb.Report) int64 {
 	if x.GetOutcome() == "" {
 		return 0
@@ -96,8 +96,8 @@ func (r Reader) eachIndexedReport(from, to []byte, f func(key []byte, x *logpb.R
 	})
 }
 
-// reportMessage stores a member's report. The session has read the message, and names its author: it may be below the
-// history start.
+// reportMessage stores a member's report. The session has read the message, and names its author, because the message
+// may be below the history start.
 func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 	conv, id, err := reportedID(q)
 	if err = cmp.Or(err, event.CheckReason(q.GetReason())); err != nil {
@@ -138,7 +138,7 @@ func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 	return t.addReport(x, q.GetText())
 }
 
-// addReport stores a new report, unless its reporter has the same one open, or too many.
+// addReport stores a new report, unless its reporter already has an identical open report, or too many open reports.
 func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	count, isRepeated, prefix := 0, false, reporterPrefix(x.GetReporter())
 	err := t.eachIndexedReport(prefix, keyAfter(prefix), func(_ []byte, old *logpb.Report) bool {
@@ -164,7 +164,7 @@ func reportedID(x *logpb.Report) (event.Conv, event.ID, error) {
 	return conv, id, cmp.Or(convErr, idErr)
 }
 
-// mayHaveMessage reports whether an ID is that of a message, or is below the history start. stored is the event with
+// mayHaveMessage reports whether an ID belongs to a message, or is below the history start. stored is the event with
 // that ID, or nil.
 func (c *conversation) mayHaveMessage(id event.ID, stored *event.Event) bool {
 	if stored == nil {
@@ -178,7 +178,8 @@ func NoSuchMessage() *Refusal {
 	return refuse(NotFound, "This message doesn't exist, or it was deleted.").Refusal
 }
 
-// resolveReports closes the open reports of a message. Result.Progress is their number if more may remain.
+// resolveReports closes the open reports of a message. Result.Progress is the number of reports closed, if more may
+// remain.
 func (t *txn) resolveReports(q *logpb.Report) (Result, error) {
 	if _, _, err := reportedID(q); err != nil || q.GetOutcome() == "" {
 		return refuse(BadRequest, "report: want a conversation, a message and an outcome"), nil
@@ -236,7 +237,8 @@ func (p *itemPlan) planReport(x *logpb.Report) *Refusal {
 	return nil
 }
 
-// compareReports returns which of two copies of a report counts: a closed one, and of those the later.
+// compareReports orders two copies of a report by precedence. A closed copy wins over an open copy, and of two closed
+// copies, the one that was closed later wins.
 func compareReports(a, b *logpb.Report) int {
 	return cmp.Or(
 		cmp.Compare(reportExpiry(a), reportExpiry(b)),
@@ -245,8 +247,8 @@ func compareReports(a, b *logpb.Report) int {
 	)
 }
 
-// mergeReport stores a report, unless the stored copy counts. It then writes a row for the destinations, or for all
-// regions in the zone if there are none.
+// mergeReport stores a report, unless the stored copy takes precedence. It then writes a row for the destinations, or
+// for all regions in the zone if there are none.
 func (t *txn) mergeReport(x *logpb.Report, destinations ...string) error {
 	old, err := t.report(x.GetId())
 	isExpired := x.GetOutcome() != "" && reportExpiry(x) < t.now
@@ -261,7 +263,7 @@ func (t *txn) mergeReport(x *logpb.Report, destinations ...string) error {
 	return errors.Join(append(errs, t.addRow(&RecordChanged{x}, destinations...))...)
 }
 
-// removeReport accepts nil.
+// removeReport removes a report with its index entries and its text. x may be nil.
 func (t *txn) removeReport(x *logpb.Report) (err error) {
 	if x == nil {
 		return nil
@@ -317,7 +319,7 @@ func (r Reader) listReport(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 	return []*logpb.Listed{{Report: x}}, r.addReportedText(x)
 }
 
-// Reported returns a reported message, followed by the edit that had its text at the time if there was one. It returns
+// Reported returns a reported message, followed by the edit that held its text at the time if there was one. It returns
 // nothing if this region lacks either.
 func (r Reader) Reported(x *logpb.Report) ([]*event.Event, error) {
 	conv, id, err := reportedID(x)
@@ -338,7 +340,7 @@ func (r Reader) Reported(x *logpb.Report) ([]*event.Event, error) {
 	return nil, err
 }
 
-// reportedEdit returns the edit that had the text of a reported message, or nil.
+// reportedEdit returns the edit that held the text of a reported message, or nil.
 func (r Reader) reportedEdit(x *logpb.Report, message *event.Event) (edit *event.Event, isKnown bool, err error) {
 	if id, err := event.ParseID(x.GetEdit()); err == nil {
 		edit, err := r.originalOf(message.Conv, id)

@@ -12,12 +12,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// tableBytes is the approximate size of the tables that Restore writes. It is that of Pebble's own tables on the
-// lowest level.
+// tableBytes is the approximate size of the tables that Restore writes. It matches the size of Pebble's own tables on
+// the lowest level.
 const tableBytes = 64 << 20
 
-// Restore replaces the state on disk with that in an archive. The replacement is atomic: after a crash the state is
-// either the old or the new one. Restore creates the folder dir for its work, and removes it. It must run on the
+// Restore replaces the state on disk with the state in an archive. The replacement is atomic: after a crash the state
+// is either the old or the new one. Restore creates the directory dir for its work, and removes it. It must run on the
 // goroutine of Apply. Concurrent readers get ErrReplaced if they would see parts of both states.
 func (s *State) Restore(archive io.Reader, dir string) (err error) {
 	defer func() {
@@ -88,7 +88,7 @@ func (s *State) table(name string, it *pebble.Iterator) (more bool, err error) {
 	return more, nil
 }
 
-// replace replaces all content with that of the tables.
+// replace replaces all content with the content of the given tables.
 func (s *State) replace(tables []string) error {
 	// With empty memtables, Pebble only changes its set of files, in one durable step.
 	if err := s.Flush(); err != nil {

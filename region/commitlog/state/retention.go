@@ -14,16 +14,18 @@ import (
 // Retention policies say for how long messages are kept. Each shard of each region enforces them on its own copy (see
 // expire.go), so a region that is cut off does too.
 //
-// A shard does not trust the wall clock with that. Its retention clock follows the wall clock at no more than twice
-// the speed at which time passes for the leader. So a clock that is years ahead for an hour deletes an hour too much.
-// The retention clock only jumps when the installation's policy is set or the log is recovered, and a hold follows.
+// A shard does not trust the wall clock to decide what has expired. Its retention clock follows the wall clock at no
+// more than twice the speed at which time passes for the leader. So a clock that is years ahead for an hour deletes an
+// hour too much. The retention clock only jumps when the installation's policy is set or the log is recovered, and a
+// hold follows.
 
 const (
 	// MaxRetentionDays is the longest period short of forever.
 	MaxRetentionDays = 36_500
-	// RetentionHold is how long a shard deletes nothing after it has received a change, so that it can be undone.
+	// RetentionHold is how long a shard deletes nothing after it has received a change, so that the change can be
+	// undone.
 	RetentionHold = 24 * time.Hour
-	// MaxRetentionLag is how far the retention clock may be from the wall clock and still count as right.
+	// MaxRetentionLag is how far the retention clock may be from the wall clock and still count as accurate.
 	MaxRetentionLag = time.Hour
 
 	retentionClockSpeed = 2
@@ -33,8 +35,8 @@ const (
 // retentionKey returns the key of a room's policy, or of the installation's if conv is empty.
 func retentionKey(conv []byte) []byte { return append([]byte{tableRetention}, conv...) }
 
-// retention returns a stored policy, or nil. The installation's exists as soon as any other does, because it has the
-// retention clock. Its ts is 0 until it is set.
+// retention returns a stored policy, or nil. The installation's policy exists as soon as any other policy does, because
+// it holds the retention clock. Its ts is 0 until that policy is set.
 func (r Reader) retention(conv []byte) (*logpb.Retention, error) {
 	x := &logpb.Retention{}
 	if exists, err := r.get(retentionKey(conv), x); err != nil || !exists {
@@ -62,7 +64,7 @@ func (r Reader) expiryLimit(installation *logpb.Retention, conv event.Conv) (day
 
 func hasOwnPeriod(room *logpb.Retention) bool { return room != nil && !room.GetInherits() }
 
-// addRetention adds what the members of a conversation learn of its retention.
+// addRetention adds the retention fields that a conversation's members see.
 func (r Reader) addRetention(v *View, c *conversation) error {
 	installation, err := r.retention(nil)
 	if err != nil {
@@ -117,7 +119,7 @@ func (t *txn) checkRetention(x *logpb.Retention) *Refusal {
 	return refuse(BadRequest, "retention: %v", err).Refusal
 }
 
-// setRetention changes a policy at the request of this region, or copies the installation's from another shard.
+// setRetention changes a policy at the request of this region, or copies the installation's policy from another shard.
 func (t *txn) setRetention(x *logpb.Retention) (Result, error) {
 	if refusal := t.checkRetention(x); refusal != nil {
 		return Result{Refusal: refusal}, nil
@@ -146,8 +148,8 @@ func (p *itemPlan) planRetention(x *logpb.Retention) *Refusal {
 	return nil
 }
 
-// CompareRetentions returns which of two policies for the same conversations counts: the later one, and in a tie the
-// one that keeps more. It accepts nil.
+// CompareRetentions orders two policies for the same conversations by precedence. The later policy wins, and in a tie,
+// the policy that keeps messages longer. Either may be nil.
 func CompareRetentions(a, b *logpb.Retention) int {
 	keeps := func(x *logpb.Retention) uint32 {
 		if x.GetInherits() {
@@ -158,8 +160,9 @@ func CompareRetentions(a, b *logpb.Retention) int {
 	return cmp.Or(cmp.Compare(a.GetTs(), b.GetTs()), cmp.Compare(keeps(a), keeps(b)))
 }
 
-// mergeRetention stores a policy, unless the stored one counts. It then writes a row for the destinations, or for all
-// regions if there are none. Setting the same period again starts no hold, unless it corrects the retention clock.
+// mergeRetention stores a policy, unless the stored policy takes precedence. It then writes a row for the destinations,
+// or for all regions if there are none. Setting the same period again starts no hold, unless it corrects the retention
+// clock.
 func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 	old, err := t.retention(x.GetConv())
 	if err != nil {
@@ -198,8 +201,9 @@ func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 	return t.addRow(&RecordChanged{withoutClock(x)}, destinations...)
 }
 
-// settleRetention returns the valid policy that was set last, of a received one and the stored one, which may be nil.
-// It raises its ts above that of the other, so that earlier versions and the other shards take it too.
+// settleRetention chooses between a received policy and the stored policy, which may be nil, and returns the valid
+// policy that was set last. It raises the winner's ts above the loser's, so that earlier versions and the other shards
+// accept the winner too.
 func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error) {
 	isCopy := len(x.GetConv()) == 0 && t.s.meta.GetBootstrap().GetShard() != 0
 	if t.version < VersionDecisions || isCopy {
@@ -219,8 +223,8 @@ func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error)
 	return winner, errors.Join(err, oldErr)
 }
 
-// unlessVoid replaces a void policy with the default, which loses against any policy that a region still has. For a
-// pinned room no region may have one, so its messages are then kept.
+// unlessVoid replaces a void policy with the default, which loses to any policy that a region still has. For a pinned
+// room, it is possible that no region still has a policy, so the room's messages are kept.
 func (t *txn) unlessVoid(x *logpb.Retention) (*logpb.Retention, error) {
 	if isVoid, err := t.hasLostAdministrator(x.GetWarrant(), keyOfRetention(x)); err != nil || !isVoid {
 		return x, err
@@ -248,8 +252,8 @@ func (t *txn) holdRetention() error {
 	return t.put(retentionKey(nil), installation)
 }
 
-// advanceRetention moves the retention clock toward the wall clock, after some milliseconds have passed. The result's
-// Progress is by how many milliseconds it is still behind.
+// advanceRetention moves the retention clock toward the wall clock, after some milliseconds have passed.
+// Result.Progress is the remaining lag, in milliseconds.
 func (t *txn) advanceRetention(elapsed int64) (Result, error) {
 	installation, err := t.retention(nil)
 	if err != nil || installation == nil {
@@ -272,7 +276,7 @@ func withoutClock(x *logpb.Retention) *logpb.Retention {
 
 func keyOfRetention(x *logpb.Retention) []byte { return retentionKey(x.GetConv()) }
 
-// decodeRetention is the recordDecoder of policies. It leaves out the installation's until that is set.
+// decodeRetention is the recordDecoder of policies. It leaves out the installation's policy until it has been set.
 func (Reader) decodeRetention(_, value []byte) (ReplicatedRecord, error) {
 	x := &logpb.Retention{}
 	if err := x.UnmarshalVT(value); err != nil || x.GetTs() <= 0 {

@@ -12,14 +12,14 @@ import (
 )
 
 // A revocation makes tokens invalid: one token by its ID, or all tokens of a user that were issued up to a given
-// second. It also ends the pushes and digests that were set up with these tokens: see deliveries.go. The state
-// keeps a revocation until its tokens have expired. Every region stores all revocations; the region that writes one
+// second. It also ends the pushes and digests that were set up with these tokens: see deliveries.go. The state keeps a
+// revocation until its tokens have expired. Every region stores all revocations; the region that writes a revocation
 // sends it to the others.
 
 const (
 	// maxTokenID bounds token IDs, in bytes.
 	maxTokenID = 255
-	// maxPruned is how many expired revocations one entry removes.
+	// maxPruned is how many expired revocations, audit entries or reports are removed in one pruning pass.
 	maxPruned = 100
 )
 
@@ -56,7 +56,7 @@ func (r Reader) Revocation(x *logpb.Revocation) (*logpb.Revocation, error) {
 }
 
 // revoke writes a revocation that was requested in this region. Result.Dup reports that the user or the token ID
-// already had one.
+// already had a revocation.
 func (t *txn) revoke(x *logpb.Revocation) (Result, error) {
 	if err := checkRevocation(x); err != nil {
 		return refuse(BadRequest, "%v", err), nil
@@ -121,7 +121,7 @@ func (t *txn) mergeRevocations(a, b *logpb.Revocation) *logpb.Revocation {
 		expires = 0 // never
 	}
 	var rows []*logpb.Pos
-	for _, x := range []*logpb.Revocation{a, b} { // an earlier one says nothing about the grants of later tokens
+	for _, x := range []*logpb.Revocation{a, b} { // an older revocation says nothing about later tokens' grants
 		if t.version >= VersionDecisions && x.GetUpto() == max(a.GetUpto(), b.GetUpto()) {
 			rows = lowestRows(rows, x.GetRows())
 		}

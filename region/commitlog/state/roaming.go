@@ -12,9 +12,9 @@ import (
 )
 
 // Once a user roams, their shard in their home region records on which days they were connected through which region.
-// Visits arrive with the Seen commands that nodes write anyway. Like those, they have no rows and stay in the region: a
-// standby records nothing, and a new home starts again. It gets only the trail of an automatic move, which it keeps
-// until the next move, so that the user can return.
+// Visits arrive with the Seen commands that nodes write anyway. Like last-seen times, visits have no rows and stay in
+// the region: a standby records nothing, and a new home starts from scratch. The new home gets only the trail of an
+// automatic move, which it keeps until the next move, so that the user can return.
 
 const (
 	// DaysPerPeriod divides the period over which homes follow users. A day is 24 hours if the period is a week.
@@ -23,7 +23,8 @@ const (
 	RestDays = 4 * DaysPerPeriod
 	// keptDays is how many days before the current one keep their visits.
 	keptDays = DaysPerPeriod + 1
-	// maxVisits bounds the visits of a user. Whoever reaches it uses too many regions to move.
+	// maxVisits bounds the visits of a user. A user who reaches this limit connects through too many regions to be
+	// moved.
 	maxVisits = 64
 	// Diverted precedes a region in Seen.via if the connection doesn't show that the user lives there.
 	Diverted = "?"
@@ -75,7 +76,7 @@ func (t *txn) addVisits(x *logpb.Seen, isDeactivated map[string]bool) error {
 		visit := &logpb.Visit{Region: via, Day: today, IsDiverted: isDiverted}
 		r.Visits, r.Since = append(slices.DeleteFunc(r.Visits, isSame), visit), cmp.Or(r.GetSince(), today)
 		r.Visits = r.Visits[max(0, len(r.Visits)-maxVisits):]
-		known[user] = unexpired(r, home, t.now, length) // a visit to the home doesn't start a record
+		known[user] = unexpired(r, home, t.now, length) // a visit to the home doesn't start tracking
 		if err := t.putRoaming(user, known[user]); err != nil {
 			return err
 		}
@@ -86,7 +87,7 @@ func (t *txn) addVisits(x *logpb.Seen, isDeactivated map[string]bool) error {
 // wasLastThrough reports whether a user was connected through a region on the latest day that counts. If so, it wasn't
 // an outage that sent them there.
 func wasLastThrough(r *logpb.Roaming, region string) bool {
-	var here, elsewhere int64 // the latest days
+	var here, elsewhere int64 // the latest day with a visit to region, and to any other region
 	for _, v := range r.GetVisits() {
 		switch {
 		case v.GetIsDiverted():
@@ -99,8 +100,8 @@ func wasLastThrough(r *logpb.Roaming, region string) bool {
 	return here > 0 && here >= elsewhere
 }
 
-// unexpired returns what is still needed of r. The visits end with the last one to another region than home, and also
-// if some are in the future: a clock was wrong, so none of them can be trusted.
+// unexpired returns the part of r that is still needed. All visits are dropped once the last visit to a region other
+// than home expires. They are also dropped if any is in the future: a clock was wrong, so none of them can be trusted.
 func unexpired(r *logpb.Roaming, home string, now, dayLength int64) *logpb.Roaming {
 	kept, today := &logpb.Roaming{Trail: r.GetTrail()}, now-now%dayLength
 	if now-r.GetArrived() < RestDays*dayLength {
@@ -116,15 +117,15 @@ func unexpired(r *logpb.Roaming, home string, now, dayLength int64) *logpb.Roami
 	return kept
 }
 
-// HasExpired reports whether ExpireRoaming would remove all of a user's visits, or the time of their arrival. Single
-// visits are removed when the next one is added.
+// HasExpired reports whether ExpireRoaming would remove all of a user's visits, or the time of their arrival.
+// Individual visits are removed when the next visit is added.
 func HasExpired(x *logpb.Roamer, now, dayLength int64) bool {
 	r, kept := x.GetRoaming(), unexpired(x.GetRoaming(), x.GetHome(), now, dayLength)
 	hasRested := r.GetArrived() != 0 && kept.GetArrived() == 0
 	return len(kept.GetVisits()) == 0 && (len(r.GetVisits()) > 0 || hasRested)
 }
 
-// expireRoaming removes what is too old from the records of some users.
+// expireRoaming removes expired data from the given users' roaming state.
 func (t *txn) expireRoaming(x *logpb.ExpireRoaming) (Result, error) {
 	if len(x.GetUsers()) > MaxSeen || x.GetDayLength() <= 0 {
 		return refuse(BadRequest, "expire roaming: want at most %d users, and the length of a day", MaxSeen), nil
@@ -138,12 +139,12 @@ func (t *txn) expireRoaming(x *logpb.ExpireRoaming) (Result, error) {
 	return Result{}, err
 }
 
-// eraseRoaming removes the record of a user.
+// eraseRoaming removes a user's roaming state.
 func (t *txn) eraseRoaming(user string) error {
 	if t.version < VersionRoaming {
 		return nil
 	}
-	t.recordDeletion() // the visits are in earlier entries too, also if the record has expired
+	t.recordDeletion() // earlier Raft entries also contain the visits, even if the roaming state has expired
 	return t.delete(roamingKey(user))
 }
 
@@ -170,7 +171,8 @@ func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
 	return t.putRoaming(u.GetUser(), r)
 }
 
-// withoutTrail returns a user's home as all regions store it. Only their Roaming has the trail, so an erasure finds it.
+// withoutTrail returns a user's home as all regions store it. Only their Roaming holds the trail, so an erasure finds
+// it.
 func (t *txn) withoutTrail(u *logpb.UserHome) *logpb.UserHome {
 	if u.GetTrail() == nil || t.version < VersionTrails {
 		return u
@@ -180,7 +182,7 @@ func (t *txn) withoutTrail(u *logpb.UserHome) *logpb.UserHome {
 	return stored
 }
 
-// putRoaming stores a record, or removes it if it is empty.
+// putRoaming stores a user's roaming state, or removes it if it is empty.
 func (t *txn) putRoaming(user string, r *logpb.Roaming) error {
 	if r.SizeVT() == 0 {
 		return t.delete(roamingKey(user))
@@ -188,7 +190,7 @@ func (t *txn) putRoaming(user string, r *logpb.Roaming) error {
 	return t.put(roamingKey(user), r)
 }
 
-// roamingOf returns the records of those users who have one.
+// roamingOf returns the roaming state of each given user who has any.
 func (r Reader) roamingOf(users []string) (map[string]*logpb.Roaming, error) {
 	found := make(map[string]*logpb.Roaming)
 	err := r.getForUsers([]byte{tableRoaming}, users, func(user string, value []byte) error {
@@ -198,7 +200,7 @@ func (r Reader) roamingOf(users []string) (map[string]*logpb.Roaming, error) {
 	return found, err
 }
 
-// Roamers returns the user whom a query names, or else a page of the users who have a record, sorted by name.
+// Roamers returns the user whom a query names, or else a page of the users who have roaming state, sorted by name.
 func (r Reader) Roamers(q *logpb.RoamersQuery) (page []*logpb.Roamer, err error) {
 	users := []string{q.GetUser()}
 	if q.GetUser() == "" {
@@ -215,7 +217,7 @@ func (r Reader) Roamers(q *logpb.RoamersQuery) (page []*logpb.Roamer, err error)
 	return page, err
 }
 
-// roamer returns all that decides whether a user's home follows them.
+// roamer returns everything that determines whether a user's home follows them.
 func (r Reader) roamer(user string) (*logpb.Roamer, error) {
 	x, exemption := &logpb.Roamer{User: user, Roaming: &logpb.Roaming{}}, &logpb.HomeExemption{}
 	_, roamingErr := r.get(roamingKey(user), x.Roaming)

@@ -8,9 +8,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// An owner can change the roles of a room's members. For each user the latest change by stamp counts, in whatever order
-// the changes arrive. A user who joins starts with the role in their join event.
-// A room without an owner has a successor: see successor.go.
+// An owner can change the roles of a room's members. For each user the change with the latest stamp wins, in whatever
+// order the changes arrive. A user who joins starts with the role in their join event. A room without an owner has a
+// successor: see successor.go.
 
 // setRoles gives the role of the first member in the request to all members in it.
 func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, error) {
@@ -69,7 +69,7 @@ func roleEvent(by, role string, given []event.Member) *event.Event {
 	return &event.Event{From: by, Kind: event.KindRole, Text: strings.Join(text, " "), Members: given}
 }
 
-// setRole sets a user's role, unless there is a later one.
+// setRole sets a user's role, unless a newer role is stored.
 func (t *txn) setRole(c *conversation, r *logpb.Role) error {
 	old, err := t.role(c.id, r.GetUser())
 	if err != nil || (old != nil && !rolePlace(old).Before(rolePlace(r))) {
@@ -107,7 +107,7 @@ func (t *txn) withRole(c *conversation, membership *logpb.Membership) (*logpb.Me
 	}, nil
 }
 
-// isOwner reports whether a membership is that of a current member with the role of owner.
+// isOwner reports whether a membership belongs to a current member with the role of owner.
 func isOwner(membership *logpb.Membership) bool {
 	return !membership.GetLeft() && membership.GetMember().GetRole() == event.RoleOwner
 }

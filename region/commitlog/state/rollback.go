@@ -19,25 +19,27 @@ import (
 // tenure, or the tenure ended before the reader's row, the log was rolled back. It then refuses everything until it is
 // recovered with a new origin.
 //
-// The database's position is just as unknown after a second copy of the disks has written to it. So the database also
-// keeps its latest tenures, which show at which row the two histories part. A log that has issued no event ID since
-// that row can be recovered. A snapshot with memory continues its tenure, so its rows up to there may differ too: each
-// tenure therefore also records the time of the last event before it.
+// The log also fails to recognize the database's position after a second copy of the disks has written to the database.
+// So the database also keeps its latest tenures, which show at which row the two histories diverge. A log that has
+// issued no event ID since that row can be recovered. A node that resumes from a machine snapshot that includes memory
+// continues its tenure, so its rows up to there may differ too: each tenure therefore also records the time of the last
+// event before it.
 
 // maxTenures is how many tenures Reader.Tenures returns, and tenureBytes the size of each.
 const maxTenures, tenureBytes = 32, 24
 
-// tenureRandomBits is how many of a tenure's lowest bits are random. The others are its start, in Unix milliseconds.
+// tenureRandomBits is how many of a tenure's lowest bits are random. The other bits hold its start time, in Unix
+// milliseconds.
 const tenureRandomBits = 20
 
-// NextTenure returns a tenure for a new leader. It sorts after all that the state has.
+// NextTenure returns a tenure for a new leader. It sorts after every tenure in the state.
 func (s *State) NextTenure(now time.Time) uint64 {
 	start := max(uint64(max(0, now.UnixMilli())), s.Tenure()>>tenureRandomBits+1)
 	return start<<tenureRandomBits | rand.Uint64N(1<<tenureRandomBits) //nolint:gosec // only has to differ from others
 }
 
-// Tenure returns the tenure of the latest entry that was applied, or 0 before entries have one. Together with any row
-// that the caller has read earlier, it makes a valid position.
+// Tenure returns the tenure of the latest entry that was applied, or 0 if no entry has had a tenure yet. Together with
+// any row that the caller has read earlier, it makes a valid position.
 func (s *State) Tenure() uint64 { return s.tenure.Load() }
 
 // Rollback returns how the log has found out that it was rolled back, or nil. The caller must not change it.
@@ -47,7 +49,7 @@ func tenureKey(tenure uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{tableTenure}, tenure)
 }
 
-// Tenures returns the latest tenures up to one, for a PositionCheck. Each is a tenureStart.
+// Tenures returns the latest tenures up to and including upto, for a PositionCheck. Each is an encoded tenureStart.
 func (r Reader) Tenures(upto uint64) (list []byte, err error) {
 	err = r.scan(tenureKey(0), tenureKey(upto+1), func(key, value []byte) (bool, error) {
 		var item [tenureBytes]byte // earlier versions store no time
@@ -62,12 +64,12 @@ func (r Reader) Tenures(upto uint64) (list []byte, err error) {
 // tenureStart is an item of Reader.Tenures.
 type tenureStart struct {
 	id        uint64
-	after     uint64 // the last row before it
-	eventTime uint64 // of the last event before it, or 0 if that is unknown
+	after     uint64 // the last row before the tenure
+	eventTime uint64 // the time of the last event before the tenure, or 0 if unknown
 }
 
 // tenuresOf returns the tenures of a position. It returns nil if they don't lead up to the position, because an earlier
-// release has moved it since.
+// release has advanced the position since.
 func tenuresOf(x *logpb.PositionCheck) (all []tenureStart) {
 	for b := x.GetTenures(); len(b) >= tenureBytes; b = b[tenureBytes:] {
 		all = append(all, tenureStart{
@@ -137,8 +139,8 @@ func (t *txn) checkPosition(x *logpb.PositionCheck) (Result, error) {
 	return refuseForRollback(r), nil
 }
 
-// findTenure returns whether the log has a tenure, its last row, and the first tenure after it or 0. A reader whose
-// version has no tenures names 0, which stands for the whole log.
+// findTenure reports whether the log knows a tenure. It also returns the tenure's last row, and the next tenure or 0. A
+// reader whose version has no tenures names 0, which stands for the whole log.
 func (t *txn) findTenure(id uint64) (isKnown bool, end, next uint64, err error) {
 	end = t.s.meta.GetRows()
 	if id == 0 {
@@ -155,7 +157,7 @@ func (t *txn) findTenure(id uint64) (isKnown bool, end, next uint64, err error) 
 	return isKnown, end, next, err
 }
 
-// compareTenures corrects r by the tenures of the reader's history, if this log shares one of them.
+// compareTenures refines r using the tenures of the reader's history, if this log shares one of them.
 func (t *txn) compareTenures(theirs []tenureStart, r *logpb.Rollback) error {
 	for i := len(theirs) - 1; i > 0; i-- {
 		shared, other := theirs[i-1].id, theirs[i]
@@ -166,7 +168,7 @@ func (t *txn) compareTenures(theirs []tenureStart, r *logpb.Rollback) error {
 		if !isKnown {
 			continue
 		}
-		if next == 0 && end < other.after { // a snapshot with memory has continued the tenure from an unknown row
+		if next == 0 && end < other.after { // a restored memory snapshot continued the tenure from an unknown row
 			r.Since, r.HasEvents = 0, true
 			return nil
 		}
@@ -185,8 +187,8 @@ func (t *txn) compareTenures(theirs []tenureStart, r *logpb.Rollback) error {
 	return nil
 }
 
-// refuseForRollback returns the result of any request to a log that was rolled back. Clients repeat theirs, so that the
-// recovered log gets them.
+// refuseForRollback returns the result of any request to a log that was rolled back. Clients retry their requests, so
+// that the recovered log gets them.
 func refuseForRollback(r *logpb.Rollback) Result {
 	return refuse(BacklogFull, "%s", DescribeRollback(r))
 }

@@ -10,9 +10,9 @@ import (
 )
 
 // An owner can change a room's attributes: its name, its topic (topic.go), its settings (room_settings.go), the roles
-// of its members (roles.go) and its pinned messages (pins.go). For each attribute the latest change by stamp counts, in
-// whatever order the changes arrive. This file checks who may change them, and passes commands, events and snapshots on
-// to each feature.
+// of its members (roles.go) and its pinned messages (pins.go). For each attribute the change with the latest stamp
+// wins, in whatever order the changes arrive. This file checks who may change them, and passes commands, events and
+// snapshots on to each feature.
 
 // changeRoom changes a room's name, its topic, the roles of members or a pinned message.
 func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
@@ -59,7 +59,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		"kind: %q, want %s, %s or %s", m.GetKind(), event.KindRename, event.KindTopic, event.KindRole), nil
 }
 
-// applyRoomEvent applies a change of a room's name, topic, settings, roles or pinned messages. row is the event's.
+// applyRoomEvent applies a change of a room's name, topic, settings, roles or pinned messages. row is the event's row.
 func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) error {
 	if e.Kind == event.KindRename && e.Said == 0 {
 		t.setName(c, e.Text, e.Place())

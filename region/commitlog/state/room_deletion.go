@@ -12,14 +12,15 @@ import (
 )
 
 // A deleted room is hidden at first (hidden_rooms.go). Once the deletion is final, the room leaves a tombstone with its
-// ID and zone, which wins against all that other regions wrote meanwhile. The tombstone travels as a snapshot without
-// heads, so it needs none of the room's events. It goes to every region in the zone, since none may know all that have
-// a copy, and each passes it on around a cut link.
+// ID and zone, which overrides everything that other regions wrote meanwhile. The tombstone travels as a snapshot
+// without heads, so it needs none of the room's events. It goes to every region in the zone, since it is possible that
+// no region knows about all copies, and each region passes it on around a cut link.
 //
-// The members go at once. The events go in steps, like those of a dropped replica, and the same row then tells the
-// database and the search index.
+// The members are removed at once. The events are removed in steps, as for a dropped replica, and a ReplicaDropped row
+// then informs the database and the search index.
 
-// roomTables are the tables whose keys begin with a conversation, and that need no work for each key in a deletion.
+// roomTables are the tables whose keys begin with a conversation, and that need no per-key cleanup when a room is
+// deleted.
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan, tableConfirmed,
@@ -62,7 +63,7 @@ func (t *txn) knownRegions(c *conversation) ([]string, error) {
 	return regions, err
 }
 
-// buryRoom replaces a room with its tombstone. It tells the other regions, except one that knows.
+// buryRoom replaces a room with its tombstone. It tells the other regions, except informed, which already knows.
 func (t *txn) buryRoom(c *conversation, informed string) error {
 	info := &ConversationInfo{Kind: c.kind, Zone: c.zone, Head: slices.Clone(c.heads)}
 	var errs []error
@@ -82,7 +83,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 	*c = conversation{id: c.id, kind: c.kind, zone: c.zone, settings: info.Settings, dirty: c.dirty}
 	t.markDirty(c)
 	t.recordDeletion()
-	t.s.meta.LastRowWithContent = t.s.meta.GetRows() // earlier rows have the room's name and members
+	t.s.meta.LastRowWithContent = t.s.meta.GetRows() // earlier rows contain the room's name and members
 	errs = []error{
 		t.put(convKey(c.id), c.encode()), // as in setHistoryStart
 		t.indexRoom(c),
@@ -100,7 +101,7 @@ func (t *txn) buryRoom(c *conversation, informed string) error {
 
 func (t *txn) clearRoomTables(id event.Conv) error { return t.clearTables(id, roomTables...) }
 
-// clearTables removes the keys of a conversation from tables whose keys begin with one.
+// clearTables removes the keys of a conversation from tables whose keys begin with a conversation ID.
 func (t *txn) clearTables(id event.Conv, tables ...byte) error {
 	for _, table := range tables {
 		prefix := append([]byte{table}, id[:]...)
@@ -111,7 +112,8 @@ func (t *txn) clearTables(id event.Conv, tables ...byte) error {
 	return nil
 }
 
-// emptyRoom removes the next events and files of a deleted room. Result.Progress is their number if more may remain.
+// emptyRoom removes the next events and files of a deleted room. Result.Progress is the number removed, if more may
+// remain.
 func (t *txn) emptyRoom(conv []byte) (Result, error) {
 	id, err := event.ConvFromBytes(conv)
 	if err != nil {
@@ -138,8 +140,8 @@ func (t *txn) emptyRoom(conv []byte) (Result, error) {
 	return Result{}, errors.Join(append(errs, t.delete(deletedRoomKey(id)), t.addRow(&ReplicaDropped{id}))...)
 }
 
-// remainsOf returns up to maxDropEvents events of a deleted room, and as many that were dropped with its replica and
-// have files here. The event of the deletion stays, for readers that lag.
+// remainsOf returns up to maxDropEvents events of a deleted room, and up to that many IDs of events that were dropped
+// with its replica and have files here. The event of the deletion stays, for readers that lag.
 func (t *txn) remainsOf(id event.Conv) (events []*event.Event, dropped []event.ID, err error) {
 	prefix := append([]byte{tableEvent}, id[:]...)
 	err = t.scan(prefix, keyAfter(prefix), func(_, value []byte) (bool, error) {
@@ -193,7 +195,7 @@ func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ 
 	if err != nil || (!slices.Contains(p.deleted, id) && (c == nil || !c.settings.IsDeleted())) {
 		return false, nil, err
 	}
-	p.t.recordDeletion() // the entry may have content
+	p.t.recordDeletion() // the Raft entry may contain the room's content
 	return true, nil, nil
 }
 
@@ -210,7 +212,7 @@ func (t *txn) applyTombstone(from string, id event.Conv, zone *logpb.Zone) error
 	return t.buryRoom(c, from)
 }
 
-// ConvOf returns the conversation to which an item belongs in entries of a version, or the zero value.
+// ConvOf returns the conversation to which an item belongs in entries of the given version, or the zero value.
 func ConvOf(item *logpb.ReplicationItem, version uint32) event.Conv {
 	if item.GetEnvelope() != nil {
 		k, x := carriedBy(item.GetEnvelope(), version)

@@ -24,7 +24,7 @@ import (
 const (
 	// scopeOfPosition takes the place of the scope in the keys of tableDirectory that lead from a room to its position.
 	scopeOfPosition = 'c'
-	// maxSearchedRooms is how many keys a search reads, apart from those whose names begin with its text.
+	// maxSearchedRooms is how many keys a search reads, not counting the rooms whose names begin with the search text.
 	maxSearchedRooms = 50_000
 )
 
@@ -38,11 +38,11 @@ func positionKey(id event.Conv) []byte {
 	return append([]byte{tableDirectory, scopeOfPosition}, id[:]...)
 }
 
-// position returns what a room is sorted by.
+// position returns a room's sort key in the directory.
 func (c *conversation) position() []byte { return append(append(indexed(c.name), 0), c.id[:]...) }
 
-// indexed returns a text as the directory stores it. That is part of the state, so it cannot follow package fold,
-// which a search applies on top.
+// indexed returns a text as the directory stores it. That form is part of the state, so it can't change along with
+// package fold, which a search applies on top.
 func indexed(text string) []byte {
 	return bytes.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
@@ -70,8 +70,8 @@ func (t *txn) excludesArchived(c *conversation, scope logpb.RoomsQuery_Scope) bo
 	return t.version < versionArchivedVisits && scope == logpb.RoomsQuery_PUBLIC && c.settings.IsArchived()
 }
 
-// isInScope reports whether this region lists a room. Without a member here, its copy may be out of date, unless it
-// keeps the room. Administrators find an empty room in any region that had it, because its keeper may be gone.
+// isInScope reports whether this region lists a room. Without a member here, its copy may be out of date, unless it is
+// the room's keeper. Administrators find an empty room in any region that had it, because its keeper may be gone.
 func (r Reader) isInScope(c *conversation, scope logpb.RoomsQuery_Scope) (bool, error) {
 	switch {
 	case c == nil || !c.matchesScope(scope):
@@ -120,7 +120,7 @@ func (v *rawValue) UnmarshalVT(value []byte) error {
 	return nil
 }
 
-// sweepRoom adds the room with a key of tableConv to the directory. It may be from before VersionRooms.
+// sweepRoom adds the room with a key of tableConv to the directory. The room may predate VersionRooms.
 func (t *txn) sweepRoom(key []byte) error {
 	c, err := t.loadConversation(event.Conv(key[1:]))
 	if err != nil || c == nil {
@@ -129,8 +129,9 @@ func (t *txn) sweepRoom(key []byte) error {
 	return t.indexRoom(c)
 }
 
-// sweepDirectory indexes all rooms again, because entries before versionArchivedVisits left out archived ones. from is
-// the key of the first, with tableDirectory in place of its table. The result is as for indexEarlier.
+// sweepDirectory indexes all rooms again, because entries before versionArchivedVisits left out archived rooms. from is
+// the key of the first room, with tableDirectory in place of its table. The result has the same meaning as in
+// indexEarlier.
 func (t *txn) sweepDirectory(from []byte) (Result, error) {
 	r, err := t.sweep(append([]byte{tableConv}, from[1:]...), t.sweepRoom)
 	if rest := t.s.meta.GetUnindexed(); len(rest) > 0 {
@@ -139,7 +140,8 @@ func (t *txn) sweepDirectory(from []byte) (Result, error) {
 	return r, err
 }
 
-// Rooms returns a page of the directory. It has a pinned room only if the region that asks holds its zone.
+// Rooms returns a page of the directory. The page includes a pinned room only if the region that asks holds the room's
+// zone.
 func (r Reader) Rooms(q *logpb.RoomsQuery) (page *logpb.ListedRooms, err error) {
 	r, done := r.consistent()
 	defer func() { err = errors.Join(err, done()) }()
@@ -190,9 +192,9 @@ func (c *conversation) isInZoneOf(q *logpb.RoomsQuery) bool {
 	return c.zone == nil || (c.zone.Allows(q.GetRegion()) && slices.Contains(q.GetZones(), c.zone.GetName()))
 }
 
-// searchDirectory calls f with the position of each room that has the words of a query, or whose name looks like its
-// text, until f returns more = false. After maxKeys keys, a search skips to the names that begin with its text, and
-// reports that it was cut short.
+// searchDirectory calls f with the position of each room that matches the words of a query, or whose name looks like
+// the search text, until f returns more = false. After maxKeys keys, a search skips to the names that begin with the
+// search text, and reports that it was cut short.
 func (r Reader) searchDirectory(
 	q *logpb.RoomsQuery, maxKeys int, f func(position []byte) (more bool, err error),
 ) (isCutShort bool, err error) {
@@ -231,7 +233,8 @@ func (r Reader) searchDirectory(
 
 // hasAllWords reports whether each folded word occurs in a room's indexed name or topic.
 func hasAllWords(name, topic []byte, words [][]byte) bool {
-	if len(words) > 0 && (utf8.RuneCount(name) < len(name) || utf8.RuneCount(topic) < len(topic)) { // ASCII is folded
+	// Indexed ASCII text is already folded.
+	if len(words) > 0 && (utf8.RuneCount(name) < len(name) || utf8.RuneCount(topic) < len(topic)) {
 		name, topic = []byte(fold.Text(string(name))), []byte(fold.Text(string(topic)))
 	}
 	for _, word := range words {
@@ -242,9 +245,9 @@ func hasAllWords(name, topic []byte, words [][]byte) bool {
 	return true
 }
 
-// isHandingOver reports whether a user of another region has just joined a public room that this one kept. Until that
-// region has read the join, neither lists the room, and a query should be repeated. It reads the clock, so no command
-// may call it.
+// isHandingOver reports whether a user of another region has just joined a public room whose keeper was this region.
+// Until that region has read the join, neither lists the room, and a query should be repeated. It reads the clock, so
+// no command may call it.
 func (r Reader) isHandingOver(id event.Conv) (bool, error) {
 	const handOverTime = 10 * time.Second
 	c, err := r.conversation(id)
@@ -257,7 +260,7 @@ func (r Reader) isHandingOver(id event.Conv) (bool, error) {
 	return last != nil && last.Kind == event.KindJoin, err
 }
 
-// listedRoom describes a room, without its position. It returns nil if the query may not have it.
+// listedRoom describes a room, without its position. It returns nil if the query isn't allowed to see the room.
 func (r Reader) listedRoom(id event.Conv, q *logpb.RoomsQuery) (room *logpb.ListedRoom, err error) {
 	c, err := r.conversation(id)
 	if err != nil {

@@ -10,12 +10,13 @@ import (
 const (
 	// maxListedOwners is how many owners of a room the directory names.
 	maxListedOwners = 10
-	// maxOwnerKeys is how many memberships, and how many roles, the directory reads to find them.
+	// maxOwnerKeys is how many memberships, and how many roles, the directory reads to find a room's owners.
 	maxOwnerKeys = 500
 )
 
 // listedOwners returns the first few owners of a room, sorted. A room may have every user as a member, so beyond its
-// first memberships it only looks at likelyOwners. If that finds no owner, it reads on until the first one.
+// first memberships it only looks at likelyOwners. If that finds no owner, it keeps reading memberships until it finds
+// an owner.
 func (r Reader) listedOwners(c *conversation) (owners []string, err error) {
 	add := func(m *logpb.Membership) {
 		if m != nil && !m.GetLeft() && c.roleOf(m) == event.RoleOwner {

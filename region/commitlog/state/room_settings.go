@@ -70,12 +70,13 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 	return t.changeSettings(c, event.Administrator, m.GetSettings())
 }
 
-// NoSuchRoom is the refusal for a room that the directory does not have.
+// NoSuchRoom is the refusal for a room that the directory does not list.
 func NoSuchRoom(id event.Conv) *Refusal {
 	return refuse(NotFound, "Room %s doesn't exist.", id).Refusal
 }
 
-// changeSettings writes an event for each setting that changes. A deletion or a ban comes alone.
+// changeSettings writes an event for each setting that changes. A deletion or a ban must be the only setting in the
+// request.
 func (t *txn) changeSettings(c *conversation, by string, texts []string) (r Result, err error) {
 	if len(c.heads) == 0 { // as in changeRoom
 		return refuseRestoring(), nil
@@ -138,8 +139,8 @@ func refuseRestoring() Result {
 
 func refuseArchived() Result { return refuse(Forbidden, "This room is archived.") }
 
-// createRoom writes the first join of a room, and then its settings. The room has these from the start, because the
-// join announces it to its members.
+// createRoom writes the first join of a room, and then its settings. The room has these settings from the start,
+// because the join announces it to its members.
 func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members []event.Member) (Result, error) {
 	if refusal := t.checkSettings(c, m.GetSettings()); refusal != nil {
 		return Result{Refusal: refusal}, nil
@@ -157,8 +158,8 @@ func (t *txn) createRoom(c *conversation, m *logpb.ConversationChange, members [
 	return r, t.indexRoom(c)
 }
 
-// setSetting applies a change, unless there is a later one of the same setting. It ignores settings that the
-// entry's version doesn't know. The caller marks c as dirty.
+// setSetting applies a change, unless the same setting has a newer change. It ignores settings that the entry's version
+// doesn't know. The caller marks c as dirty.
 func (t *txn) setSetting(c *conversation, s *logpb.RoomSetting) {
 	if setting, ok := settingsIn(t.version).byText(s.GetText()); ok {
 		c.replaceSetting([2]string{setting.on, setting.off}, s)
@@ -196,8 +197,8 @@ func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
 }
 
 // checkSettingsFor refuses an event that the settings of a room do not allow. Deletions are always allowed, and
-// everybody may react to an announcement. A bot may announce if it or its creator is an owner. With asMember, no
-// ownership counts.
+// everybody may react to an announcement. A bot may announce if it or its creator is an owner. With asMember, ownership
+// is ignored.
 func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Member, asMember bool) (*Refusal, error) {
 	switch {
 	case c.settings == nil || e.Kind == event.KindDelete:

@@ -13,7 +13,7 @@ import (
 // stores the content of each event's latest row has the same events as the state.
 type Row struct {
 	N            uint64   // from 1, without gaps
-	Change       Change   // nil in a row of a later version, which this program does not know
+	Change       Change   // nil in a row of a later version, which this binary does not know
 	Destinations []string // regions to which the change is sent; see IsFor
 
 	size int
@@ -25,7 +25,7 @@ type Change interface{ isChange() }
 // EventAdded is a new event.
 type EventAdded struct {
 	Event *event.Event
-	Info  *ConversationInfo // of a join or leave, or of an event that hides or restores a room; otherwise nil
+	Info  *ConversationInfo // set for a join or leave, or an event that hides or restores a room; otherwise nil
 	// Trace holds the times of the event's delivery, or nil if they are not measured. Rows that are read from disk do
 	// not say how long the region took to write them.
 	Trace *logpb.DeliveryTrace
@@ -47,10 +47,11 @@ type MembersChanged struct {
 	Snapshot *logpb.ConversationSnapshot // the source of the change
 }
 
-// ReadMarksRaised has new read marks in a conversation, one for each user.
+// ReadMarksRaised contains new read marks in a conversation, one for each user.
 type ReadMarksRaised struct{ Marks []*logpb.ReadMark }
 
-// RecordChanged has a replicated record that is new or has changed. Of sets and notices, it has only the changes.
+// RecordChanged contains a replicated record that is new or has changed. For signed sets and notices, it contains only
+// the changes.
 type RecordChanged struct{ Record ReplicatedRecord }
 
 // Nodes returns the nodes of this region that need the row for their clients.
@@ -74,7 +75,7 @@ func (*ReplicaDropped) isChange()          {}
 func (*ReconciliationRequested) isChange() {}
 
 // ConversationInfo describes a conversation to the users who join it. When a room is hidden, all its members are in
-// Left. When it is restored, those in this region are in Joined. In between, readers must announce it to nobody.
+// Left. When it is restored, the members in this region are in Joined. In between, readers must announce it to nobody.
 type ConversationInfo struct {
 	Kind          string
 	Name          string
@@ -86,7 +87,7 @@ type ConversationInfo struct {
 	Joined        []string     // users in the event who are members after it
 	Left          []string     // users in the event who are not members after it
 	DirectMembers []event.Member
-	ReadMarks     []*logpb.ReadMark // of users in Joined who have a read mark
+	ReadMarks     []*logpb.ReadMark // the read marks, if any, of the users in Joined
 	Owners        []string          // users in Joined who own the room
 }
 
@@ -125,8 +126,8 @@ func (r *Row) IsFor(region string) bool {
 	return isForAll || slices.Contains(r.Destinations, region)
 }
 
-// IsChat reports whether the row is a message, an edit, a reaction or a read mark. Those decide nothing about access,
-// so it doesn't matter to a region how many of them it has missed that were not for it.
+// IsChat reports whether the row is a message, an edit, a reaction or a read mark. Such rows don't affect access, so it
+// doesn't matter how many of them a region has skipped because they weren't addressed to it.
 func (r *Row) IsChat() bool {
 	switch c := r.Change.(type) {
 	case *EventAdded:
@@ -137,8 +138,8 @@ func (r *Row) IsChat() bool {
 	return false
 }
 
-// IsDecisionOf reports whether the row has a decision that a region has taken in a room. Another region voids that if
-// it deactivates or demotes the author before it has read the row.
+// IsDecisionOf reports whether the row contains a decision that the given region made in a room. Another region voids
+// the decision if it deactivates or demotes the author before it has read the row.
 func (r *Row) IsDecisionOf(region string) bool {
 	c, ok := r.Change.(*EventAdded)
 	return ok && len(c.Event.Basis) > 0 && event.RegionOf(c.Event.Origin) == region
@@ -286,8 +287,8 @@ func decodeInfo(a *logpb.ConversationInfo) *ConversationInfo {
 // MaxRowsBytes bounds the size of a list of rows, in bytes.
 const MaxRowsBytes = 4 << 20
 
-// Rows returns the rows after a number, with their content in its current form. It returns at most limit rows, and
-// fewer if they exceed MaxRowsBytes. It returns ErrCompacted if the next row was removed.
+// Rows returns the rows after the given row number, with their content in its current form. It returns at most limit
+// rows, and fewer if they exceed MaxRowsBytes. It returns ErrCompacted if the next row was removed.
 func (r Reader) Rows(after uint64, limit int) ([]*Row, error) {
 	var rows []*Row
 	size := 0
@@ -330,8 +331,8 @@ func (r Reader) Rows(after uint64, limit int) ([]*Row, error) {
 	return rows, err
 }
 
-// ChangedConversations returns the conversations that rows after a number have changed, each with the last of these
-// rows. It returns ErrCompacted if the next row was removed.
+// ChangedConversations returns the conversations that rows after the given row number have changed, each with the last
+// of these rows. It returns ErrCompacted if the next row was removed.
 func (r Reader) ChangedConversations(after uint64) (map[event.Conv]uint64, error) {
 	changed, isFirst := make(map[event.Conv]uint64), true
 	err := r.scan(rowKey(after+1), []byte{tableRow + 1}, func(key, value []byte) (bool, error) {

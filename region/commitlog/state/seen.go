@@ -8,15 +8,16 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// The region that serves a person records when they were last connected, in their shard. The time has no row, and
-// stays in that region: a list of users takes the latest of all regions.
+// The region that serves a person records when they were last connected, in their shard. The time has no row, and stays
+// in that region: a list of users shows the latest time across all regions.
 
 // MaxSeen is how many users one command can name.
 const MaxSeen = 1000
 
 func seenKey(user string) []byte { return append([]byte{tableSeen}, user...) }
 
-// setSeen skips deactivated users, so that the end of their sessions does not undo an erasure.
+// setSeen records when users were last connected. It skips deactivated users, so that the end of their sessions does
+// not undo an erasure.
 func (t *txn) setSeen(x *logpb.Seen) (Result, error) {
 	if len(x.GetUsers()) > MaxSeen {
 		return refuse(BadRequest, "users: want at most %d", MaxSeen), nil

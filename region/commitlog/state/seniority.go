@@ -7,15 +7,16 @@ import (
 
 // Seniority is the place of a member's join, or of an owner's promotion. It selects a room's successor, and decides
 // between owners who remove each other. A void removal or demotion must not reset it. So a leave or a demotion carries
-// the seniority that it ends, the membership or role keeps that, and an undo carries it back. All regions take it from
-// the event, so the order in which events arrive doesn't matter.
+// the seniority that it ends, the membership or role keeps that seniority, and an undo restores it. All regions take it
+// from the event, so the order in which events arrive doesn't matter.
 
 // seniorityOf returns the place from which a member counts as being in a room.
 func (t *txn) seniorityOf(m *logpb.Membership) event.Place {
 	return placeOr(t.sinceOf(m), membershipPlace(m))
 }
 
-// sinceOf returns Membership.since. Before VersionDecisions, a snapshot may bring one that other voters can't read.
+// sinceOf returns Membership.since. Before VersionDecisions, a snapshot may contain a value that other voters can't
+// read.
 func (t *txn) sinceOf(m *logpb.Membership) *logpb.Place {
 	if t.version < VersionDecisions {
 		return nil
@@ -63,8 +64,8 @@ func senioritiesIn(e *event.Event) []*logpb.Place {
 	return basis.GetSeniorities()
 }
 
-// addsSeniority reports whether a membership is the stored one with the seniority that it lacks. Events lose theirs in
-// the database, and in a region of an earlier version.
+// addsSeniority reports whether m is the same membership as stored, but with a seniority that stored lacks. Events lose
+// their seniorities when they pass through the database, or through a region on an earlier version.
 func (t *txn) addsSeniority(m, stored *logpb.Membership) bool {
 	return !m.GetLeft() && t.sinceOf(m) != nil && stored.GetSince() == nil &&
 		membershipPlace(m) == membershipPlace(stored)

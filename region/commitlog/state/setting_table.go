@@ -8,8 +8,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// roomSettings declares each setting of a room. Commands, events, snapshots, decisions and undos know the settings only
-// from here, and only those that the version of their entry has. A released declaration never changes.
+// roomSettings declares each setting of a room. Commands, events, snapshots, decisions and undos learn about settings
+// only from this table, and see only the settings that their entry's version supports. A released declaration never
+// changes.
 var roomSettings = settingTable{{
 	on:    event.SettingPublic,
 	off:   event.SettingPrivate,
@@ -50,8 +51,8 @@ var roomDeletion = roomSetting{
 type roomSetting struct {
 	on, off string      // the texts of the events that change it; it is off at first
 	right   logpb.Right // what a change grants or restricts
-	grant   string      // on or off, whichever allows more; the other one is a restriction, and wins a conflict
-	since   uint32      // the first version of entries that know the setting
+	grant   string      // on or off, whichever allows more; the other value is a restriction, and wins a conflict
+	since   uint32      // the first entry version that knows the setting
 }
 
 // has reports whether text is one of the setting's values.
@@ -71,22 +72,22 @@ func (s roomSetting) String() string { return fmt.Sprint([]string{s.on, s.off}) 
 // settingTable is a list of settings.
 type settingTable []roomSetting
 
-// settingsIn returns the settings that entries of a version know. They treat any other like the binaries of that
-// version do: they refuse it in a command, store its events without applying them, and skip it in a snapshot. After an
-// upgrade, the region gets what it has skipped by reconciling.
+// settingsIn returns the settings that entries of the given version know. They treat any other setting as the binaries
+// of that version do: they refuse it in a command, store its events without applying them, and skip it in a snapshot.
+// After an upgrade, the region gets what it has skipped by reconciling.
 func settingsIn(version uint32) settingTable {
 	return slices.DeleteFunc(slices.Clone(roomSettings), func(s roomSetting) bool { return s.since > version })
 }
 
-// decidedSettingsIn returns the settings whose changes are decisions in entries of a version.
+// decidedSettingsIn returns the settings whose changes are decisions in entries of the given version.
 func decidedSettingsIn(version uint32) settingTable { return append(settingsIn(version), roomDeletion) }
 
-// byText returns the setting that has a value, or the zero value and false.
+// byText returns the setting that has text as one of its values, or the zero value and false.
 func (table settingTable) byText(text string) (roomSetting, bool) {
 	return table.find(func(s roomSetting) bool { return s.has(text) })
 }
 
-// byRight returns the setting that has a right, or the zero value and false.
+// byRight returns the setting that controls the given right, or the zero value and false.
 func (table settingTable) byRight(right logpb.Right) (roomSetting, bool) {
 	return table.find(func(s roomSetting) bool { return s.right == right })
 }
@@ -108,8 +109,7 @@ func SettingText(setting string, isOn bool) string {
 	return s.off
 }
 
-// SettingsVersion returns the first version of entries that knows the settings with these texts, and at least
-// VersionRooms.
+// SettingsVersion returns the first entry version that knows the settings with these texts, and at least VersionRooms.
 func SettingsVersion(texts ...string) uint32 {
 	version := uint32(VersionRooms)
 	for _, text := range texts {

@@ -11,29 +11,29 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A sign-out wins over the sign-ins that a cut-off region accepts without knowing of it, whatever the clocks say.
+// A sign-out wins over the sign-ins that a partitioned region accepts without knowing of it, whatever the clocks say.
 //
-// A sign-out of one device spares the devices that it has approved, but only those that its region knew. The revocation
+// A sign-out of one device spares the devices that it has approved, but only if its region knew of them. The revocation
 // lists them, and two revocations of a device spare only what both list. Each device names its whole chain of
-// approvers, so it also ends if a device in the middle is gone. A device that expires, or that the limit pushes out,
-// takes none with it.
+// approvers, so it also ends if a device in the middle is gone. A device that expires, or that the limit evicts,
+// doesn't sign out any other device.
 //
 // A sign-out of all devices, which is part of a new password and of every revocation of the user, leaves its stamp in a
-// field of the log that wrote it. These stamps only grow, so a device that records a lower sum than its login has was
-// added by a region that had missed one. LoginField.generation, which earlier versions go by, has only the latest of
-// them. One-time links end in the same way as devices, and generations.go has what else does.
+// field of the log that wrote it. These stamps only grow, so if a device records a lower sum of stamps than its login
+// does, it was added by a region that had missed a sign-out. LoginField.generation, which earlier versions rely on,
+// holds only the latest stamp. One-time links end in the same way as devices, and generations.go lists what else ends.
 
 const (
 	// maxApprovers bounds a device's chain of approvers.
 	maxApprovers = 8
 
-	fieldSignOutIn = "sign-out:" // and the origin of a log
-	// fieldFullSignOut has the stamp of the latest sign-out that kept no device: see signed_records_reserve.go.
+	fieldSignOutIn = "sign-out:" // followed by the origin of a log
+	// fieldFullSignOut holds the stamp of the latest sign-out that kept no device: see signed_records_reserve.go.
 	fieldFullSignOut = "full-sign-out"
 )
 
 // sumOfSignOuts returns the sum of the stamps of each log's latest sign-out of all devices. It leaves out erased
-// ones, which an older copy brings back for the duration of a merge.
+// sign-outs, which an older copy brings back for the duration of a merge.
 func sumOfSignOuts(l *logpb.Login) (sum int64) {
 	for _, f := range LoginFields(l, fieldSignOutIn) {
 		if f.GetStamp() > l.GetErased() {
@@ -43,7 +43,8 @@ func sumOfSignOuts(l *logpb.Login) (sum int64) {
 	return sum
 }
 
-// approvalChain returns the IDs of a device's approvers and its own. Each of them has approved the next.
+// approvalChain returns the IDs of a device's approvers followed by its own ID. Each device in the chain has approved
+// the next.
 func approvalChain(device *logpb.LoginField) []string {
 	return append(slices.Clone(device.GetApprovers()), device.GetName())
 }
@@ -86,7 +87,7 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 	return Result{}, nil
 }
 
-// signOutAll starts a new generation for a person whose tokens this region revokes, if this is their shard. It accepts
+// signOutAll starts a new generation for a person whose tokens this region revokes, if this is their shard. user may be
 // "".
 func (t *txn) signOutAll(user string) error {
 	if t.version < versionSignOuts || user == "" || IsBot(user) || !t.isShardOf(user) {
@@ -123,8 +124,8 @@ func (t *txn) isShardOf(name string) bool {
 // approverTerm returns the term that finds the login in which a device has approved others.
 func approverTerm(deviceID string) string { return "approver:" + deviceID }
 
-// indexApprovers replaces the terms for the approvers in an earlier form of a login with those in a later one. The two
-// may be equal: entries of an earlier version have stored the logins of other regions without these terms.
+// indexApprovers updates the index of approvers from an earlier copy of a login to a later copy. The two copies may be
+// equal, because entries of an earlier version stored other regions' logins without indexing their approvers.
 func (t *txn) indexApprovers(earlier, later *logpb.Login) (err error) {
 	if t.version < versionSignOuts {
 		return nil
@@ -142,7 +143,7 @@ func (t *txn) indexApprovers(earlier, later *logpb.Login) (err error) {
 	return err
 }
 
-// loginApprovedBy returns the stored login with devices that rest on a device, or nil.
+// loginApprovedBy returns the stored login that contains devices approved by the given device, or nil.
 func (r Reader) loginApprovedBy(deviceID string) (*logpb.Login, error) {
 	var user string
 	prefix := loginTermKey(approverTerm(deviceID), "")
@@ -156,8 +157,8 @@ func (r Reader) loginApprovedBy(deviceID string) (*logpb.Login, error) {
 	return r.storedLogin(user)
 }
 
-// withSpared returns a revocation that this region writes. If it is that of a device, it spares the devices which that
-// one is known to have approved.
+// withSpared completes a revocation that this region writes. If it revokes a device, it spares the devices that the
+// revoked device is known to have approved.
 func (t *txn) withSpared(x *logpb.Revocation) (*logpb.Revocation, error) {
 	id := x.GetTokenId()
 	if t.version < versionSignOuts || !IsDeviceID(id) || !t.isShardOf(id) {
@@ -176,7 +177,7 @@ func (t *txn) withSpared(x *logpb.Revocation) (*logpb.Revocation, error) {
 	return x, err
 }
 
-// sparedByBoth returns what two revocations of a device spare together. nil stands for all devices.
+// sparedByBoth returns the devices that two revocations of a device both spare. nil stands for all devices.
 func (t *txn) sparedByBoth(a, b *logpb.Spared) *logpb.Spared {
 	switch {
 	case t.version < versionSignOuts:
@@ -192,7 +193,7 @@ func (t *txn) sparedByBoth(a, b *logpb.Spared) *logpb.Spared {
 
 // endApprovedDevices ends the stored devices that a revocation no longer spares. old is its earlier form, or nil.
 //
-// The revocations that mergeLogin writes spare all, so they never lead back to it.
+// The revocations that mergeLogin writes spare all devices, so they never cause a recursive call to mergeLogin.
 func (t *txn) endApprovedDevices(old, x *logpb.Revocation) error {
 	if t.version < versionSignOuts || proto.Equal(old.GetSpared(), x.GetSpared()) {
 		return nil
@@ -204,8 +205,8 @@ func (t *txn) endApprovedDevices(old, x *logpb.Revocation) error {
 	return t.mergeLogin(l)
 }
 
-// endVoidDevices removes and revokes the devices of l that have lost against a sign-out. Their revocations say what the
-// region of that sign-out had read.
+// endVoidDevices removes and revokes the devices of l that a concurrent sign-out overrides. Their revocations say what
+// the region of that sign-out had read.
 func (t *txn) endVoidDevices(l *logpb.Login) error {
 	if t.version < versionSignOuts {
 		return nil

@@ -10,19 +10,19 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A registration can do without a region only if that region creates no users meanwhile. The sign-up rule of a shard
-// enforces that. Package signup changes the rule, together with the other regions.
+// A registration can proceed without a region only if that region creates no users meanwhile. The sign-up rule of a
+// shard enforces that. Package signup changes the rule, together with the other regions.
 
 // maxSignUpRegions bounds the lists of a sign-up rule.
 const maxSignUpRegions = 256
 
-// IsRegistrationOnly reports whether only registration creates users under a rule, which may be nil. That includes the
-// time of any change, because other regions may still, or already, register names without this one.
+// IsRegistrationOnly reports whether only registration creates users under a rule, which may be nil. This is also true
+// while the rule is being changed, because other regions may still, or already, register names without this region.
 func IsRegistrationOnly(rule *logpb.SignUpRule) bool {
 	return rule != nil && (rule.GetAgreedIn() == "" || len(rule.GetRegions()) > 0)
 }
 
-// setSignUpRule replaces the shard's rule, if the new revision follows the stored one.
+// setSignUpRule replaces the shard's rule, if the new revision directly follows the stored revision.
 func (t *txn) setSignUpRule(rule *logpb.SignUpRule) (Result, error) {
 	for _, list := range [][]string{rule.GetRegions(), rule.GetNext(), rule.GetLost()} {
 		isInvalid := func(name string) bool { return event.CheckRegion(name) != nil }
@@ -47,9 +47,9 @@ func (t *txn) markLostInSignUpRule(region string) {
 	}
 }
 
-// isUnregistered reports whether a name, in exactly this spelling, is one that a registration could take and that
-// belongs to nobody yet. It counts only what all regions learn: a deactivation or a role doesn't make a user, and
-// neither does a home that another region has yet to confirm. Bots and probes have names that nobody can register.
+// isUnregistered reports whether a name, in exactly this spelling, could be registered and belongs to nobody yet. It
+// counts only what all regions learn: a deactivation or a role doesn't make a user, and neither does a home that
+// another region has yet to confirm. Bots and probes have names that nobody can register.
 func (r Reader) isUnregistered(user string) (bool, error) {
 	if IsBot(user) || strings.HasPrefix(user, ProbePrefix) {
 		return false, nil
@@ -63,7 +63,7 @@ func (r Reader) isUnregistered(user string) (bool, error) {
 	if b, err := r.binding(user); IsBound(b) || err != nil {
 		return false, err
 	}
-	home, err := r.Home(user) // for a user from before profiles
+	home, err := r.Home(user) // for a user who predates profiles
 	return home != r.region, err
 }
 

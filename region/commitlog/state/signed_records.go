@@ -11,17 +11,17 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Each user and each encrypted conversation has a set of signed records, in which clients state their keys and members.
-// Sets merge by union, so they can't conflict: see replicate_signed_records.go.
+// Each user and each encrypted conversation has a signed set. It contains signed records, in which clients state their
+// keys and members. Sets merge by union, so they can't conflict: see replicate_signed_records.go.
 //
 // A conversation's set only grows, until its room is deleted. Each uploader has a quota of their own there, so nobody
 // can crowd out a removal. A user's set can't be divided like that, because the server can't tell a stolen device from
 // the others. It has a reserve instead: see signed_records_reserve.go.
 
-// MaxKeptBytes limits the records that outlast an erasure.
+// MaxKeptBytes limits the size of the signed records that survive an erasure.
 const MaxKeptBytes = 128 << 10
 
-// quota limits the records that one user has added to a set.
+// quota limits the signed records that one user has added to a set.
 type quota struct{ records, bytes int }
 
 var (
@@ -29,7 +29,7 @@ var (
 	conversationQuota = quota{records: 2048, bytes: 1 << 20}
 )
 
-// setKey returns the key of a set in a table. It begins the keys of the set's records.
+// setKey returns the key of a signed set in a table. It is also the key prefix of the set's signed records.
 func setKey(table byte, x *logpb.SignedSet) []byte {
 	if len(x.GetConv()) > 0 {
 		return append([]byte{table, 'c'}, x.GetConv()...)
@@ -41,19 +41,20 @@ func signedRecordKey(table byte, x *logpb.SignedSet, hash []byte) []byte {
 	return append(setKey(table, x), hash...)
 }
 
-// emptySet returns the set of the same user or conversation as x, without anything else.
+// emptySet returns an empty signed set for the same user or conversation as x.
 func emptySet(x *logpb.SignedSet) *logpb.SignedSet {
 	return &logpb.SignedSet{User: x.GetUser(), Conv: x.GetConv()}
 }
 
-// recordSet returns the stored form of a set, which has no records.
+// recordSet returns the stored form of a signed set, which omits its signed records.
 func (r Reader) recordSet(of *logpb.SignedSet) (*logpb.SignedSet, error) {
 	x := emptySet(of)
 	_, err := r.get(setKey(tableSignedSet, of), x)
 	return x, err
 }
 
-// eachSignedRecord calls f with the records of a set after a hash, without their texts, until f returns false.
+// eachSignedRecord calls f with a set's signed records that sort after the given hash, without their texts, until f
+// returns false.
 func (r Reader) eachSignedRecord(x *logpb.SignedSet, after []byte, f func(*logpb.SignedRecord) (more bool)) error {
 	from := append(signedRecordKey(tableSignedRecord, x, after), 0)
 	return r.scan(from, keyAfter(setKey(tableSignedRecord, x)), func(_, value []byte) (bool, error) {
@@ -63,7 +64,7 @@ func (r Reader) eachSignedRecord(x *logpb.SignedSet, after []byte, f func(*logpb
 	})
 }
 
-// signedRecords returns all records of a set, without their texts.
+// signedRecords returns all signed records in a set, without their texts.
 func (r Reader) signedRecords(x *logpb.SignedSet) (all []*logpb.SignedRecord, err error) {
 	err = r.eachSignedRecord(x, nil, func(record *logpb.SignedRecord) bool {
 		all = append(all, record)
@@ -72,7 +73,7 @@ func (r Reader) signedRecords(x *logpb.SignedSet) (all []*logpb.SignedRecord, er
 	return all, err
 }
 
-// addTexts adds the texts to the records of x, and leaves out those that are gone.
+// addTexts adds the texts to the signed records of x, and drops the signed records that have been deleted.
 func (r Reader) addTexts(x *logpb.SignedSet) error {
 	for _, record := range x.GetRecords() {
 		if _, err := r.get(signedRecordKey(tableSignedText, x, record.GetHash()), record); err != nil {
@@ -83,10 +84,10 @@ func (r Reader) addTexts(x *logpb.SignedSet) error {
 	return nil
 }
 
-// SignedSets returns a page of each set in a query. It refuses a conversation that the reader is not in.
-// Without a reader, the server itself is asking.
+// SignedSets returns a page of each signed set in a query. It refuses a conversation that the reader is not in. Without
+// a reader, the server itself is asking.
 func (r Reader) SignedSets(q *logpb.SignedSets) (_ *logpb.SignedSets, err error) {
-	r, done := r.consistent() // so that a digest is that of its records
+	r, done := r.consistent() // so that each digest matches its signed records
 	defer func() { err = errors.Join(err, done()) }()
 	answer, room := &logpb.SignedSets{}, int(q.GetBytes())
 	for _, wanted := range q.GetSets() {
@@ -117,7 +118,7 @@ func (r Reader) SignedSets(q *logpb.SignedSets) (_ *logpb.SignedSets, err error)
 	return answer, nil
 }
 
-// addSignedRecords adds a user's records to their own set or to a conversation's, all or none.
+// addSignedRecords adds a user's signed records to their own set or to a conversation's, all or none.
 func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
 	x, limit, by := &logpb.SignedSet{User: m.GetUser()}, userQuota, m.GetUser()
 	if len(m.GetConv()) > 0 {
@@ -163,7 +164,7 @@ func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
 	return Result{}, cmp.Or(t.mergeSignedSet(x, ""), t.updateDigest(x))
 }
 
-// newSignedRecords returns the records of a command that are not among the stored ones, each once.
+// newSignedRecords returns the signed records in a command that aren't stored yet, without duplicates.
 func newSignedRecords(m *logpb.AddRecords, stored []*logpb.SignedRecord) (added []*logpb.SignedRecord) {
 	isKnown := make(map[string]bool, len(stored))
 	for _, record := range stored {
@@ -183,7 +184,7 @@ func newSignedRecords(m *logpb.AddRecords, stored []*logpb.SignedRecord) (added 
 	return added
 }
 
-// allows reports whether a user may add records to the stored ones.
+// allows reports whether a user's stored and added signed records together fit within the quota.
 func (q quota) allows(user string, stored, added []*logpb.SignedRecord) bool {
 	own := slices.DeleteFunc(slices.Clone(stored), func(x *logpb.SignedRecord) bool { return x.GetBy() != user })
 	for _, record := range append(own, added...) {
@@ -192,7 +193,8 @@ func (q quota) allows(user string, stored, added []*logpb.SignedRecord) bool {
 	return q.records >= 0 && q.bytes >= 0
 }
 
-// timeAfter returns the present time, or a later one if another region's clock has stamped a part of a set with that.
+// timeAfter returns the current time or, if another region's clock has stamped part of the signed set with a later
+// time, that later time.
 func (t *txn) timeAfter(set *logpb.SignedSet, records []*logpb.SignedRecord) int64 {
 	at := max(t.now, set.GetReplaced(), set.GetErased())
 	for _, record := range records {
@@ -201,7 +203,7 @@ func (t *txn) timeAfter(set *logpb.SignedSet, records []*logpb.SignedRecord) int
 	return at
 }
 
-// eraseSignedRecords removes a user's records in all regions, except those that outlast an erasure.
+// eraseSignedRecords removes a user's signed records in all regions, except the ones marked to survive an erasure.
 func (t *txn) eraseSignedRecords(user string) (Result, error) {
 	x := &logpb.SignedSet{User: user}
 	if err := checkSignedSet(x); err != nil {
@@ -215,10 +217,11 @@ func (t *txn) eraseSignedRecords(user string) (Result, error) {
 	return Result{}, cmp.Or(t.mergeSignedSet(x, ""), t.updateDigest(x))
 }
 
-// keepSignedRecords removes the records that have outlasted a user's erasure in all regions, except those in m.
+// keepSignedRecords removes, in all regions, the signed records that survived a user's erasure, unless they are listed
+// in m.
 //
-// It replaces the set up to the latest unwanted record, and adds the wanted ones again after that time. Regions of
-// earlier versions merge that too, and no old copy brings a record back.
+// It replaces the set up to the latest unwanted signed record, and adds the wanted signed records again after that
+// time. Regions of earlier versions merge that too, and no old copy brings a signed record back.
 func (t *txn) keepSignedRecords(m *logpb.SignedSet) (Result, error) {
 	x := &logpb.SignedSet{User: m.GetUser()}
 	if err := checkSignedSet(x); err != nil {
@@ -249,7 +252,7 @@ func (t *txn) keepSignedRecords(m *logpb.SignedSet) (Result, error) {
 	return Result{}, cmp.Or(t.addTexts(x), t.mergeSignedSet(x, ""), t.updateDigest(x))
 }
 
-// deleteSignedSet removes the set of a deleted room.
+// deleteSignedSet removes the signed set of a deleted room.
 func (t *txn) deleteSignedSet(conv event.Conv) error {
 	if !conv.IsEncrypted() {
 		return nil
@@ -259,10 +262,10 @@ func (t *txn) deleteSignedSet(conv event.Conv) error {
 	return cmp.Or(t.removeSignedRecords(x, all), t.delete(setKey(tableSignedSet, x)))
 }
 
-// maxRemovedInRow is how many removed records one row names.
+// maxRemovedInRow is how many removed signed records one row names.
 const maxRemovedInRow = 4096
 
-// removeSignedRecords removes some records of a set, and tells this region's readers.
+// removeSignedRecords removes the signed records that isRemoved selects from a set, and tells this region's readers.
 func (t *txn) removeSignedRecords(set *logpb.SignedSet, isRemoved func(*logpb.SignedRecord) bool) error {
 	stored, err := t.signedRecords(set)
 	stored = slices.DeleteFunc(stored, func(record *logpb.SignedRecord) bool { return !isRemoved(record) })
@@ -280,8 +283,8 @@ func (t *txn) removeSignedRecords(set *logpb.SignedSet, isRemoved func(*logpb.Si
 	return err
 }
 
-// updateDigest stores the hash of the sorted hashes of a set's records, or nothing if it is empty. A sum of the hashes
-// would need no reads, but a member could craft records that cancel out a removal.
+// updateDigest stores the hash of the sorted hashes of a set's signed records, or nothing if the set is empty. A sum of
+// the hashes would need no reads, but a member could craft signed records that cancel out a removal.
 func (t *txn) updateDigest(of *logpb.SignedSet) error {
 	x, err := t.recordSet(of)
 	if err != nil {

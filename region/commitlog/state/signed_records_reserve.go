@@ -7,22 +7,23 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// Someone with a stolen token can fill a user's set, and the user must still be able to revoke a device or reset their
-// keys. Dropping records to make room would let the thief drop the recovery vault. So an upload may ask for a reserve
-// beyond the quota. The thief can use that up too, but it is renewed whenever all of the user's tokens end, which ends
-// the thief's as well. Signing out only the other devices renews nothing, because a thief could repeat that.
+// Someone with a stolen token can fill a user's signed set, and the user must still be able to revoke a device or reset
+// their keys. Dropping signed records to make room would let the thief drop the recovery vault. So an upload may ask
+// for a reserve beyond the quota. The thief can use that up too, but it is renewed whenever all of the user's tokens
+// end, which ends the thief's token as well. Signing out only the other devices renews nothing, because a thief could
+// repeat that.
 //
-// Nothing stores what is left of the reserve. It follows from the times of the records and of the sign-out, which all
-// regions have, so it survives a move, a failover and a recovery. If the revocation has expired, or a cut-off region
-// has taken more of the thief's records, the user signs out everywhere again.
+// Nothing stores what is left of the reserve. It follows from the times of the signed records and of the sign-out,
+// which all regions have, so it survives a move, a failover and a recovery. If the revocation has expired, or a
+// partitioned region has accepted more of the thief's signed records, the user signs out everywhere again.
 
 var (
 	userReserve = quota{records: 512, bytes: 256 << 10}
-	// userCeiling bounds a set, however often its reserve is renewed.
+	// userCeiling bounds a signed set, however often its reserve is renewed.
 	userCeiling = quota{records: 16384, bytes: 8 << 20}
 )
 
-// checkReserve returns a refusal unless the reserve has room for records that exceed the user's quota.
+// checkReserve returns a refusal unless the reserve has room for signed records that exceed the user's quota.
 func (t *txn) checkReserve(m *logpb.AddRecords, stored, added []*logpb.SignedRecord) (Result, error) {
 	user := m.GetUser()
 	if !userCeiling.allows(user, stored, added) {
@@ -43,7 +44,7 @@ func (t *txn) checkReserve(m *logpb.AddRecords, stored, added []*logpb.SignedRec
 		"sign out everywhere to renew it", userReserve.records, userReserve.bytes), nil
 }
 
-// reserveRenewal returns the first millisecond after the latest end of all of a user's tokens.
+// reserveRenewal returns the first millisecond after the last time that all of a user's tokens were ended.
 func (r Reader) reserveRenewal(user string) (int64, error) {
 	x, revocationErr := r.Revocation(&logpb.Revocation{User: user})
 	l, err := r.storedLogin(user)

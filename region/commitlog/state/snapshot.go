@@ -12,10 +12,10 @@ import (
 )
 
 // A snapshot is what a region needs to start a replica of a conversation. It lists all members, and may be large. A
-// region that has held a replica before gets a brief one: it fetches the events that it lacks, and these contain the
-// changes of members, roles and the name since. Only the read marks raised meanwhile are added.
+// region that has held a replica before gets a brief snapshot: it fetches the events that it lacks, and these contain
+// the changes of members, roles and the name since. Only the read marks raised meanwhile are added.
 
-// regionsToJoin returns the regions without a replica that need one because of some memberships.
+// regionsToJoin returns the regions without a replica that need one because of the given memberships.
 func (t *txn) regionsToJoin(c *conversation, memberships ...*logpb.Membership) []string {
 	var to []string
 	for _, membership := range memberships {
@@ -53,7 +53,7 @@ func (t *txn) startReplicasIn(c *conversation, to []string) error {
 	return t.sendSnapshotTo(c, unknown)
 }
 
-// unneededSince returns the row after which a former replica in region has got no more events and read marks. It
+// unneededSince returns the row after which a former replica in region stopped receiving events and read marks. It
 // returns 0 if the region may lack other data too, and needs a complete snapshot.
 func (t *txn) unneededSince(c *conversation, region string) (row uint64, err error) {
 	for _, r := range c.replicas {
@@ -102,7 +102,7 @@ func (t *txn) sendSnapshotTo(c *conversation, to []string) error {
 	return t.sendSignedSet(c, to...)
 }
 
-// snapshotToSend is conversationSnapshot by the rules of the entry's version.
+// snapshotToSend is conversationSnapshot under the rules of the entry's version.
 func (t *txn) snapshotToSend(c *conversation) (*logpb.ConversationSnapshot, error) {
 	if t.version >= versionAllDecisions {
 		return t.conversationSnapshot(c, maxSentDecisionBytes)
@@ -131,7 +131,7 @@ func (c *conversation) briefSnapshot() *logpb.ConversationSnapshot {
 	}
 }
 
-// conversationSnapshot returns all that a region needs to start a replica of c. See addDecisions for maxBytes.
+// conversationSnapshot returns everything that a region needs to start a replica of c. See addDecisions for maxBytes.
 func (r Reader) conversationSnapshot(c *conversation, maxBytes int) (*logpb.ConversationSnapshot, error) {
 	snapshot, err := r.snapshotWithoutDecisions(c)
 	if err != nil || c.settings.IsDeleted() {
@@ -190,9 +190,9 @@ func (t *txn) forOwnReaders(snapshot *logpb.ConversationSnapshot) *logpb.Convers
 	return shallow
 }
 
-// A new replica has no memberships and read marks, and a snapshot may have thousands. addMemberships and addReadMarks
-// therefore write them without reading former ones, which would take most of the time. The shard's other commands wait
-// meanwhile.
+// A new replica has no memberships or read marks, and a snapshot may have thousands. addMemberships and addReadMarks
+// therefore write them without looking up previous values, which would take most of the time. The shard's other
+// commands wait meanwhile.
 
 // addMemberships stores the memberships of a snapshot in a new replica, and returns them with the latest known homes.
 func (t *txn) addMemberships(c *conversation, snapshot *logpb.ConversationSnapshot) ([]*logpb.Membership, error) {

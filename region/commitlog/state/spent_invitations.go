@@ -9,20 +9,20 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A log that is recovered from a backup has its invitations as they were then. So each use of an invitation, and its
-// end, is also written as a revocation of its first uses. Like all revocations, it is stored in every region and in the
-// database, is merged by the maximum, and is removed after its expiry. It names the invitation by a hash, from which
-// neither the secret nor the room can be told.
+// A log that is recovered from a backup has its invitations as they were at the time of the backup. So each use of an
+// invitation, and its end, is also written as a revocation of the uses spent so far. Like all revocations, it is stored
+// in every region and in the database, is merged by taking the maximum, and is removed after its expiry. It names the
+// invitation by a hash, from which neither the secret nor the room can be derived.
 
-// invitationIDPrefix begins the token ID in the revocation of an invitation.
+// invitationIDPrefix is the prefix of the token ID in the revocation of an invitation.
 const invitationIDPrefix = "invitation:"
 
-// nodesOfRevocation returns all nodes, unless a revocation is that of an invitation, and so concerns no session.
+// nodesOfRevocation returns all nodes, unless a revocation is for an invitation, and so concerns no session.
 func nodesOfRevocation(x *logpb.Revocation) Audience {
 	return Audience{IsAll: x.GetUpto() <= 0 || !strings.HasPrefix(x.GetTokenId(), invitationIDPrefix)}
 }
 
-// invitationRevocation returns the revocation of the first uses of an invitation.
+// invitationRevocation returns a revocation that marks the given number of an invitation's uses as spent.
 func invitationRevocation(x *logpb.Invitation, uses uint32) *logpb.Revocation {
 	hash := sha256.Sum256(invitationKey(event.Conv(x.GetConv()), x.GetSecret()))
 	return &logpb.Revocation{
@@ -32,9 +32,9 @@ func invitationRevocation(x *logpb.Invitation, uses uint32) *logpb.Revocation {
 	}
 }
 
-// spendInvitation revokes the first uses of an invitation in all regions.
+// spendInvitation marks the given number of an invitation's uses as spent in all regions.
 func (t *txn) spendInvitation(x *logpb.Invitation, uses uint32) error {
-	if t.version < versionGrants || x.GetExpires() <= t.now || uses == 0 { // one that has moved has no uses here
+	if t.version < versionGrants || x.GetExpires() <= t.now || uses == 0 { // a moved invitation has no uses here
 		return nil
 	}
 	return t.addRevocation(invitationRevocation(x, uses))
@@ -48,7 +48,7 @@ func (t *txn) deleteInvitation(x *logpb.Invitation) error {
 	return t.delete(invitationKey(event.Conv(x.GetConv()), x.GetSecret()))
 }
 
-// countSpent raises the count of an invitation's uses to those that were revoked.
+// countSpent raises an invitation's use count to the number of uses that its revocation marks as spent.
 func (r Reader) countSpent(x *logpb.Invitation) error {
 	revocation, err := r.Revocation(invitationRevocation(x, 0))
 	if spent := min(revocation.GetUpto(), int64(x.GetUses())); spent > int64(x.GetUsed()) {

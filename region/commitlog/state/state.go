@@ -62,14 +62,15 @@ type State struct {
 	convs map[event.Conv]*conversation
 	// membershipCount is the number of memberships that were added to convs.
 	membershipCount int
-	// ledgers has the ledgers of some rooms, and changeCount is the number of decisions that were added to them.
+	// ledgers caches the ledgers of some rooms, and changeCount is the number of changes of rights that were added to
+	// them.
 	ledgers     map[event.Conv]*authority.Ledger
 	changeCount int
 	recentKeys  recentKeys
 	scratch     scratch
 }
 
-// clearCache drops what Apply has cached of the state.
+// clearCache drops the parts of the state that Apply has cached.
 func (s *State) clearCache() {
 	clear(s.convs)
 	s.membershipCount = 0
@@ -116,8 +117,8 @@ func Open(cfg Config) (*State, error) {
 	for i := range opts.Levels {
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
-	// Pebble's default scheduler checks ten times a second whether more compactions may run. This one always permits
-	// one at a time, without checks.
+	// Pebble's default scheduler checks ten times a second whether more compactions may run. This scheduler always
+	// permits one compaction at a time, without checks.
 	opts.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	opts.EnsureDefaults()
 	db, err := pebble.Open(cfg.Dir, opts)
@@ -176,7 +177,7 @@ func (s *State) Close() error { return errors.Join(s.Flush(), s.db.Close()) }
 // Bytes returns the size of the state's tables on disk.
 func (s *State) Bytes() uint64 { return s.db.Metrics().Table.Local.LiveSize }
 
-// Checkpoint writes a copy of the current state into the new folder dir.
+// Checkpoint writes a copy of the current state into the new directory dir.
 func (s *State) Checkpoint(dir string) error {
 	if err := s.Flush(); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// StorePosition is what the log knows of the rows in the database. TrimContent records it, so the database may have
+// StorePosition is what the log knows about the rows in the database. TrimContent records it, so the database may have
 // more.
 type StorePosition struct {
 	Row uint64 // the database has all rows up to this one
@@ -15,7 +15,8 @@ type StorePosition struct {
 }
 
 // StorePosition returns the position of the database, for a leader that cannot ask the database. Rows have no time, so
-// it uses the first event of this region or the first note of a compaction after the position, whichever is earlier.
+// it uses the first event of this region or the first age marker that a compaction wrote after the position, whichever
+// is earlier.
 func (r Reader) StorePosition() (StorePosition, error) {
 	meta, err := r.Meta()
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// recordZone records that the shard has a room with a zone, which is nil if the room is not pinned. The record stays: a
-// region keeps the name and the members of a room after it has dropped its replica.
+// recordZone records that the shard has a room with a zone, which is nil if the room is not pinned. The zone is never
+// removed: a region keeps the name and the members of a room after it has dropped its replica.
 func (t *txn) recordZone(zone *logpb.Zone) error {
 	if zone == nil {
 		return nil

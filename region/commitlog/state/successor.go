@@ -10,8 +10,8 @@ import (
 
 // If no active member has the role of owner, the member who has been in the room longest owns it, as its successor.
 // People come before bots, and bots before deactivated users. This follows from the memberships and accounts alone, so
-// all regions select the same member, even if the last two owners leave in two regions at the same time.
-// Anybody can join an archived public room, so those who have joined it since inherit nothing until it is unarchived.
+// all regions select the same member, even if the last two owners leave in two regions at the same time. Anybody can
+// join an archived public room, so users who joined after it was archived inherit nothing until it is unarchived.
 
 // rank orders the members who may inherit a room: the lowest comes first.
 type rank int
@@ -104,7 +104,7 @@ func (t *txn) announceSuccessor(c *conversation) error {
 	return err
 }
 
-// hasOwner reports whether a room has an owner of a rank or a lower one, apart from some members.
+// hasOwner reports whether a room has an owner whose rank is atMost or lower, ignoring the members in except.
 func (t *txn) hasOwner(c *conversation, atMost rank, except []event.Member) (isFound bool, err error) {
 	var rankErr error
 	err = t.eachMembership(c.id, "", func(m *logpb.Membership) bool {
@@ -119,7 +119,7 @@ func (t *txn) hasOwner(c *conversation, atMost rank, except []event.Member) (isF
 	return isFound, cmp.Or(err, rankErr)
 }
 
-// mayRemove reports whether a member may remove a user from a room. An owner may remove anybody, and all may remove
+// mayRemove reports whether a member may remove a user from a room. An owner may remove anybody, and anybody may remove
 // themselves. Any person but a visitor of an archived room may remove a bot from a room that only bots own.
 func (t *txn) mayRemove(c *conversation, actor *logpb.Member, user string) (bool, error) {
 	if actor.GetUser() == user || actor.GetRole() == event.RoleOwner {

@@ -8,11 +8,11 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Entries before versionGrants ended less with a revocation or a leave: see grants.go. After the upgrade, indexEarlier
-// sweeps the settings for notifications and then the bots in rooms, a page at a time, and ends what is left over. Last,
-// it adds the rooms to the directory, and the events to the activity index.
+// Before versionGrants, a revocation or a leave ended fewer kinds of access: see grants.go. After the upgrade,
+// indexEarlier sweeps the notification settings and then the bots in rooms, a page at a time, and ends what is left
+// over. Last, it adds the rooms to the directory, and the events to the activity index.
 
-// startSweep runs before each entry. If earlier data is still being indexed, the sweep follows that.
+// startSweep runs before each entry. If earlier data is still being indexed, the sweep starts after that indexing.
 func (t *txn) startSweep() {
 	switch meta := t.s.meta; {
 	case len(meta.GetUnindexed()) > 0:
@@ -23,7 +23,8 @@ func (t *txn) startSweep() {
 	}
 }
 
-// sweep calls f with up to maxIndexed keys of a table, from a key on. f may write. The result is as for indexEarlier.
+// sweep calls f with up to maxIndexed keys of a table, starting at the key from. f may write. The result has the same
+// meaning as in indexEarlier.
 func (t *txn) sweep(from []byte, f func(key []byte) error) (Result, error) {
 	var keys [][]byte
 	err := t.scan(from, []byte{from[0] + 1}, func(key, _ []byte) (bool, error) {
@@ -40,8 +41,8 @@ func (t *txn) sweep(from []byte, f func(key []byte) error) (Result, error) {
 	return Result{Progress: uint64(len(keys))}, err
 }
 
-// sweepDeliveries applies the stored revocations to the settings with a key of tableNotifications, and lists the tokens
-// of the remaining subscriptions.
+// sweepDeliveries applies the stored revocations to the settings with a key of tableNotifications, and indexes the
+// tokens of the remaining subscriptions.
 func (t *txn) sweepDeliveries(key []byte) error {
 	x := &logpb.NotificationSettings{}
 	if _, err := t.get(key, x); err != nil {
@@ -60,8 +61,9 @@ func (t *txn) sweepDeliveries(key []byte) error {
 	return t.storeNotifications(x, former)
 }
 
-// sweepBot removes the member with a key of tableJoined, if that is a bot whose creator was removed from the room after
-// it had joined. If the creator chose to leave, the bot stays: earlier versions let users hand over a bot in that way.
+// sweepBot removes the member with a key of tableJoined, if the member is a bot whose creator was removed from the room
+// after the bot had joined. If the creator chose to leave, the bot stays: earlier versions let users hand over a bot in
+// that way.
 func (t *txn) sweepBot(key []byte) error {
 	at := len(key) - len(event.Conv{})
 	user := string(key[1 : at-1])

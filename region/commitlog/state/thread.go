@@ -12,9 +12,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A thread is an event and all events that refer to it, also through others: replies, edits, reactions and deletions.
-// The log that accepts an event determines its thread, so that all regions agree, in whatever order events arrive. An
-// index has the events of each thread by place, and the number of replies.
+// A thread is an event and all events that refer to it, directly or indirectly: replies, edits, reactions and
+// deletions. The log that accepts an event determines its thread, so that all regions agree, in whatever order events
+// arrive. An index stores the events of each thread by place, and the number of replies.
 
 func threadKey(conv event.Conv, root event.ID) []byte { return idKey(tableThread, conv, root) }
 
@@ -81,15 +81,14 @@ func (t *txn) addToThread(e *event.Event) error {
 // maxIndexed is how many events or users one command examines for an index.
 const maxIndexed = 1_000
 
-// indexEarlier adds events from before version 3 to the index of threads, and then users to that of profiles. From
-// version 4 on, the sweep follows: see sweep.go. Result.Progress is the number of records examined, and 0 when none are
-// left.
+// indexEarlier adds events from before version 3 to the thread index, and then users to the profile index. From version
+// 4 on, the sweep follows: see sweep.go. Result.Progress is the number of keys examined, and 0 when none are left.
 func (t *txn) indexEarlier() (r Result, err error) {
 	from := t.s.meta.GetUnindexed()
 	if len(from) == 0 {
 		return Result{}, nil
 	}
-	t.s.meta.Unindexed = nil // unless some are left
+	t.s.meta.Unindexed = nil // set again if any keys remain
 	var next []byte
 	switch from[0] {
 	case tableEvent:
@@ -124,7 +123,7 @@ func (t *txn) indexEarlier() (r Result, err error) {
 	return Result{Progress: max(1, r.Progress)}, nil
 }
 
-// indexThreads adds events from before version 3 to the index, from a database key on.
+// indexThreads adds events from before version 3 to the index, starting at the given database key.
 func (t *txn) indexThreads(from []byte) (Result, error) {
 	var events []*event.Event
 	examined := uint64(0)
@@ -202,7 +201,7 @@ func (t *txn) countReplies(e *event.Event, by int) error {
 	return t.put(dbKey, &x)
 }
 
-// Replies returns the number of replies to each of some events, without the deleted ones.
+// Replies returns the number of replies to each of the given events, not counting deleted replies.
 func (r Reader) Replies(conv event.Conv, events []*event.Event) ([]uint32, error) {
 	counts := make([]uint32, len(events))
 	for i, e := range events {
@@ -253,7 +252,7 @@ func (r Reader) findThread(conv event.Conv, id event.ID) (thread, error) {
 	return thread{id: e.ID(), root: e, copies: copies}, err
 }
 
-// eachIndexedEvent is eachEvent for the event q.Thread and those that the index has under it.
+// eachIndexedEvent is eachEvent for the event q.Thread and the events that are indexed under it.
 func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) (more bool)) (err error) {
 	isSelected := func(id event.ID) bool {
 		return id.Seq > q.After.Get(id.Origin) && (q.Upto == nil || id.Seq <= q.Upto.Get(id.Origin))

@@ -11,22 +11,22 @@ import (
 // A user's home and next home need their thread marks, but may have begun their replica after the marks were sent. So
 // the marks are sent again whenever the user's regions change, and when the user returns to a room.
 
-// handover is a user's membership whose regions get their thread marks.
+// handover is a membership whose user's thread marks must be sent to the user's home and next home.
 type handover struct {
 	conv       *conversation
 	membership *logpb.Membership
 }
 
-// handsOver reports whether this region sends a member's marks after their regions were announced: it was their home,
-// or stops being their next home.
+// handsOver reports whether this region sends a member's marks after their regions were announced. It does if it was
+// their home, or if it stops being their next home.
 func (t *txn) handsOver(old, membership *logpb.Membership) bool {
 	self := t.s.region
 	return t.version >= versionThreadHandover && needsReplicaIn(old, self) &&
 		(old.GetMember().GetHome() == self || !needsReplicaIn(membership, self))
 }
 
-// handOver sends a member's marks to their home and next home. In a move, it must follow the row of the user's regions:
-// until a former replica has that, it may be dropped, and its marks with it.
+// handOver sends a member's marks to their home and next home. In a move, it must follow the row that announces the
+// user's new regions: until a former replica has received that row, the replica may be dropped together with its marks.
 func (t *txn) handOver(h handover) error {
 	isElsewhere := func(region string) bool { return !needsReplicaIn(h.membership, region) }
 	return t.sendThreadMarks(h.conv, h.membership.GetMember().GetUser(), isElsewhere)
@@ -73,10 +73,11 @@ func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) erro
 	return t.sendThreadMark(c, user, m, to...)
 }
 
-// announceReplies precedes a mark in a thread whose root is deleted. A region that lacks the replies takes the thread
-// for ended, and would drop the mark. The heads make it fetch them first, including those from third regions.
+// announceReplies sends the conversation's heads ahead of a mark in a thread whose root is deleted. A region that lacks
+// the replies considers the thread ended, and would drop the mark. The heads make it fetch the replies first, including
+// replies from third regions.
 func (t *txn) announceReplies(c *conversation, root event.ID, to []string) error {
-	isAllOwn := len(c.heads) == 1 && event.RegionOf(c.heads[0].Origin) == t.s.region // those arrive in order
+	isAllOwn := len(c.heads) == 1 && event.RegionOf(c.heads[0].Origin) == t.s.region // our events arrive in order
 	if t.version < versionThreadHandover || len(to) == 0 || isAllOwn {
 		return nil
 	}

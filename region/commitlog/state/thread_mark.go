@@ -11,22 +11,23 @@ import (
 )
 
 // A thread mark says how far a user has read a thread, and whether they follow it. Its cursor only grows, and the
-// latest stamp decides about following, so marks may arrive in any order and more than once. They travel as rows of
-// read marks, to the regions with a replica. Snapshots don't have them: a new replica needs only those of the users
-// whom it may serve, which are handed over (see thread_handover.go).
+// latest stamp determines whether the user follows, so marks may arrive in any order and more than once. They travel as
+// rows of read marks, to the regions with a replica. Snapshots don't include them: a new replica needs only the marks
+// of the users whom it may serve, which are handed over (see thread_handover.go).
 //
-// A reply makes its sender and the users that it mentions follow, with its own stamp, so that an earlier unfollow ends
-// and a later one holds. The author of the root and the users of a direct conversation follow without a stamp, which
-// any unfollow beats. Every region applies these rules, because the reply's own region may not have the root.
+// A reply makes its sender and the users that it mentions follow the thread as of the reply's stamp, so it overrides an
+// earlier unfollow but not a later unfollow. The author of the root and the users of a direct conversation follow
+// without a stamp, so any unfollow wins. Every region applies these rules, because the reply's own region may not have
+// the root.
 
 const (
-	// maxThreadMarks is how many thread marks a user has in a conversation. A further one replaces the least recently
-	// used.
+	// maxThreadMarks is how many thread marks a user can have in a conversation. An additional mark replaces the least
+	// recently used.
 	maxThreadMarks = 500
 	// maxPassed is how many of the events that a read mark passes are examined for replies.
 	maxPassed = 1_000
-	// maxEndedMarks is how many marks the end of a thread removes, since the shard's other commands wait meanwhile.
-	// Further ones list nothing, and go when their users need room for others.
+	// maxEndedMarks is how many marks the end of a thread removes, since the shard's other commands wait meanwhile. Any
+	// remaining marks appear in no list, and are evicted when their users need room for new marks.
 	maxEndedMarks = 200
 )
 
@@ -44,7 +45,7 @@ func threadReaderKey(conv event.Conv, root event.ID, user string) []byte {
 
 func followStamp(m *logpb.ThreadMark) event.Stamp { return logpb.ToStamp(m.GetTs(), m.GetN()) }
 
-// mergeThreadMarks returns the mark that results from two. a may be nil. Following wins a tie.
+// mergeThreadMarks merges two thread marks. a may be nil. Following wins a tie.
 func mergeThreadMarks(a, b *logpb.ThreadMark) *logpb.ThreadMark {
 	later := b
 	if order := followStamp(a).Compare(followStamp(b)); order > 0 || (order == 0 && a.GetFollowing()) {
@@ -104,7 +105,7 @@ func (c *conversation) followsByDefault(th thread, user string) bool {
 	return c.kind == event.ConvDM || wroteRoot
 }
 
-// followThread makes users follow the thread of a new reply, or of an edit that mentions them in one.
+// followThread makes users follow the thread of a new reply, or of an edit that mentions them in a reply.
 func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) error {
 	if e.InThread && e.Seq > c.threadHeads.Get(e.Origin) {
 		c.threadHeads = c.threadHeads.With(e.Origin, e.Seq)
@@ -145,7 +146,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 	return nil
 }
 
-// follow merges a mark that follows from an event. Every region has the event, so only a new follower needs a row.
+// follow merges a mark that results from an event. Every region has the event, so only a new follower needs a row.
 func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMark, e *event.Event) error {
 	membership, err := t.membership(c, user)
 	if err != nil || membership == nil { // anybody can be mentioned
@@ -174,7 +175,8 @@ func (t *txn) follow(c *conversation, user string, th thread, m *logpb.ThreadMar
 	return err
 }
 
-// readPassedReplies marks the threads whose replies a read mark is about to pass. Its client shows them in the room.
+// readPassedReplies marks the threads whose replies a read mark is about to pass. The client that sent the read mark
+// shows those replies in the room.
 func (t *txn) readPassedReplies(c *conversation, user string, upto event.Cursor) error {
 	if len(c.threadHeads) == 0 {
 		return nil
@@ -216,7 +218,8 @@ func (t *txn) readPassedReplies(c *conversation, user string, upto event.Cursor)
 	return nil
 }
 
-// applyThreadMark merges a mark. If that changes it, it is sent to the regions with a replica that are not in except.
+// applyThreadMark merges a mark. If that changes the stored mark, the result is sent to the regions with a replica that
+// are not in except.
 func (t *txn) applyThreadMark(c *conversation, user string, m *logpb.ThreadMark, except []string) error {
 	if isOver, err := t.isThreadOver(c, logpb.ToID(m.GetRoot())); err != nil || isOver {
 		return err
@@ -226,7 +229,7 @@ func (t *txn) applyThreadMark(c *conversation, user string, m *logpb.ThreadMark,
 	case err != nil || merged == nil:
 		return err
 	case merged.GetFollowing() != m.GetFollowing():
-		except = nil // they may only ever get the reply that overrules m as a dup, or deleted
+		except = nil // other regions may only ever get the reply that overrules m as a dup, or already deleted
 	case !hasChanged:
 		return nil
 	}
@@ -236,7 +239,7 @@ func (t *txn) applyThreadMark(c *conversation, user string, m *logpb.ThreadMark,
 }
 
 // putThreadMark merges a mark with the stored one. It returns the result, or nil if there is no room for it, and
-// whether more than its use has changed.
+// whether anything other than its last-used time has changed.
 func (t *txn) putThreadMark(
 	c *conversation, user string, m *logpb.ThreadMark,
 ) (_ *logpb.ThreadMark, hasChanged bool, _ error) {
@@ -258,7 +261,8 @@ func (t *txn) putThreadMark(
 	return m, hasChanged, errors.Join(err, t.put(key, m))
 }
 
-// makeRoomForMark removes the least recently used mark of a user who has too many. It returns false if that is m.
+// makeRoomForMark removes the least recently used mark of a user who has too many. It returns false if m itself is the
+// least recently used.
 func (t *txn) makeRoomForMark(c *conversation, user string, m *logpb.ThreadMark) (fits bool, _ error) {
 	marks, err := t.threadMarksOf(c.id, user)
 	if err != nil || len(marks) < maxThreadMarks {
@@ -279,7 +283,8 @@ func compareUse(a, b *logpb.ThreadMark) int {
 	)
 }
 
-// sendThreadMark writes the row of a mark. Earlier versions take it for the user's read mark, which it repeats.
+// sendThreadMark writes the row of a mark. Earlier versions interpret the row as the user's read mark, so the row
+// repeats that read mark.
 func (t *txn) sendThreadMark(c *conversation, user string, m *logpb.ThreadMark, destinations ...string) error {
 	read, err := t.ReadUpTo(c.id, user)
 	if err = cmp.Or(err, t.announceReplies(c, logpb.ToID(m.GetRoot()), destinations)); err != nil {
@@ -289,7 +294,7 @@ func (t *txn) sendThreadMark(c *conversation, user string, m *logpb.ThreadMark, 
 	return t.addRow(&ReadMarksRaised{[]*logpb.ReadMark{mark}}, destinations...)
 }
 
-// removeThreadMark removes a mark in this region. An empty one tells the database and the user's clients.
+// removeThreadMark removes a mark in this region. A row with an empty mark informs the database and the user's clients.
 func (t *txn) removeThreadMark(c *conversation, user string, root event.ID) error {
 	return errors.Join(
 		t.delete(threadMarkKey(c.id, user, root)),
@@ -318,7 +323,7 @@ func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
 }
 
 // endThread removes the marks of a thread if the event that was just deleted was its last message. If only replies are
-// left, it repeats the marks: a region that lacked those replies has ended the thread.
+// left, it resends the marks: a region that lacked those replies has ended the thread.
 func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 	if t.version < VersionThreads || deleted.Kind != event.KindMessage {
 		return nil
@@ -382,7 +387,7 @@ func (p *itemPlan) planThreadMark(item *logpb.ReplicationItem) (*Refusal, error)
 	return nil, nil
 }
 
-// threadMarksFor returns the function for the keys of tableThreadMark. That function calls add for the marks in the
+// threadMarksFor returns the callback for the keys of tableThreadMark. The callback calls add for the marks in the
 // conversations of which region has a replica.
 func (r Reader) threadMarksFor(region string, add func(*logpb.ReplicationItem)) func(key, value []byte) error {
 	var c *conversation // the conversation of the latest key

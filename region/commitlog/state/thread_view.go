@@ -11,11 +11,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// What members see of a thread is read from its index and their marks, so it follows edits and deletions by itself.
+// What members see of a thread is read from its index and their marks, so it reflects edits and deletions
+// automatically.
 
 const (
-	// maxParticipants is how many participants a thread names, and maxSummarized among how many of its latest replies
-	// they are sought.
+	// maxParticipants is how many participants a thread names, and maxSummarized is how many of its latest replies are
+	// searched for them.
 	maxParticipants, maxSummarized = 5, 30
 	// maxPreview bounds the text of a preview, in bytes.
 	maxPreview = 200
@@ -27,7 +28,7 @@ const (
 	maxListedThreads = 2_000
 )
 
-// ThreadMarks has the marks of a user by root. It may be nil.
+// ThreadMarks holds a user's thread marks, keyed by root. It may be nil.
 type ThreadMarks map[event.ID]*logpb.ThreadMark
 
 // rootOrSelf returns the root of an event's thread, which may be the event.
@@ -42,7 +43,7 @@ func (m ThreadMarks) HasRead(e *event.Event, read event.Cursor) bool {
 		logpb.ToCursor(m[rootOrSelf(e)].GetUpto()).Get(e.Origin) >= e.Seq
 }
 
-// RootsOf returns the roots of the threads of some events, each once.
+// RootsOf returns the roots of the threads of the given events, without duplicates.
 func RootsOf(events []*event.Event) (roots []event.ID) {
 	seen := make(map[event.ID]bool)
 	for _, e := range events {
@@ -53,12 +54,12 @@ func RootsOf(events []*event.Event) (roots []event.ID) {
 	return roots
 }
 
-// ThreadMarks returns a user's marks in the threads of some events.
+// ThreadMarks returns a user's marks in the threads of the given events.
 func (r Reader) ThreadMarks(conv event.Conv, user string, events []*event.Event) (ThreadMarks, error) {
 	return r.ThreadMarksAt(conv, user, RootsOf(events))
 }
 
-// ThreadMarksAt returns a user's marks in the threads with some roots.
+// ThreadMarksAt returns a user's marks in the threads with the given roots.
 func (r Reader) ThreadMarksAt(conv event.Conv, user string, roots []event.ID) (ThreadMarks, error) {
 	marks := make(ThreadMarks)
 	if found, err := r.hasPrefix(threadMarkPrefix(conv, user)); err != nil || !found {
@@ -80,7 +81,7 @@ func (r Reader) ThreadMarksAt(conv event.Conv, user string, roots []event.ID) (T
 	return marks, nil
 }
 
-// AllThreadMarks returns the marks of some users in the threads of some events, by user.
+// AllThreadMarks returns the marks of the given users in the threads of the given events, by user.
 func (r Reader) AllThreadMarks(conv event.Conv, users []string, events []*event.Event) (map[string]ThreadMarks, error) {
 	if len(users) == 1 { // a thread may have far more readers
 		marks, err := r.ThreadMarks(conv, users[0], events)
@@ -126,7 +127,7 @@ func (r Reader) addThreadMarks(all map[string]ThreadMarks, conv event.Conv, root
 	return nil
 }
 
-// hasPrefix reports whether a key begins with prefix.
+// hasPrefix reports whether any key begins with prefix.
 func (r Reader) hasPrefix(prefix []byte) (found bool, err error) {
 	err = r.scan(prefix, keyAfter(prefix), func(_, _ []byte) (bool, error) {
 		found = true
@@ -229,7 +230,8 @@ func (r Reader) listThreads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, e
 	}
 	compare := func(a, b followedThread) int { return cmp.Compare(b.view.GetSortKey(), a.view.GetSortKey()) }
 	slices.SortFunc(listed, compare)
-	listed = slices.CompactFunc(listed, func(a, b followedThread) bool { return compare(a, b) == 0 }) // of dups
+	// Marks under the dups of a root yield the same thread more than once.
+	listed = slices.CompactFunc(listed, func(a, b followedThread) bool { return compare(a, b) == 0 })
 	for _, x := range listed[:min(len(listed), int(q.GetLimit()))] {
 		if err := r.summarize(x.conv, x.thread, x.view); err != nil {
 			return nil, err

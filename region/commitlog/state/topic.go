@@ -8,8 +8,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A topic is the only change of a room that can be deleted, which erasing its author does. The event loses its text
-// like a message, and so does the room if that is still its topic. An earlier topic never returns.
+// A topic is the only change of a room that can be deleted, which happens when its author is erased. The event loses
+// its text like a message, and so does the room if that is still its topic. An earlier topic never returns.
 
 // changeTopic sets or clears a room's topic.
 func (t *txn) changeTopic(c *conversation, m *logpb.ConversationChange) (Result, error) {
@@ -22,7 +22,7 @@ func (t *txn) changeTopic(c *conversation, m *logpb.ConversationChange) (Result,
 	return t.writeServerEvent(c, &event.Event{From: m.GetBy(), Kind: event.KindTopic, Text: m.GetTopic()})
 }
 
-// setTopic sets a room's topic, unless there is a later one. The same topic without text means that it was erased.
+// setTopic sets a room's topic, unless a newer topic is stored. The same topic without text means that it was erased.
 func (t *txn) setTopic(c *conversation, topic *logpb.Topic) {
 	isErased := t.version >= VersionEraseTopics && c.topic.GetText() != "" && topic.GetText() == "" &&
 		topicPlace(c.topic) == topicPlace(topic)
@@ -44,8 +44,8 @@ func (t *txn) isErasableTopic(e *event.Event) bool {
 	return t.version >= VersionEraseTopics && e.Kind == event.KindTopic && e.IsRoomChange()
 }
 
-// removeTopic writes an event that removes a room's topic on behalf of its author, unless the room has another one by
-// now. Unlike the deletion, that event also reaches clients' headers and regions of earlier versions.
+// removeTopic writes an event that removes a room's topic on behalf of its author, unless the room has a different
+// topic by now. Unlike the deletion, that event also reaches clients' headers and regions of earlier versions.
 func (t *txn) removeTopic(c *conversation, author string, topic *logpb.Topic) error {
 	isCurrent := c.topic.GetText() != "" && topicPlace(c.topic) == topicPlace(topic)
 	if t.version < VersionEraseTopics || !isCurrent || len(c.heads) == 0 {

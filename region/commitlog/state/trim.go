@@ -31,8 +31,8 @@ func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 	return Result{Progress: t.s.meta.GetTrimmed()}, nil
 }
 
-// isRecent reports whether an event was written at or after a time. Events with a stamp far in the future do not
-// count as recent: they may be old, and would block the trimming of all later rows.
+// isRecent reports whether an event was written at or after the given time. Events with a stamp far in the future do
+// not count as recent: they may be old, and would block the trimming of all later rows.
 func (t *txn) isRecent(at event.Stamp, before int64) bool {
 	if t.version < versionStampEpochs {
 		return at.Packed() >= before

@@ -21,10 +21,10 @@ type txn struct {
 	receivedAt int64 // when the entry's commands reached the leader, in Unix microseconds; 0 if that is not measured
 	// acceptedBy is the node that received the command being applied; "" if that is unknown.
 	acceptedBy string
-	// version is the version of the entry. All voters must reach the same state, also those that run an earlier
-	// program.
+	// version is the version of the entry. All voters must reach the same state, including voters that run an earlier
+	// binary.
 	version uint32
-	index   uint64 // of the entry in Raft's log
+	index   uint64 // the entry's index in Raft's log
 	rows    []*Row
 	// marks are the rows of read marks that are written at the end of the entry, by conversation. markRows are the
 	// same rows in order.
@@ -32,12 +32,12 @@ type txn struct {
 	markRows []*readMarkRow
 	scratch
 
-	basis       *logpb.Basis      // of the command being applied; nil if nobody can withdraw it
+	basis       *logpb.Basis      // the current command's basis; nil if nobody can withdraw its authority
 	importedAt  int64             // the original time of the events being imported; otherwise 0
 	unsettled   []*unsettled      // see conflicts.go
-	restoreStep logpb.RestoreStep // of the batch being applied; unspecified unless that is from the database
+	restoreStep logpb.RestoreStep // the current batch's step; unspecified unless the batch is from the database
 
-	comparisons []func() error // of replicated joins and leaves: run at the end of a replication batch
+	comparisons []func() error // run at the end of a replication batch, such as checks of replicated joins
 	evictions   []eviction     // written after the comparisons
 	isEvicting  bool           // the leaves being written are undos
 	isInvited   bool           // the joins of the current command rest on an invitation
@@ -78,7 +78,7 @@ func (t *txn) close() error {
 	return errors.Join(t.committedKeys.close(), t.flushedKeys.close(), t.b.Close())
 }
 
-// key returns the record of an idempotency key, or nil. dbKey is its database key, see idempotencyKeyOf.
+// key returns the stored value for an idempotency key, or nil. dbKey is its database key, see idempotencyKeyOf.
 func (t *txn) key(dbKey []byte) (*logpb.IdempotencyKey, error) {
 	if k, ok := t.keys[string(dbKey)]; ok {
 		return k, nil
@@ -112,7 +112,8 @@ type encoded interface {
 	MarshalToSizedBufferVT([]byte) (int, error)
 }
 
-// put writes a record. Its errors and those of set have a copy of the key, so that the key can stay on the stack.
+// put encodes and writes a value. The errors of put and set contain a copy of the key, so that the key can stay on the
+// stack.
 func (t *txn) put(key []byte, m encoded) error {
 	n := m.SizeVT()
 	t.buf = slices.Grow(t.buf[:0], n)[:n]
@@ -139,8 +140,8 @@ func (t *txn) delete(key []byte) error {
 	return nil
 }
 
-// loadConversation returns a conversation for changes, or nil. The caller marks a changed conversation with
-// markDirty, and commit writes it.
+// loadConversation returns a conversation that the caller may modify, or nil. The caller marks a changed conversation
+// with markDirty, and commit writes it.
 func (t *txn) loadConversation(id event.Conv) (*conversation, error) {
 	if c, ok := t.s.convs[id]; ok {
 		return c, nil
@@ -165,7 +166,7 @@ func (t *txn) membership(c *conversation, user string) (*logpb.Membership, error
 	return membership, err
 }
 
-// cacheMembership adds the present membership of a user to the cached conversation.
+// cacheMembership adds the current membership of a user to the cached conversation.
 func (t *txn) cacheMembership(c *conversation, membership *logpb.Membership) {
 	if c.memberships == nil {
 		c.memberships = make(map[string]*logpb.Membership, 2)

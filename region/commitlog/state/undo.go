@@ -13,9 +13,9 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A region undoes what has lost a conflict with ordinary joins, leaves, roles and settings, marked with event.Undo.
-// People see them in the room, and clients, databases and regions of earlier versions apply them like any other. They
-// have no say in later conflicts: if a verdict changes again, so does the room.
+// A region undoes the losing decisions of a conflict by writing ordinary joins, leaves, roles and settings, marked with
+// event.Undo. People see them in the room, and clients, databases and regions of earlier versions apply them like any
+// other event. They don't affect later conflicts: if a verdict changes again, so does the room.
 
 // stateOf reports whether a right is held in a room now, and the place of the event that made it so.
 func (t *txn) stateOf(c *conversation, r authority.Right) (isHeld bool, since event.Place, err error) {
@@ -63,7 +63,8 @@ func (t *txn) undoerOf(c *conversation, ledger *authority.Ledger) undoer {
 	return u
 }
 
-// undo makes a room agree with its ledger about some rights, and about the other rights and the bots of their users.
+// undo makes a room agree with its ledger about the given rights, and about the other rights and the bots of their
+// users.
 func (t *txn) undo(c *conversation, ledger *authority.Ledger, rights []authority.Right) error {
 	commandBasis := t.basis
 	defer func() { t.basis = commandBasis }()
@@ -81,7 +82,7 @@ func (t *txn) undo(c *conversation, ledger *authority.Ledger, rights []authority
 		}
 	}
 	u, users := t.undoerOf(c, ledger), slices.Sorted(maps.Keys(named))
-	// Whoever has lost their place leaves first, and so receives nothing else.
+	// Users who have lost their membership leave first, so that they receive none of the other events.
 	err = u.changeMembers(users, event.KindLeave, logpb.Right_MEMBERSHIP, false)
 	for _, kind := range slices.Sorted(maps.Keys(settings)) {
 		err = errors.Join(err, u.changeSetting(kind))
@@ -95,7 +96,8 @@ func (t *txn) undo(c *conversation, ledger *authority.Ledger, rights []authority
 		u.changeMembers(users, event.KindRole, logpb.Right_OWNERSHIP, false))
 }
 
-// withBots adds to the memberships among some rights those of their users' present and former bots.
+// withBots extends rights: for each user's membership in the list, it adds the memberships of that user's current and
+// former bots.
 func (t *txn) withBots(c *conversation, rights []authority.Right) ([]authority.Right, error) {
 	all := slices.Clone(rights)
 	for _, r := range rights {
@@ -114,8 +116,8 @@ func (t *txn) withBots(c *conversation, rights []authority.Right) ([]authority.R
 	return all, nil
 }
 
-// holds is Ledger.Holds, but a user's leave or ban also ends the memberships of their bots. It doesn't name a bot that
-// was removed before, and that removal may be void.
+// holds is Ledger.Holds, but a user's leave or ban also ends the memberships of their bots. The leave or ban doesn't
+// name a bot that was removed before, and that removal may be void.
 func (u undoer) holds(r authority.Right) (isHeld, isKnown bool) {
 	isHeld, isKnown = u.ledger.Holds(r)
 	if isHeld && u.t.version >= versionBotsFollow && r.Kind == logpb.Right_MEMBERSHIP && IsBot(r.User) {
@@ -124,8 +126,9 @@ func (u undoer) holds(r authority.Right) (isHeld, isKnown bool) {
 	return isHeld, isKnown
 }
 
-// compare returns whether a right must be held, and whether the room differs. It doesn't if an event that is missing
-// from the ledger has changed the right last, as a snapshot may report, or may be the reason why it isn't held.
+// compare reports whether a right should be held, and whether the room's state differs from that verdict. differs is
+// false if the right was last changed by an event that is missing from the ledger, as can happen after a snapshot. It
+// is also false if a missing event may be the reason why the right isn't held.
 func (u undoer) compare(r authority.Right) (want, differs bool, err error) {
 	want, isKnown := u.holds(r)
 	isHeld, since, err := u.t.stateOf(u.c, r)
@@ -136,7 +139,8 @@ func (u undoer) compare(r authority.Right) (want, differs bool, err error) {
 	return want, !authority.PlaceOf(last.Of).Before(since) && (!want || mayGrantAfter(last, u.horizon)), nil
 }
 
-// differsInAny reports whether the room differs in one of some rights, or in a bot that depends on one.
+// differsInAny reports whether the room differs from the verdict on any of the given rights, or on the membership of a
+// bot that depends on them.
 func (u undoer) differsInAny(rights []authority.Right) (bool, error) {
 	rights, err := u.t.withBots(u.c, rights)
 	if err != nil {
@@ -152,7 +156,7 @@ func (u undoer) differsInAny(rights []authority.Right) (bool, error) {
 
 func (u undoer) write(e *event.Event) error {
 	e.From, e.Data = cmp.Or(e.From, event.Administrator), []byte(event.Undo)
-	_, err := u.t.writeServerEvent(u.c, e) // a refusal is for a name that no event could have had
+	_, err := u.t.writeServerEvent(u.c, e) // ignore refusals: they only occur for names that no event could contain
 	return err
 }
 
@@ -167,7 +171,8 @@ func (u undoer) changeSetting(kind logpb.Right) error {
 	return u.write(&event.Event{Kind: event.KindSetting, Text: setting.textOf(want)})
 }
 
-// changeBans bans a user or lifts the ban. The sender says whose ban it is, and an administrator's lifting ends both.
+// changeBans bans a user or lifts the ban. The event's sender determines whether it is an owner's or an administrator's
+// ban. When an administrator lifts a ban, both kinds end.
 func (u undoer) changeBans(user string) error {
 	mustRepeat := false
 	for _, r := range absenceOfBans(user) {
@@ -204,7 +209,7 @@ func (u undoer) keepsOwnersBan(user string) (bool, error) {
 	return isHeld == differs, errors.Join(err, stateErr)
 }
 
-// changeMembers writes events of a kind for those of some users who must get a right, or lose it.
+// changeMembers writes events of the given kind for the listed users who must gain or lose a right.
 func (u undoer) changeMembers(users []string, kind string, right logpb.Right, isGrant bool) error {
 	role := event.RoleMember
 	if kind == event.KindRole && isGrant {

@@ -16,7 +16,7 @@ import (
 const maxCounted = 200
 
 // countLimit is how many events one request may still examine to count unread messages, and their size. Without it, the
-// sign-in of a user who reads nothing would delay those of others.
+// sign-in of a user who reads nothing would delay other users' sign-ins.
 type countLimit struct{ events, bytes int }
 
 func newCountLimit() *countLimit { return &countLimit{events: 10 * maxCounted, bytes: 4 << 20} }
@@ -24,7 +24,7 @@ func newCountLimit() *countLimit { return &countLimit{events: 10 * maxCounted, b
 // Unread counts the messages and missed calls of other users that a user has not read.
 type Unread struct {
 	Messages int
-	Mentions int  // those that mention the user, or the room
+	Mentions int  // messages that mention the user or the room
 	More     bool // there are further unread events, which were not examined
 
 	InThreads, MentionsInThreads int // the part of Messages and Mentions that stays in threads
@@ -92,7 +92,8 @@ func (r Reader) countUnread(
 }
 
 // mentionsBetween returns the events between two cursors that the activity index lists as mentions of a user or the
-// room. It looks at the latest maxCounted of each, and returns no more than the limit allows to examine.
+// room. It looks at the latest maxCounted mentions of each kind, and returns no more events than the limit allows the
+// caller to examine.
 func (r Reader) mentionsBetween(
 	conv event.Conv, user string, after, upto event.Cursor, limit *countLimit,
 ) (ids []event.ID, err error) {
@@ -140,7 +141,7 @@ const (
 	fieldInThread, fieldImported = 17, 18
 )
 
-// add counts an encoded event if it is an unread message. Decoding all of the event would take most of the time of a
+// add counts an encoded event if it is an unread message. Decoding the whole event would take most of the time of a
 // sign-in.
 func (u *Unread) add(encoded []byte, user string) error {
 	isMessage, isOwn, isMention, isEmptied, isStored := false, false, false, false, false

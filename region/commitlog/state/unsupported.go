@@ -1,10 +1,10 @@
 package state
 
-// A command that the version of its entry cannot hold is refused with the code Unsupported. Released programs have no
-// such code for it, and both compute the stored outcomes and answer other nodes. So outside of memory the refusal has
-// the form that they give it: Encode and DecodeRefusal convert it.
+// A command that the version of its entry cannot hold is refused with the code Unsupported. Released binaries don't use
+// that code for such a command, yet they also compute stored outcomes and answer other nodes. So on disk and on the
+// wire, the refusal keeps the form that those binaries give it. Encode and DecodeRefusal convert between the two forms.
 
-// unknownCommand is the message of the BadRequest with which 824251b0 refuses a command that it does not know.
+// unknownCommand is the message of the BadRequest with which release 824251b0 refuses a command that it does not know.
 const unknownCommand = "empty or unknown command"
 
 const notFinalized = "not supported until the region's upgrade is finalized"
@@ -20,7 +20,7 @@ func (r *Refusal) Encode() (code Code, message string) {
 	return r.Code, r.Message
 }
 
-// DecodeRefusal returns a refusal that was stored, or that another node has sent. That node may run a released program.
+// DecodeRefusal returns a refusal that was stored, or that another node has sent. That node may run a released binary.
 func DecodeRefusal(code Code, message string) *Refusal {
 	switch {
 	case code == BadRequest && message == unknownCommand,

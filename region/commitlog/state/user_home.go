@@ -9,7 +9,7 @@ import (
 )
 
 // registerUser records a user's home region. A registered user keeps their home. A record with one move is sent to all
-// regions: it was made while some could not be asked.
+// regions: it was created while some regions were unreachable.
 func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 	if err := cmp.Or(event.CheckUser(u.GetUser()), event.CheckRegion(u.GetHome())); err != nil {
 		return refuse(BadRequest, "%v", err), nil
@@ -47,7 +47,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 	return Result{Home: u.GetHome()}, errors.Join(t.addRow(&RecordChanged{u}), t.addUserName(u))
 }
 
-// setNewUsersHome sets the home of users who would otherwise be registered with this region. With this region as home,
+// setNewUsersHome sets the home of users who would otherwise be registered with this region. If home is this region,
 // they are registered with this region again.
 func (t *txn) setNewUsersHome(home string) (Result, error) {
 	if err := event.CheckRegion(home); err != nil {
@@ -80,8 +80,8 @@ func checkUserHome(u *logpb.UserHome) error {
 	return err
 }
 
-// isNewerHome reports whether a is later than b. If logs were lost, two records may have the same number of moves;
-// all regions then select the same one.
+// isNewerHome reports whether a is later than b. If logs were lost, two records may have the same number of moves; all
+// regions then select the same record.
 func isNewerHome(a, b *logpb.UserHome) bool {
 	return cmp.Or(cmp.Compare(a.GetMoves(), b.GetMoves()), cmp.Compare(a.GetHome(), b.GetHome()),
 		cmp.Compare(a.GetNextHome(), b.GetNextHome())) > 0

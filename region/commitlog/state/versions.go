@@ -1,15 +1,15 @@
 package state
 
-// Version is the version of the entries that this program writes, and the highest that it can read.
+// Version is the version of the entries that this binary writes, and the highest that it can read.
 //
-// Voters with different binaries must apply an entry alike. So every effect on the state that is new since a release
-// has a constant below, and applies only to entries from that version on (txn.version). The constants of a released
-// version never change.
+// Voters with different binaries must apply an entry identically. So every effect on the state that is new since a
+// release has a constant below, and applies only to entries from that version on (txn.version). The constants of a
+// released version never change.
 const Version = 7
 
 // Versions 1 to 3 are released.
 const (
-	// versionFirst has conversations, members, messages, read marks and moves.
+	// versionFirst supports conversations, members, messages, read marks and moves.
 	versionFirst = 1
 	// VersionMeasurements is the first version that carries measurements of delivery times.
 	VersionMeasurements = 2
@@ -28,7 +28,7 @@ const (
 	// versionMessageFields is the first version that has an event's mentions, thread and forwarded author, and the
 	// index of threads.
 	versionMessageFields = 3
-	// versionNotifications is the first version that has settings for notifications, notices and mail quotas.
+	// versionNotifications is the first version that has notification settings, notices and mail quotas.
 	versionNotifications = 3
 	// versionProfiles is the first version that has profiles.
 	versionProfiles = 3
@@ -49,8 +49,8 @@ const (
 	versionStampEpochs = 3
 	// versionStandby is the first version that has standbys, failovers, and moves in steps that can be resumed.
 	versionStandby = 3
-	// versionUpgrades is the first version that records itself in the state, and reconciles and indexes earlier data
-	// after an upgrade.
+	// versionUpgrades is the first version that is recorded in the state, and reconciles and indexes earlier data after
+	// an upgrade.
 	versionUpgrades = 3
 )
 
@@ -66,8 +66,8 @@ const (
 	versionAdministration = 4
 	// VersionBindings is the first version that can hold bindings.
 	VersionBindings = 4
-	// VersionCalls is the first version that gives the events of calls a meaning; earlier ones store them as unknown
-	// events.
+	// VersionCalls is the first version that gives the events of calls a meaning; earlier versions store them as
+	// unknown events.
 	VersionCalls = 4
 	// VersionEncryption is the first version with encryption, at rest and end to end.
 	VersionEncryption = 4
@@ -97,11 +97,11 @@ const (
 	VersionPlacement = 4
 	// versionPurge is the first version that records deletions, and writes rows without content.
 	versionPurge = 4
-	// VersionDatabaseCopies is the first version that has its records kept by the database. A binary that would leave
-	// erased ones there can't lead such a log.
+	// VersionDatabaseCopies is the first version with database copies. A binary that would leave the copies of erased
+	// data in the database can't lead such a log.
 	VersionDatabaseCopies = 4
 	// VersionRemoval is the first version in which invitations move, a lost region can be removed, and a region
-	// reconciles while its link reads on.
+	// reconciles while its link keeps reading.
 	VersionRemoval = 4
 	// versionRemovedFiles is the first version that removes a deleted message's reported texts, and its list of
 	// removed files.
@@ -124,9 +124,9 @@ const (
 	VersionCallAnswers = 5
 	// VersionDecisions is the first version in which restrictions win.
 	VersionDecisions = 5
-	// VersionGenerations is the first version in which anything but devices ends with a generation.
+	// VersionGenerations is the first version in which the end of a generation affects more than just devices.
 	VersionGenerations = 5
-	// versionThreadHandover is the first version that hands thread marks over after the user's new regions.
+	// versionThreadHandover is the first version that hands thread marks over after announcing the user's new regions.
 	versionThreadHandover = 5
 	// versionHiddenRooms is the first version in which a deletion hides its room.
 	versionHiddenRooms = 5
@@ -134,20 +134,20 @@ const (
 	VersionImport = 5
 	// versionInvitedJoins is the first version whose joins say that they rest on an invitation.
 	versionInvitedJoins = 5
-	// versionKeptSignedRecords is the first version that can limit what outlasts an erasure.
+	// versionKeptSignedRecords is the first version that can limit which signed records survive an erasure.
 	versionKeptSignedRecords = 5
 	// versionKeptRooms is the first version in which a user can join an empty public room.
 	versionKeptRooms = 5
 	// versionKeptTexts is the first version in which a reported text outlasts the deletion of its message. Earlier
-	// ones have texts only of encrypted messages.
+	// versions store texts only for encrypted messages.
 	versionKeptTexts = 5
 	// VersionLastRowFor is the first version whose binaries have commitlog.LeaderView.LastRowFor.
 	VersionLastRowFor = 5
-	// versionMailRefunds is the first version that can take back the count of an e-mail.
+	// versionMailRefunds is the first version that can refund an email that was counted against a quota.
 	versionMailRefunds = 5
-	// versionMembersPin is the first version in which not only the owners of a room can pin.
+	// versionMembersPin is the first version in which ordinary members of a room can pin messages too.
 	versionMembersPin = 5
-	// versionReserve is the first version in which a full set has a reserve, and is never replaced.
+	// versionReserve is the first version in which a full signed set has a reserve, and is never replaced.
 	versionReserve = 5
 	// VersionRestore is the first version that knows the steps of a restore.
 	VersionRestore = 5
@@ -167,8 +167,8 @@ const (
 	VersionGroups = 6
 	// VersionRoaming is the first version that records where users connect, and who is exempt from moving there.
 	VersionRoaming = 6
-	// versionAllDecisions is the first version whose snapshots have all decisions of a room, and in which a region that
-	// may lack some keeps the restrictions that those could explain: see horizon.go.
+	// versionAllDecisions is the first version whose snapshots contain all decisions of a room, and in which a region
+	// that may lack some keeps the restrictions that the missing decisions could explain: see horizon.go.
 	versionAllDecisions = 6
 	// versionImportedEdits is the first version that marks an imported message as edited.
 	versionImportedEdits = 6
@@ -177,9 +177,10 @@ const (
 	// versionVerdicts is the first version that judges a decision as it arrives, and announces no void join.
 	versionVerdicts = 6
 	// versionConfirmations is the first version that records a grant which changes nothing, and repeated restrictions
-	// in a room of one region.
+	// in a room that only one region stores.
 	versionConfirmations = 6
-	// versionInheritance is the first version in which a successor's authority falls with its cause.
+	// versionInheritance is the first version in which a successor's authority is void if a decision that made them the
+	// successor is void.
 	versionInheritance = 6
 	// versionBotsFollow is the first version in which no undo brings a bot back after its creator has left.
 	versionBotsFollow = 6
@@ -200,14 +201,15 @@ const (
 	// versionKeepers is the first version that sends a former replica the events that it needs after a concurrent
 	// leave, or as the keeper of an empty room: see keepers.go.
 	versionKeepers = 7
-	// versionInheritedPositions is the first version that takes over the positions of the region that it reconciles
-	// with: see read_positions.go.
+	// versionInheritedPositions is the first version that inherits the positions of the region that it reconciles with:
+	// see read_positions.go.
 	versionInheritedPositions = 7
-	// versionSecondCopies is the first version that tells a second copy of its disks from a rollback: see rollback.go.
+	// versionSecondCopies is the first version that distinguishes a second copy of its disks from a rollback: see
+	// rollback.go.
 	versionSecondCopies = 7
 	// VersionTrails is the first version in which a home knows where automatic moves have taken a user from.
 	VersionTrails = 7
-	// versionResumedVisits is the first version in which a connection counts again after an outage.
+	// versionResumedVisits is the first version in which a connection counts as a visit again after an outage.
 	versionResumedVisits = 7
 	// VersionSpareGrants is the first version in which repeating a grant can't make its holder's decisions void.
 	VersionSpareGrants = 7
@@ -216,8 +218,8 @@ const (
 	// versionSnapshotBackfill is the first version in which a member who arrives in a snapshot causes the same backfill
 	// as one who arrives by a join.
 	versionSnapshotBackfill = 7
-	// VersionParticipants is the first version in which an event's sender can lack the rights of the owner that they
-	// are.
+	// VersionParticipants is the first version in which an event's sender can act as an ordinary member despite being
+	// an owner.
 	VersionParticipants = 7
 	// versionLastMessage is the first version that doesn't trim a conversation's last message after a later event.
 	versionLastMessage = 7

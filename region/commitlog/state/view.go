@@ -23,23 +23,23 @@ type View struct {
 	Settings          *logpb.RoomSettings
 	Zone              *logpb.Zone // nil unless the room is pinned
 	MemberCount       int
-	DirectMembers     []event.Member // of a direct conversation
+	DirectMembers     []event.Member // the members, if this is a direct conversation
 	Head              event.Cursor
 	HistoryStart      event.Cursor // events up to here are read through HistoryRegion
 	HistoryRegion     string
 	NeedsBackfill     bool         // those events are being copied here
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
-	IsKept            bool         // it is an empty room, whose last member left here
+	IsKept            bool         // it is an empty room, and this region is its keeper
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
 	Last              *event.Event // the latest event that a list shows, with its latest edit, or nil
 	LastInRoom        *event.Event // likewise outside of threads, if Last stays in one; may be nil
-	LastMessage       *event.Event // the latest message that the room shows, if Last is none; may be nil
+	LastMessage       *event.Event // the latest message that the room shows, if Last isn't such a message; may be nil
 	Active            event.Stamp  // the stamp of the latest event that a list shows
-	Read              event.Cursor // the read mark of the user in the request, if it has one
+	Read              event.Cursor // the requesting user's read mark, if the request names a user
 	Unread            *Unread      // what they have not read; nil if the mark covers the heads
 	Role              string       // the user's role in a room
 	Hidden            bool         // the user has left a direct conversation, which has no new messages since
-	HasBlocked        bool         // the user has blocked the other one
+	HasBlocked        bool         // the user has blocked the other user
 	IsBlocked         bool         // the other user has blocked them
 
 	RetentionDays uint32 // for how long messages are kept; 0 for forever
@@ -183,7 +183,7 @@ func (c *conversation) view(region string) *View {
 	}
 }
 
-// addDetails adds the fields that need further reads.
+// addDetails adds the fields that need additional reads.
 func (r Reader) addDetails(v *View, c *conversation) (err error) {
 	if err := r.addRetention(v, c); err != nil {
 		return err
@@ -227,8 +227,8 @@ func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, erro
 	return e, err
 }
 
-// Conversations returns all conversations of a user, the latest active first. Only the first maxComplete conversations
-// have Last, DirectMembers, Read and Role.
+// Conversations returns all conversations of a user, most recently active first. Only the first maxComplete
+// conversations have Last, DirectMembers, Read and Role.
 func (r Reader) Conversations(user string, maxComplete int) ([]*View, error) {
 	return r.conversations(user, maxComplete, false)
 }
@@ -296,8 +296,8 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 
 // UpdateConversations returns the result of Conversations for the state of r. views is the result for an earlier state,
 // and changed are the conversations that have changed since, as in ChangedConversations. It needs a few reads for each
-// changed conversation, however many conversations the user has. The homes of members and NeedsReplica may be those of
-// the earlier state, because they can change without a row of the conversation.
+// changed conversation, however many conversations the user has. The homes of members and NeedsReplica may still
+// reflect the earlier state, because they can change without a row of the conversation.
 func (r Reader) UpdateConversations(
 	user string, views []*View, changed map[event.Conv]struct{}, maxComplete int,
 ) ([]*View, error) {
@@ -335,7 +335,7 @@ func (r Reader) UpdateConversations(
 	return views, nil
 }
 
-// compareActivity sorts the latest active conversation first.
+// compareActivity sorts the most recently active conversation first.
 func compareActivity(a, b *View) int {
 	if c := b.Active.CompareTime(a.Active); c != 0 {
 		return c

@@ -19,9 +19,9 @@ import (
 // whose authority: a one-time link or a retention policy rests on an administrator's role, and a bot or an invitation
 // on a token. Such a grant is void if the region that withdrew the authority had not read its row.
 //
-// A shard judges a grant when it gets the grant or the withdrawal, and ends a void one for good. The entry in
-// the audit log follows from the warrant alone, so all regions write the same one. Warrants need no seniority, so
-// Basis.since_ts has the time of the grant.
+// A shard judges a grant when it gets the grant or the withdrawal, and ends a void grant for good. The entry in the
+// audit log follows from the warrant alone, so all regions write the same entry. Warrants need no seniority, so
+// Basis.since_ts holds the time of the grant.
 
 // administratorWarrant returns the warrant for the next row. It returns nil for an operator, whose name is "".
 func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *Refusal, error) {
@@ -36,7 +36,8 @@ func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *Refusal, error
 	return &logpb.Warrant{Origin: t.origin(), Basis: t.basis}, nil, nil
 }
 
-// auditVoid adds a void grant to the audit log. subject has more fields for the entry's request, each after a comma.
+// auditVoid adds a void grant to the audit log. subject contains additional fields for the entry's request, each
+// preceded by a comma.
 func (t *txn) auditVoid(w *logpb.Warrant, action, subject string) error {
 	b := w.GetBasis()
 	return t.addAudit(&logpb.AuditEntry{
@@ -53,7 +54,8 @@ func (t *txn) auditVoid(w *logpb.Warrant, action, subject string) error {
 
 func aboutUser(user string) string { return fmt.Sprintf(`,"user":%q`, user) }
 
-// aboutRoom returns the subject for a room, which may be nil. It never names a pinned one: all regions get the entry.
+// aboutRoom returns the subject for a room, which may be nil. It never names a pinned room, because all regions get the
+// entry.
 func aboutRoom(conv []byte) string {
 	switch room, err := event.ConvFromBytes(conv); {
 	case err != nil:
@@ -66,7 +68,7 @@ func aboutRoom(conv []byte) string {
 }
 
 // hasLostAdministrator reports whether the decisions about an administrator's account void a warrant, which may be nil.
-// If they don't, a later one may, so it lists the key of the record for judgeWarrantsOf.
+// If they don't, a later decision may, so it indexes the record's key for judgeWarrantsOf.
 func (t *txn) hasLostAdministrator(w *logpb.Warrant, key []byte) (bool, error) {
 	if w == nil || t.version < VersionDecisions {
 		return false, nil
@@ -78,7 +80,7 @@ func (t *txn) hasLostAdministrator(w *logpb.Warrant, key []byte) (bool, error) {
 	return false, t.set(authoredKey(account.GetUser(), key), nil)
 }
 
-// judgeWarrantsOf judges the links and retention policies again that rest on a user's role.
+// judgeWarrantsOf re-judges the one-time links and retention policies that rest on a user's role.
 func (t *txn) judgeWarrantsOf(user string) error {
 	logins, loginsErr := t.authoredBy(user, tableLogin)
 	policies, err := t.authoredBy(user, tableRetention)
@@ -96,8 +98,8 @@ func (t *txn) judgeWarrantsOf(user string) error {
 	return errors.Join(err, loginsErr)
 }
 
-// endVoidLinks removes the void links of l. If one was used, whoever has it may have set any of the credentials, and
-// the earlier ones are gone. The login is then erased, so that the user needs another link.
+// endVoidLinks removes the void links of l. If a void link was used, its holder may have set any of the credentials,
+// and the earlier credentials are gone. The login is then erased, so that the user needs another link.
 func (t *txn) endVoidLinks(l *logpb.Login) error {
 	for i, f := range l.GetFields() {
 		switch isVoid, err := t.hasLostAdministrator(f.GetWarrant(), loginKey(l.GetUser())); {
@@ -117,8 +119,8 @@ func (t *txn) endVoidLinks(l *logpb.Login) error {
 	return nil
 }
 
-// extendErasure makes the erasure of a reset cover all that the merged copies of l have gained since that reset. The
-// erasure may arrive before the withdrawal that has caused it, and then leaves no warrant to judge.
+// extendErasure makes the erasure of a reset cover everything that the merged copies of l have gained since that reset.
+// The erasure may arrive before the withdrawal that has caused it, and then leaves no warrant to judge.
 func (t *txn) extendErasure(l *logpb.Login, copies ...*logpb.Login) {
 	for _, c := range copies {
 		reset := LoginField(c, FieldReset)
@@ -145,11 +147,11 @@ func (t *txn) tokenWarrant(user string, w *logpb.Warrant) *logpb.Warrant {
 	}
 }
 
-// grantorPrefix returns the beginning of the keys in tableTokenUse for the user who has made a grant with a token.
+// grantorPrefix returns the prefix of the keys in tableTokenUse for the user who has made a grant with a token.
 func grantorPrefix(tokenID string) []byte { return tokenUsePrefix("\x00" + tokenID) }
 
-// hasLostToken reports whether a stored revocation voids a warrant, which may be nil. If none does, a later one may, so
-// it lists the token for endVoidGrants.
+// hasLostToken reports whether a stored revocation voids a warrant, which may be nil. If none does, a later revocation
+// may, so it indexes the token for endVoidGrants.
 func (t *txn) hasLostToken(w *logpb.Warrant) (bool, error) {
 	if w == nil || t.version < VersionDecisions {
 		return false, nil
@@ -215,7 +217,7 @@ func (t *txn) auditVoidInvitation(x *logpb.Invitation) error {
 	return t.auditVoid(x.GetWarrant(), "/invitations", aboutRoom(x.GetConv()))
 }
 
-// withRows returns a revocation that this region writes, with how far it has read the logs.
+// withRows returns a copy of a revocation that this region writes, with the region's read position in each log.
 func (t *txn) withRows(x *logpb.Revocation) (*logpb.Revocation, error) {
 	if t.version < VersionDecisions {
 		return x, nil
@@ -226,7 +228,8 @@ func (t *txn) withRows(x *logpb.Revocation) (*logpb.Revocation, error) {
 	return x, err
 }
 
-// lowestRows returns what two regions had both read, sorted by origin. A log without a position counts as read.
+// lowestRows returns the positions up to which two regions had both read, sorted by origin. A log without a position
+// counts as read.
 func lowestRows(a, b []*logpb.Pos) []*logpb.Pos {
 	all := slices.Concat(a, b)
 	slices.SortFunc(all, func(p, q *logpb.Pos) int {

@@ -28,7 +28,7 @@ type eventSource struct {
 	hadMembers bool
 }
 
-// writeEvent writes an event of any origin, with all its effects. The event must be the next one of its origin, lie
+// writeEvent writes an event of any origin, with all its effects. The event must be next in its origin's sequence, lie
 // in a gap, or lie below the history start.
 func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) error {
 	e, err := t.withoutErasedTopic(e)
@@ -84,7 +84,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err != nil {
 		return err
 	}
-	if e.IsDeleted() { // the entry may have its content
+	if e.IsDeleted() { // the Raft entry may contain the deleted content
 		t.recordDeletion()
 	}
 	if err := t.recordFileUses(e, files); err != nil {
@@ -137,7 +137,7 @@ func (s eventSource) replicasToNotify(regions []string, e *event.Event, isForAll
 	return remaining
 }
 
-// union returns the elements of a, and those of b that are not in a. It changes neither slice.
+// union returns the elements of a, followed by the elements of b that are not in a. It changes neither slice.
 func union(a, b []string) []string {
 	out := a[:len(a):len(a)]
 	for _, s := range b {
@@ -148,7 +148,7 @@ func union(a, b []string) []string {
 	return out
 }
 
-// isListed reports whether a conversation list may show e as the latest event, by the rules of a version.
+// isListed reports whether a conversation list may show e as the latest event, under the rules of a version.
 func isListed(e *event.Event, version uint32) bool {
 	return e.Kind == event.KindMessage || e.ServerMade() || (e.IsCall() && version >= VersionCalls)
 }

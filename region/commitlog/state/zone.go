@@ -7,12 +7,13 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A room may be pinned to a zone when it is created. It then stores the regions that may hold it, and no row,
-// snapshot or reconciliation addresses another one, whatever the configuration says later.
+// A room may be pinned to a zone when it is created. It then stores the regions that may hold it, and no row, snapshot
+// or reconciliation is sent to any other region, whatever the configuration says later.
 //
-// A user whose home is outside cannot be added. But a home can change during a join, and users of a removed region
-// can be taken over anywhere. Such a user stays a member without a replica, like one whose standby is outside: their
-// region knows nothing of the room. They have it again, with its history, when they move into the zone.
+// A user whose home is outside the zone cannot be added. But a home can change during a join, and users of a removed
+// region can be taken over anywhere. Such a user stays a member without a replica, like a user whose standby is
+// outside: their region knows nothing of the room. They regain the room, with its history, when they move into the
+// zone.
 
 // createPinnedRoom creates a room that is pinned to a zone, or finds the existing one.
 func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
@@ -44,7 +45,7 @@ func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
 	return nil
 }
 
-// zoneOf returns the zone of a snapshot. Earlier versions do not know it.
+// zoneOf returns the zone of a snapshot. Earlier versions do not support zones.
 func (t *txn) zoneOf(snapshot *logpb.ConversationSnapshot) *logpb.Zone {
 	if t.version < VersionZones {
 		return nil
@@ -52,8 +53,8 @@ func (t *txn) zoneOf(snapshot *logpb.ConversationSnapshot) *logpb.Zone {
 	return snapshot.GetZone()
 }
 
-// haveZonesChanged reports whether a reconciliation is for other zones than the one that has set a position. The rows
-// since may have left out rooms that the region needs now.
+// haveZonesChanged reports whether a reconciliation covers different zones than the reconciliation that set position p.
+// If so, the rows read since then may have left out rooms that the region needs now.
 func (t *txn) haveZonesChanged(p *logpb.LinkPosition, x *logpb.Reconciliation) bool {
 	return t.version >= VersionZones && !slices.Equal(p.GetZones(), x.GetZones())
 }
@@ -82,7 +83,7 @@ func OutsideZone(m *logpb.Member, zone *logpb.Zone) *Refusal {
 		m.GetUser(), zone.GetName(), m.GetHome()).Refusal
 }
 
-// residencyOf returns the Residency of a region, by the zones that the rooms here have.
+// residencyOf returns the Residency of a region, based on the zones of the rooms stored here.
 func (r Reader) residencyOf(region string) Residency {
 	return func(room event.Conv, zone *logpb.Zone) (bool, error) {
 		if zone != nil {
@@ -93,7 +94,7 @@ func (r Reader) residencyOf(region string) Residency {
 	}
 }
 
-// noticesWithin is the filter of the zoneRule of notices.
+// noticesWithin is the zoneRule.filter for notices.
 func noticesWithin(record ReplicatedRecord, allows Residency) (ReplicatedRecord, error) {
 	var failure error
 	filter := func(all []*logpb.Notice) []*logpb.Notice {
@@ -120,7 +121,7 @@ func noticesWithin(record ReplicatedRecord, allows Residency) (ReplicatedRecord,
 	return part, nil
 }
 
-// addNoticesRow sends a region those changes of notices that it may store, if there are any.
+// addNoticesRow sends a region the notice changes that it may store, if there are any.
 func (t *txn) addNoticesRow(x *logpb.Notices, region string) error {
 	part, err := noticesWithin(x, func(room event.Conv, _ *logpb.Zone) (bool, error) {
 		if t.version < VersionZones {
