@@ -2915,19 +2915,19 @@ func (x *Spared) GetDevices() []string {
 
 // Bot is an account that a user has created for a program, and its token. All regions have it, in the shard of that user.
 type Bot struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`                // the name of its creator, a colon and a name
-	Hash          []byte                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`                // SHA-256 of the token's secret
-	Convs         [][]byte               `protobuf:"bytes,3,rep,name=convs,proto3" json:"convs,omitempty"`              // the conversations that the token is limited to; none for no limit
-	Access        string                 `protobuf:"bytes,4,opt,name=access,proto3" json:"access,omitempty"`            // "read", "write", or empty for both
-	Created       int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"`         // Unix milliseconds
-	Removed       bool                   `protobuf:"varint,560,opt,name=removed,proto3" json:"removed,omitempty"`       // only user and hash are kept; set by the state
-	Ts            int64                  `protobuf:"varint,561,opt,name=ts,proto3" json:"ts,omitempty"`                 // the latest record counts; set by the state
-	Generation    int64                  `protobuf:"varint,820,opt,name=generation,proto3" json:"generation,omitempty"` // Account.deactivated of its creator when it was created: a later one ends it; set by the state
-	Warrant       *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`       // from version 5 on
-	Suspended     bool                   `protobuf:"varint,2530,opt,name=suspended,proto3" json:"suspended,omitempty"`  // its token has ended with a generation of its creator; set by the state, from version 5 on
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	User               string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`                                                          // the name of its creator, a colon and a name
+	Hash               []byte                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"`                                                          // SHA-256 of the token's secret
+	Convs              [][]byte               `protobuf:"bytes,3,rep,name=convs,proto3" json:"convs,omitempty"`                                                        // the conversations that the token is limited to; none for no limit
+	Access             string                 `protobuf:"bytes,4,opt,name=access,proto3" json:"access,omitempty"`                                                      // "read", "write", or empty for both
+	Created            int64                  `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"`                                                   // Unix milliseconds
+	Removed            bool                   `protobuf:"varint,560,opt,name=removed,proto3" json:"removed,omitempty"`                                                 // only user and hash are kept; set by the state
+	Ts                 int64                  `protobuf:"varint,561,opt,name=ts,proto3" json:"ts,omitempty"`                                                           // the latest record counts; set by the state
+	CreatorDeactivated int64                  `protobuf:"varint,820,opt,name=creator_deactivated,json=creatorDeactivated,proto3" json:"creator_deactivated,omitempty"` // Account.deactivated of its creator when it was created: a later one ends it; set by the state
+	Warrant            *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`                                                 // from version 5 on
+	Suspended          bool                   `protobuf:"varint,2530,opt,name=suspended,proto3" json:"suspended,omitempty"`                                            // its token has ended with a generation of its creator; set by the state, from version 5 on
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Bot) Reset() {
@@ -3009,9 +3009,9 @@ func (x *Bot) GetTs() int64 {
 	return 0
 }
 
-func (x *Bot) GetGeneration() int64 {
+func (x *Bot) GetCreatorDeactivated() int64 {
 	if x != nil {
-		return x.Generation
+		return x.CreatorDeactivated
 	}
 	return 0
 }
@@ -3139,12 +3139,12 @@ func (x *Outcome) GetProgress() uint64 {
 	return 0
 }
 
-// Outcomes describes the stored outcomes: those of the latest generation and of the one before.
+// Outcomes describes the stored outcomes: those of the latest bucket and of the one before.
 type Outcomes struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Generation    uint64                 `protobuf:"varint,1,opt,name=generation,proto3" json:"generation,omitempty"`
-	Since         int64                  `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"` // the entry's clock reading when the generation began, Unix milliseconds
-	Count         uint32                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"` // in the generation
+	Bucket        uint64                 `protobuf:"varint,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Since         int64                  `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"` // the entry's clock reading when the bucket began, Unix milliseconds
+	Count         uint32                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"` // in the bucket
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3179,9 +3179,9 @@ func (*Outcomes) Descriptor() ([]byte, []int) {
 	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
 }
 
-func (x *Outcomes) GetGeneration() uint64 {
+func (x *Outcomes) GetBucket() uint64 {
 	if x != nil {
-		return x.Generation
+		return x.Bucket
 	}
 	return 0
 }
@@ -7916,7 +7916,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06spared\x18\xae\x12 \x01(\v2\x15.parley.log.v1.SparedR\x06spared\x12'\n" +
 	"\x04rows\x18\x92\x13 \x03(\v2\x12.parley.log.v1.PosR\x04rows\"\"\n" +
 	"\x06Spared\x12\x18\n" +
-	"\adevices\x18\x01 \x03(\tR\adevices\"\x94\x02\n" +
+	"\adevices\x18\x01 \x03(\tR\adevices\"\xa5\x02\n" +
 	"\x03Bot\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\fR\x04hash\x12\x14\n" +
@@ -7924,10 +7924,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06access\x18\x04 \x01(\tR\x06access\x12\x18\n" +
 	"\acreated\x18\x05 \x01(\x03R\acreated\x12\x19\n" +
 	"\aremoved\x18\xb0\x04 \x01(\bR\aremoved\x12\x0f\n" +
-	"\x02ts\x18\xb1\x04 \x01(\x03R\x02ts\x12\x1f\n" +
-	"\n" +
-	"generation\x18\xb4\x06 \x01(\x03R\n" +
-	"generation\x121\n" +
+	"\x02ts\x18\xb1\x04 \x01(\x03R\x02ts\x120\n" +
+	"\x13creator_deactivated\x18\xb4\x06 \x01(\x03R\x12creatorDeactivated\x121\n" +
 	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\x12\x1d\n" +
 	"\tsuspended\x18\xe2\x13 \x01(\bR\tsuspended\"\xc1\x01\n" +
 	"\aOutcome\x12\x12\n" +
@@ -7939,11 +7937,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x01n\x18\x06 \x01(\rR\x01n\x12\x10\n" +
 	"\x03dup\x18\a \x01(\bR\x03dup\x12\x12\n" +
 	"\x04home\x18\b \x01(\tR\x04home\x12\x1a\n" +
-	"\bprogress\x18\t \x01(\x04R\bprogress\"V\n" +
-	"\bOutcomes\x12\x1e\n" +
-	"\n" +
-	"generation\x18\x01 \x01(\x04R\n" +
-	"generation\x12\x14\n" +
+	"\bprogress\x18\t \x01(\x04R\bprogress\"N\n" +
+	"\bOutcomes\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\x04R\x06bucket\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x03R\x05since\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\rR\x05count\"\x9a\x01\n" +
 	"\aCompact\x12\x18\n" +

@@ -3151,8 +3151,8 @@ func (m *Bot) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i--
 		dAtA[i] = 0x92
 	}
-	if m.Generation != 0 {
-		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Generation))
+	if m.CreatorDeactivated != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.CreatorDeactivated))
 		i--
 		dAtA[i] = 0x33
 		i--
@@ -3346,8 +3346,8 @@ func (m *Outcomes) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i--
 		dAtA[i] = 0x10
 	}
-	if m.Generation != 0 {
-		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Generation))
+	if m.Bucket != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Bucket))
 		i--
 		dAtA[i] = 0x8
 	}
@@ -9106,8 +9106,8 @@ func (m *Bot) SizeVT() (n int) {
 	if m.Ts != 0 {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.Ts))
 	}
-	if m.Generation != 0 {
-		n += 2 + protohelpers.SizeOfVarint(uint64(m.Generation))
+	if m.CreatorDeactivated != 0 {
+		n += 2 + protohelpers.SizeOfVarint(uint64(m.CreatorDeactivated))
 	}
 	if m.Warrant != nil {
 		l = m.Warrant.SizeVT()
@@ -9167,8 +9167,8 @@ func (m *Outcomes) SizeVT() (n int) {
 	}
 	var l int
 	_ = l
-	if m.Generation != 0 {
-		n += 1 + protohelpers.SizeOfVarint(uint64(m.Generation))
+	if m.Bucket != 0 {
+		n += 1 + protohelpers.SizeOfVarint(uint64(m.Bucket))
 	}
 	if m.Since != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Since))
@@ -19621,9 +19621,9 @@ func (m *Bot) UnmarshalVT(dAtA []byte) error {
 			}
 		case 820:
 			if wireType != 0 {
-				return fmt.Errorf("proto: wrong wireType = %d for field Generation", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field CreatorDeactivated", wireType)
 			}
-			m.Generation = 0
+			m.CreatorDeactivated = 0
 			for shift := uint(0); ; shift += 7 {
 				if shift >= 64 {
 					return protohelpers.ErrIntOverflow
@@ -19633,7 +19633,7 @@ func (m *Bot) UnmarshalVT(dAtA []byte) error {
 				}
 				b := dAtA[iNdEx]
 				iNdEx++
-				m.Generation |= int64(b&0x7F) << shift
+				m.CreatorDeactivated |= int64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}
@@ -20022,9 +20022,9 @@ func (m *Outcomes) UnmarshalVT(dAtA []byte) error {
 		switch fieldNum {
 		case 1:
 			if wireType != 0 {
-				return fmt.Errorf("proto: wrong wireType = %d for field Generation", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field Bucket", wireType)
 			}
-			m.Generation = 0
+			m.Bucket = 0
 			for shift := uint(0); ; shift += 7 {
 				if shift >= 64 {
 					return protohelpers.ErrIntOverflow
@@ -20034,7 +20034,7 @@ func (m *Outcomes) UnmarshalVT(dAtA []byte) error {
 				}
 				b := dAtA[iNdEx]
 				iNdEx++
-				m.Generation |= uint64(b&0x7F) << shift
+				m.Bucket |= uint64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

@@ -67,7 +67,7 @@ func (r Reader) Bots(creator string) ([]*logpb.Bot, error) {
 
 // hasEnded reports whether a bot was removed, or its creator deactivated since it was created.
 func hasEnded(b *logpb.Bot, creator *logpb.Account) bool {
-	return b.GetRemoved() || b.GetGeneration() < creator.GetDeactivated()
+	return b.GetRemoved() || b.GetCreatorDeactivated() < creator.GetDeactivated()
 }
 
 // isActive reports whether a bot is neither removed nor suspended.
@@ -117,8 +117,14 @@ func (t *txn) putBot(b *logpb.Bot) (Result, error) {
 		return refuse(Conflict, "You already have a bot with this name. Remove it first, or choose another name."), nil
 	}
 	b = &logpb.Bot{
-		User: b.GetUser(), Hash: b.GetHash(), Convs: b.GetConvs(), Access: b.GetAccess(), Created: b.GetCreated(),
-		Ts: ts, Generation: creator.GetDeactivated(), Warrant: t.tokenWarrant(creator.GetUser(), b.GetWarrant()),
+		User:               b.GetUser(),
+		Hash:               b.GetHash(),
+		Convs:              b.GetConvs(),
+		Access:             b.GetAccess(),
+		Created:            b.GetCreated(),
+		Ts:                 ts,
+		CreatorDeactivated: creator.GetDeactivated(),
+		Warrant:            t.tokenWarrant(creator.GetUser(), b.GetWarrant()),
 	}
 	if err := checkBot(b); err != nil {
 		return refuse(BadRequest, "%v", err), nil

@@ -36,7 +36,7 @@ const (
 	restoreSettings
 	restoreRest
 	restoreThreadMarks
-	restoreRecordSets
+	restoreSignedSets
 )
 
 // restoredTable is a table that the database has copies of.

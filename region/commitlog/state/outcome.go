@@ -12,9 +12,9 @@ import (
 // state stores the outcomes of recent requests: a second attempt changes nothing and returns the first outcome.
 
 const (
-	// outcomeGeneration is how long each bucket of outcomes stays current, in milliseconds. An outcome is kept for at
+	// outcomeBucketSpan is how long each bucket of outcomes stays current, in milliseconds. An outcome is kept for at
 	// least that long, unless there are more than maxOutcomes. Nodes stop retrying within seconds.
-	outcomeGeneration = 5 * 60 * 1000
+	outcomeBucketSpan = 5 * 60 * 1000
 	maxOutcomes       = 50_000
 	// maxRequest bounds a request ID, in bytes.
 	maxRequest = 16
@@ -30,9 +30,9 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 		return refuse(BadRequest, "request: %d bytes, want up to %d", len(requestID), maxRequest), nil
 	}
 	outcomes := t.s.meta.GetOutcomes()
-	for _, generation := range []uint64{outcomes.GetGeneration(), outcomes.GetGeneration() - 1} {
+	for _, bucket := range []uint64{outcomes.GetBucket(), outcomes.GetBucket() - 1} {
 		x := &logpb.Outcome{}
-		if known, err := t.get(outcomeKey(generation, requestID), x); known || err != nil {
+		if known, err := t.get(outcomeKey(bucket, requestID), x); known || err != nil {
 			return fromOutcome(x), err
 		}
 	}
@@ -40,16 +40,16 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 	if err != nil {
 		return r, err
 	}
-	if outcomes == nil || outcomes.GetCount() >= maxOutcomes || t.now < outcomes.GetSince()-outcomeGeneration ||
-		t.now > outcomes.GetSince()+outcomeGeneration {
-		outcomes = &logpb.Outcomes{Generation: outcomes.GetGeneration() + 1, Since: t.now}
-		if err := t.b.DeleteRange(outcomeKey(0, nil), outcomeKey(outcomes.GetGeneration()-1, nil), nil); err != nil {
+	if outcomes == nil || outcomes.GetCount() >= maxOutcomes || t.now < outcomes.GetSince()-outcomeBucketSpan ||
+		t.now > outcomes.GetSince()+outcomeBucketSpan {
+		outcomes = &logpb.Outcomes{Bucket: outcomes.GetBucket() + 1, Since: t.now}
+		if err := t.b.DeleteRange(outcomeKey(0, nil), outcomeKey(outcomes.GetBucket()-1, nil), nil); err != nil {
 			return r, fmt.Errorf("remove old outcomes: %w", err)
 		}
 		t.s.meta.Outcomes = outcomes
 	}
 	outcomes.Count++
-	return r, t.put(outcomeKey(outcomes.GetGeneration(), requestID), toOutcome(r))
+	return r, t.put(outcomeKey(outcomes.GetBucket(), requestID), toOutcome(r))
 }
 
 func toOutcome(r Result) *logpb.Outcome {
@@ -83,6 +83,6 @@ func fromOutcome(x *logpb.Outcome) Result {
 	return r
 }
 
-func outcomeKey(generation uint64, request []byte) []byte {
-	return append(binary.BigEndian.AppendUint64([]byte{tableOutcome}, generation), request...)
+func outcomeKey(bucket uint64, request []byte) []byte {
+	return append(binary.BigEndian.AppendUint64([]byte{tableOutcome}, bucket), request...)
 }

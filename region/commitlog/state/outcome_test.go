@@ -105,7 +105,7 @@ func TestOutcomesExpire(t *testing.T) {
 	defer rs.close()
 	aa := rs.at("aa")
 	for i := range 10 {
-		aa.clock += outcomeGeneration + 1
+		aa.clock += outcomeBucketSpan + 1
 		aa.do(&logpb.Command{RequestId: []byte{byte(i)}, RegisterUser: &logpb.UserHome{User: "a0", Home: "aa"}})
 	}
 	kept := 0

@@ -26,20 +26,20 @@ import (
 // The filter needs no deletions, because only its answer "certainly new" is used.
 
 const (
-	// generationKeys is how many keys a keyFilter receives before it may be rotated. A memtable holds fewer keys,
+	// keysPerFilter is how many keys a keyFilter receives before it may be rotated. A memtable holds fewer keys,
 	// unless its messages are tiny. More keys only make the filter answer "certainly new" less often.
-	generationKeys = 1 << 15
-	// generationBits and bitsPerKey give a false positive rate of 1% when both filters are full.
-	generationBits = 1 << 19
-	bitsPerKey     = 3
+	keysPerFilter = 1 << 15
+	// bitsPerFilter and bitsPerKey give a false positive rate of 1% when both filters are full.
+	bitsPerFilter = 1 << 19
+	bitsPerKey    = 3
 )
 
 // keyFilter is a Bloom filter of database keys in tableKey. They are hashes already.
-type keyFilter [generationBits / 8]byte
+type keyFilter [bitsPerFilter / 8]byte
 
 // bitOf returns the byte index and mask of one of a key's bits.
 func bitOf(dbKey []byte, i int) (index uint32, mask byte) {
-	bit := binary.LittleEndian.Uint32(dbKey[1+4*i:]) % generationBits
+	bit := binary.LittleEndian.Uint32(dbKey[1+4*i:]) % bitsPerFilter
 	return bit / 8, 1 << (bit % 8)
 }
 
@@ -86,7 +86,7 @@ func (r *recentKeys) mayHave(dbKey []byte) bool {
 // runs between two txns.
 func (s *State) rotateRecentKeys() error {
 	r := &s.recentKeys
-	if r.added < knob.RecentKeys.Or(generationKeys) {
+	if r.added < knob.RecentKeys.Or(keysPerFilter) {
 		return nil
 	}
 	flushed, err := s.lastFlushedEntry()

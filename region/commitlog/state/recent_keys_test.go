@@ -28,16 +28,16 @@ func TestFilterForgetsNoKeyThatIsNotFlushed(t *testing.T) {
 	defer rs.close()
 	aa := rs.at("aa")
 	room := aa.room("a0")
-	generations := make(map[*keyFilter]bool)
+	filters := make(map[*keyFilter]bool)
 	for i := range 100 {
 		aa.say(room, "a0", fmt.Sprint(i))
 		if i%25 == 24 {
 			require.NoError(t, aa.db.Flush())
 		}
 		aa.requireRepeats(room, i+1)
-		generations[aa.recentKeys.previous] = true
+		filters[aa.recentKeys.previous] = true
 	}
-	require.Greater(t, len(generations), 3, "it forgets those that are")
+	require.Greater(t, len(filters), 3, "it forgets those that are")
 }
 
 func TestKeysAreRecognizedAfterARestoreAndARestart(t *testing.T) {

@@ -75,13 +75,13 @@ func init() {
 	}, {
 		since:   VersionEncryption,
 		carrier: carriedIn("_records", func(e *logpb.Envelope) **logpb.SignedSet { return &e.RecordSet }),
-		key:     keyedByAll(recordSetKeys, tableSignedSet, tableSignedRecord).decodedBy(Reader.decodeSignedSet),
+		key:     keyedByAll(signedSetKeys, tableSignedSet, tableSignedRecord).decodedBy(Reader.decodeSignedSet),
 		merge:   plannedBy((*itemPlan).planSignedSet),
 		regions: typed(audienceOfSignedSet),
 		nodes:   typed(audienceOfSignedSet),
 		zone:    &zoneRule{conv: typed((*logpb.SignedSet).GetConv)},
 		content: leftOutOfRow(withoutTexts, Reader.addTexts),
-		restore: restoreRule{step: restoreRecordSets},
+		restore: restoreRule{step: restoreSignedSets},
 	}, {
 		since:   VersionRetention,
 		carrier: carriedIn("_retention", func(e *logpb.Envelope) **logpb.Retention { return &e.Retention }),

@@ -88,7 +88,7 @@ type itemPlan struct {
 
 	keepsPosition bool         // see txn.keepsPosition
 	deleted       []event.Conv // the rooms whose tombstones are planned
-	recordSets    []string     // the keys of the signed sets with planned changes
+	signedSets    []string     // the keys of the signed sets with planned changes
 }
 
 // planItems plans all items. It does not change the state.

@@ -18,8 +18,8 @@ import (
 // A replacement or an erasure is stored as a cutoff time. The user's signed records up to that time are dropped, in
 // whatever order they arrive.
 
-// recordRowBytes is the approximate size of a row that carries a signed set to a new replica.
-const recordRowBytes = 128 << 10
+// signedRowBytes is the approximate size of a row that carries a signed set to a new replica.
+const signedRowBytes = 128 << 10
 
 func checkSignedSet(x *logpb.SignedSet) error {
 	if len(x.GetConv()) == 0 {
@@ -47,9 +47,9 @@ func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *Refusal {
 		return refuse(BadRequest, "record set: %v", err).Refusal
 	}
 	key := string(setKey(tableSignedSet, x))
-	isFirst := !slices.Contains(p.recordSets, key)
+	isFirst := !slices.Contains(p.signedSets, key)
 	if isFirst {
-		p.recordSets = append(p.recordSets, key)
+		p.signedSets = append(p.signedSets, key)
 	}
 	p.add(func() error {
 		if isFirst { // a reconciliation has an item for each signed record
@@ -72,7 +72,7 @@ func (t *txn) mergeSignedSet(x *logpb.SignedSet, from string, destinations ...st
 		others := slices.Clone(c.replicaRegions(t.s.region))
 		destinations = append(slices.DeleteFunc(others, func(region string) bool { return region == from }), t.s.region)
 	}
-	set, err := t.recordSet(x)
+	set, err := t.signedSet(x)
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (t *txn) sendSignedSet(c *conversation, to ...string) error {
 	remaining, err := t.signedRecords(&logpb.SignedSet{Conv: c.id[:]})
 	for len(remaining) > 0 && err == nil {
 		x := &logpb.SignedSet{Conv: c.id[:]}
-		for size := 0; len(remaining) > 0 && size < recordRowBytes; remaining = remaining[1:] {
+		for size := 0; len(remaining) > 0 && size < signedRowBytes; remaining = remaining[1:] {
 			x.Records, size = append(x.Records, remaining[0]), size+remaining[0].PageBytes()
 		}
 		err = cmp.Or(t.addTexts(x), t.addRow(&RecordChanged{x}, to...))
@@ -178,8 +178,8 @@ func audienceOfSignedSet(x *logpb.SignedSet) Audience {
 	return Audience{IsAll: true}
 }
 
-// recordSetKeys returns the keys of a signed set, and of the signed records that x adds or removes.
-func recordSetKeys(x *logpb.SignedSet) [][]byte {
+// signedSetKeys returns the keys of a signed set, and of the signed records that x adds or removes.
+func signedSetKeys(x *logpb.SignedSet) [][]byte {
 	keys := [][]byte{setKey(tableSignedSet, x)}
 	for _, record := range x.GetRecords() {
 		keys = append(keys, signedRecordKey(tableSignedRecord, x, record.GetHash()))

@@ -46,8 +46,8 @@ func emptySet(x *logpb.SignedSet) *logpb.SignedSet {
 	return &logpb.SignedSet{User: x.GetUser(), Conv: x.GetConv()}
 }
 
-// recordSet returns the stored form of a signed set, which omits its signed records.
-func (r Reader) recordSet(of *logpb.SignedSet) (*logpb.SignedSet, error) {
+// signedSet returns the stored form of a signed set, which omits its signed records.
+func (r Reader) signedSet(of *logpb.SignedSet) (*logpb.SignedSet, error) {
 	x := emptySet(of)
 	_, err := r.get(setKey(tableSignedSet, of), x)
 	return x, err
@@ -96,7 +96,7 @@ func (r Reader) SignedSets(q *logpb.SignedSets) (_ *logpb.SignedSets, err error)
 				return nil, err
 			}
 		}
-		x, err := r.recordSet(wanted)
+		x, err := r.signedSet(wanted)
 		if err != nil {
 			return nil, err
 		}
@@ -131,7 +131,7 @@ func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
 		}
 		x, limit, by = &logpb.SignedSet{Conv: conv[:]}, conversationQuota, cmp.Or(BotCreator(by), by)
 	}
-	set, err := t.recordSet(x)
+	set, err := t.signedSet(x)
 	if err != nil {
 		return Result{}, err
 	}
@@ -227,7 +227,7 @@ func (t *txn) keepSignedRecords(m *logpb.SignedSet) (Result, error) {
 	if err := checkSignedSet(x); err != nil {
 		return refuse(BadRequest, "keep: %v", err), nil
 	}
-	set, setErr := t.recordSet(x)
+	set, setErr := t.signedSet(x)
 	stored, err := t.signedRecords(x)
 	if err = cmp.Or(err, setErr); err != nil {
 		return Result{}, err
@@ -286,7 +286,7 @@ func (t *txn) removeSignedRecords(set *logpb.SignedSet, isRemoved func(*logpb.Si
 // updateDigest stores the hash of the sorted hashes of a set's signed records, or nothing if the set is empty. A sum of
 // the hashes would need no reads, but a member could craft signed records that cancel out a removal.
 func (t *txn) updateDigest(of *logpb.SignedSet) error {
-	x, err := t.recordSet(of)
+	x, err := t.signedSet(of)
 	if err != nil {
 		return err
 	}

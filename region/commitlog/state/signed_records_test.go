@@ -35,7 +35,7 @@ func requireSet(t *testing.T, of *logpb.SignedSet, want []string, in ...*testReg
 	t.Helper()
 	var digests []string
 	for _, s := range in {
-		x, err := s.recordSet(of)
+		x, err := s.signedSet(of)
 		require.NoError(t, err)
 		x.Records, err = s.signedRecords(of)
 		require.NoError(t, err)

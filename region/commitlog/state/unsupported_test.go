@@ -32,7 +32,7 @@ func TestUnsupportedIsStoredAsReleasedVotersStoreIt(t *testing.T) {
 		require.Equal(t, unsupportedCommand(), r.Refusal)
 	}
 	stored := &logpb.Outcome{}
-	found, err := aa.get(outcomeKey(aa.meta.GetOutcomes().GetGeneration(), request), stored)
+	found, err := aa.get(outcomeKey(aa.meta.GetOutcomes().GetBucket(), request), stored)
 	require.NoError(t, err)
 	require.True(t, found)
 	require.Equal(t, []string{"bad_request", "empty or unknown command"}, []string{stored.GetCode(), stored.GetMessage()})
