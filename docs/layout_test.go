@@ -181,3 +181,17 @@ func TestEveryPackageIsListed(t *testing.T) {
 			"add %s to the list of packages in the doc.go of its directory", p.ImportPath)
 	}
 }
+
+// A node reaches almost all of our types, so it shows whether any of them exposes Pebble's.
+func TestOnlyPackagesThatStoreDataCompilePebblesGenerics(t *testing.T) {
+	compilesGenerics := func(pkg string) bool {
+		withoutInlining := "-gcflags=" + module + "...=-l" // as in make test, whose build this reuses
+		name, err := exec.Command("go", "list", withoutInlining, "-export", "-f={{.Export}}", module+pkg).Output()
+		require.NoError(t, err)
+		compiled, err := os.ReadFile(strings.TrimSpace(string(name)))
+		require.NoError(t, err)
+		return bytes.Contains(compiled, []byte("pebble/v2/internal/manifest.(*"))
+	}
+	require.True(t, compilesGenerics("region/search"), "the symbol that this test looks for has changed")
+	require.False(t, compilesGenerics("internal/server/node"), "see region/commitlog/state/engine.go")
+}

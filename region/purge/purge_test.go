@@ -34,7 +34,7 @@ type node struct {
 	dir     string
 	now     time.Time
 	log     *regiontest.Log
-	indexes *search.Indexes
+	indexes search.Indexes
 	region  *region.Region
 }
 

@@ -56,7 +56,7 @@ func BenchmarkSearch(b *testing.B) {
 	}
 	pending.Wait()
 	start := cpu.Used()
-	w.indexes = Start(Config{Shards: w.log.Shards, Logger: slog.New(slog.DiscardHandler), isUnpaced: true})
+	w.indexes = startIndexSet(Config{Shards: w.log.Shards, Logger: slog.New(slog.DiscardHandler), isUnpaced: true})
 	w.waitForIndexes()
 	for _, ix := range w.indexes.indexers {
 		require.NoError(b, ix.index.db.Flush())

@@ -21,7 +21,7 @@ var errNoHistory = errors.New(
 
 // withContent returns messages and edits with the content that only the database has. Events that it has lost stay
 // empty.
-func (x *Indexes) withContent(ctx context.Context, sources []source) ([]source, error) {
+func (x *indexSet) withContent(ctx context.Context, sources []source) ([]source, error) {
 	stored := make(map[event.Conv][]event.ID)
 	for _, s := range sources {
 		for _, e := range []*event.Event{s.message, s.edit} {

@@ -36,7 +36,7 @@ const (
 
 // indexer keeps the index of one shard up to date, on its own goroutine.
 type indexer struct {
-	indexes *Indexes
+	indexes *indexSet
 	shard   *commitlog.Shard
 	replica commitlog.Replica
 	number  int
@@ -55,7 +55,7 @@ type indexer struct {
 	index *index       // nil while it is not open; guarded by mu
 }
 
-func (x *Indexes) startIndexer(shard *commitlog.Shard) *indexer {
+func (x *indexSet) startIndexer(shard *commitlog.Shard) *indexer {
 	ix := &indexer{
 		indexes: x,
 		shard:   shard,

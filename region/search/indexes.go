@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/cpu"
@@ -36,8 +37,21 @@ type Config struct {
 	isUnpaced bool // see pacer; for benchmarks
 }
 
-// Indexes has the indexes of the shards of a node.
-type Indexes struct {
+// Indexes keeps an index for each shard of a node. It is an interface to hide Pebble's types: see state/engine.go.
+type Indexes interface {
+	prometheus.Collector
+	// Status returns the status of the indexes, or false if there are none.
+	Status() (s Status, ok bool)
+	// Progress returns how much of a shard's index is built, from 0 to 1.
+	Progress(shard int) float64
+	// Purge removes the words of deleted messages from the files of a shard's index.
+	Purge(ctx context.Context, shard *commitlog.Shard, d commitlog.Deletion) error
+	// Close stops indexing. Call it before closing the log.
+	Close()
+}
+
+// indexSet implements Indexes.
+type indexSet struct {
 	cfg     Config
 	stop    context.CancelFunc
 	running sync.WaitGroup
@@ -57,9 +71,11 @@ type Indexes struct {
 const checkInterval = time.Second
 
 // Start starts to index the shards of this node's log. Close ends it.
-func Start(cfg Config) *Indexes {
+func Start(cfg Config) Indexes { return startIndexSet(cfg) }
+
+func startIndexSet(cfg Config) *indexSet {
 	slots := max(1, cpu.Count()/2)
-	x := &Indexes{
+	x := &indexSet{
 		cfg:      cfg,
 		pacer:    newPacer(cfg.isUnpaced),
 		cache:    pebble.NewCache(cacheBytes),
@@ -73,7 +89,7 @@ func Start(cfg Config) *Indexes {
 }
 
 // run gives each shard that the node holds an index, and deletes all others, until ctx ends.
-func (x *Indexes) run(ctx context.Context) {
+func (x *indexSet) run(ctx context.Context) {
 	failures := retry.NewFailureLog(x.cfg.Logger, "cannot create or delete a search index")
 	var followed []*commitlog.Shard
 	for isCurrent := false; ; {
@@ -95,20 +111,20 @@ func (x *Indexes) run(ctx context.Context) {
 }
 
 // current returns the running indexers.
-func (x *Indexes) current() []*indexer {
+func (x *indexSet) current() []*indexer {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.indexers
 }
 
-func (x *Indexes) setIndexers(indexers []*indexer) {
+func (x *indexSet) setIndexers(indexers []*indexer) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.indexers = indexers
 }
 
 // indexerOf returns the indexer of a shard, or nil.
-func (x *Indexes) indexerOf(shard *commitlog.Shard) *indexer {
+func (x *indexSet) indexerOf(shard *commitlog.Shard) *indexer {
 	for _, ix := range x.current() {
 		if ix.shard == shard {
 			return ix
@@ -123,7 +139,7 @@ func folderOf(shard *commitlog.Shard) string {
 }
 
 // stopOthers stops the indexers of all but some shards. It returns false if ctx ends before they have stopped.
-func (x *Indexes) stopOthers(ctx context.Context, shards []*commitlog.Shard) bool {
+func (x *indexSet) stopOthers(ctx context.Context, shards []*commitlog.Shard) bool {
 	var kept []*indexer
 	for _, ix := range x.current() {
 		if slices.Contains(shards, ix.shard) {
@@ -143,7 +159,7 @@ func (x *Indexes) stopOthers(ctx context.Context, shards []*commitlog.Shard) boo
 }
 
 // removeUnused deletes the indexes of all but some shards. No deletion would reach them.
-func (x *Indexes) removeUnused(shards []*commitlog.Shard) error {
+func (x *indexSet) removeUnused(shards []*commitlog.Shard) error {
 	if x.cfg.Dir == "" {
 		return nil
 	}
@@ -164,7 +180,7 @@ func (x *Indexes) removeUnused(shards []*commitlog.Shard) error {
 }
 
 // startMissing starts an indexer for each shard that has none.
-func (x *Indexes) startMissing(shards []*commitlog.Shard) error {
+func (x *indexSet) startMissing(shards []*commitlog.Shard) error {
 	if x.disk == nil && len(shards) > 0 {
 		_, reserve := shards[0].DiskSpace()
 		watched, err := disk.Watch(disk.Config{
@@ -194,7 +210,7 @@ func (x *Indexes) startMissing(shards []*commitlog.Shard) error {
 // then continues as after a crash.
 const closeTimeout = 3 * time.Second
 
-func (x *Indexes) closeFollowers() {
+func (x *indexSet) closeFollowers() {
 	followers := x.current()
 	x.setIndexers(nil)
 	for _, ix := range followers {
@@ -215,7 +231,7 @@ func (x *Indexes) closeFollowers() {
 }
 
 // Close ends the indexes. It must be called before the log is closed.
-func (x *Indexes) Close() {
+func (x *indexSet) Close() {
 	x.stop()
 	x.running.Wait()
 	x.closeFollowers()

@@ -20,7 +20,7 @@ func RemoveIndexes(logDir string) error { return os.RemoveAll(filepath.Join(logD
 
 // Purge removes the words of the messages that were deleted up to d from the files of a shard's index. It fails if the
 // index has not caught up with d yet. Indexing and searches continue meanwhile.
-func (x *Indexes) Purge(ctx context.Context, shard *commitlog.Shard, d commitlog.Deletion) error {
+func (x *indexSet) Purge(ctx context.Context, shard *commitlog.Shard, d commitlog.Deletion) error {
 	ix := x.indexerOf(shard)
 	if ix == nil {
 		return errNotOpen

@@ -102,7 +102,7 @@ func TestIndexWaitsWhileTheLogIsAppliedAgain(t *testing.T) {
 	b.close()
 	require.NoError(t, x.close())
 
-	indexes := Start(Config{Shards: log.Shards, Logger: logger})
+	indexes := startIndexSet(Config{Shards: log.Shards, Logger: logger})
 	defer indexes.Close()
 	require.Eventually(t, func() bool {
 		s, _ := indexes.Status()
@@ -184,7 +184,7 @@ func TestIndexesComeAndGoWithTheirShards(t *testing.T) {
 
 	kept, other := room.Shard(2), 1-room.Shard(2)
 	var isAdded atomic.Bool
-	w.indexes = Start(Config{Dir: dir, Logger: slog.New(slog.DiscardHandler), Shards: func() []*commitlog.Shard {
+	w.indexes = startIndexSet(Config{Dir: dir, Logger: slog.New(slog.DiscardHandler), Shards: func() []*commitlog.Shard {
 		return slices.DeleteFunc(slices.Clone(w.log.Shards()), func(s *commitlog.Shard) bool {
 			return s.Number() == kept && !isAdded.Load()
 		})

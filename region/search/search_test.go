@@ -25,7 +25,7 @@ import (
 type world struct {
 	t       testing.TB
 	log     *regiontest.Log
-	indexes *Indexes
+	indexes *indexSet
 	region  *region.Region
 	keys    int
 }
@@ -45,7 +45,7 @@ func (w *world) open() {
 
 func (w *world) start() {
 	w.region = region.New("us-east", w.log.Set, nil)
-	w.indexes = Start(Config{Shards: w.log.Shards, Logger: w.log.Config.Logger})
+	w.indexes = startIndexSet(Config{Shards: w.log.Shards, Logger: w.log.Config.Logger})
 }
 
 func (w *world) close() {

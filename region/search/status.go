@@ -21,13 +21,13 @@ type Status struct {
 }
 
 // Status returns the status of this node's indexes. It returns false if there are none.
-func (x *Indexes) Status() (s Status, ok bool) {
+func (x *indexSet) Status() (s Status, ok bool) {
 	followers := x.current()
 	if copied := slices.DeleteFunc(slices.Clone(followers), (*indexer).isWaitingForCopy); len(copied) > 0 {
 		followers = copied // a shard that is moving here is no failure of the others' search
 	}
 	for _, ix := range followers {
-		s.add(ix)
+		ix.addTo(&s)
 	}
 	s.Built /= max(1, float64(len(followers)))
 	return s, len(followers) > 0
@@ -41,7 +41,7 @@ func (ix *indexer) isWaitingForCopy() bool {
 
 // Progress returns the part of a shard's index that is built, from 0 to 1. It is 1 only if the index works, and lacks
 // no more rows of this node's replica than one write adds. It does not block.
-func (x *Indexes) Progress(number int) float64 {
+func (x *indexSet) Progress(number int) float64 {
 	ix := x.indexerOf(commitlog.Find(x.cfg.Shards(), number))
 	if ix == nil {
 		select {
@@ -78,7 +78,7 @@ func (m *meta) built() float64 {
 	return 0
 }
 
-func (s *Status) add(ix *indexer) {
+func (ix *indexer) addTo(s *Status) {
 	err := ix.checkDisk()
 	if failure := ix.failure.Load(); failure != nil {
 		err = *failure
@@ -115,14 +115,14 @@ var (
 )
 
 // Describe implements prometheus.Collector.
-func (*Indexes) Describe(to chan<- *prometheus.Desc) {
+func (*indexSet) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{indexMessages, indexBytes, indexLag, indexBuilt, indexUp} {
 		to <- d
 	}
 }
 
 // Collect implements prometheus.Collector. A node without indexes reports nothing.
-func (x *Indexes) Collect(to chan<- prometheus.Metric) {
+func (x *indexSet) Collect(to chan<- prometheus.Metric) {
 	s, ok := x.Status()
 	if !ok {
 		return

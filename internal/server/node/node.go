@@ -136,7 +136,7 @@ type Node struct {
 	files      *files.Files     // nil without file storage
 	database   *store.Store     // nil without a database
 	notifier   *notify.Notifier // nil without notifications
-	search     *search.Indexes  // nil without search
+	search     search.Indexes   // nil without search
 	latency    *latency.Recorder
 	edge       *edge.Server
 	turn       *turn.Service

@@ -25,7 +25,7 @@ func searchPart(n *Node) part {
 				cfg.History = n.database
 			}
 			n.search = search.Start(cfg)
-			n.startedSearch.Store(n.search)
+			n.startedSearch.Store(&n.search)
 			n.metrics.register(n.search)
 			return nil
 		},
@@ -40,7 +40,7 @@ func searchPart(n *Node) part {
 // indexProgress implements cluster.Config.IndexProgress. The cluster calls it before searchPart has started.
 func (n *Node) indexProgress(shard int) float64 {
 	if indexes := n.startedSearch.Load(); indexes != nil {
-		return indexes.Progress(shard)
+		return (*indexes).Progress(shard)
 	}
 	if n.cfg.Search {
 		return 0

@@ -94,7 +94,7 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 		return nil, err
 	}
 	bounds := &pebble.IterOptions{LowerBound: []byte{tableActivity}, UpperBound: []byte{tableActivity + 1}}
-	index, err := r.r.NewIter(bounds)
+	index, err := newIter(r.r, bounds)
 	if err != nil {
 		return nil, fmt.Errorf("read the activity of %q: %w", q.GetUser(), err)
 	}

@@ -85,7 +85,7 @@ func refuse(code Code, format string, args ...any) Result {
 // Apply applies entries in the order of the log, in a single write. It returns the results of each entry, in the
 // order of its commands, and the rows written. After an error the state must not be used.
 func (s *State) Apply(entries []Entry) (results [][]Result, rows []*Row, err error) {
-	t := s.newTxn()
+	t := newTxn(s)
 	defer func() { err = errors.Join(err, t.close()) }()
 	results = make([][]Result, len(entries))
 	for i, e := range entries {

@@ -73,7 +73,7 @@ func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 
 // pruneAudit removes the oldest entries until the audit log is within its age and count limits.
 func (t *txn) pruneAudit() error {
-	it, err := t.r.NewIter(&pebble.IterOptions{LowerBound: []byte{tableAudit}, UpperBound: []byte{tableAudit + 1}})
+	it, err := newIter(t.r, &pebble.IterOptions{LowerBound: []byte{tableAudit}, UpperBound: []byte{tableAudit + 1}})
 	if err != nil {
 		return fmt.Errorf("read the audit log: %w", err)
 	}

@@ -51,7 +51,7 @@ func (x *benchmarkState) apply(b *testing.B, entries ...*logpb.Entry) {
 func (x *benchmarkState) compact(b *testing.B) {
 	b.Helper()
 	require.NoError(b, x.Flush())
-	require.NoError(b, x.db.Compact(b.Context(), []byte{0}, []byte{0xff}, false))
+	require.NoError(b, engineOf(x.State).Compact(b.Context(), []byte{0}, []byte{0xff}, false))
 }
 
 // rooms creates rooms of a user and nine others, half of whom have another home region.

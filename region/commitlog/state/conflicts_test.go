@@ -354,7 +354,7 @@ func drawDecision(t *rapid.T, rs *testRegions, room event.Conv) {
 
 // requireVerdicts checks that a room is as a fresh judgment of some decisions says.
 func (s *testRegion) requireVerdicts(t require.TestingT, room event.Conv, decisions []*logpb.Decision) {
-	tx := s.newTxn()
+	tx := newTxn(s.State)
 	defer func() { require.NoError(t, tx.close()) }()
 	tx.version = s.version
 	c, err := tx.loadConversation(room)

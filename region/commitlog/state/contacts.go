@@ -139,7 +139,7 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 		return nil
 	}
 	// One iterator for all rooms: it only moves forward, which is much faster than a new search for each member.
-	it, err := s.r.NewIter(&pebble.IterOptions{
+	it, err := newIter(s.r, &pebble.IterOptions{
 		LowerBound: membershipKey(rooms[0], ""),
 		UpperBound: keyAfter(membershipKey(rooms[len(rooms)-1], "")),
 	})

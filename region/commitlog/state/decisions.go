@@ -210,7 +210,7 @@ func (r Reader) unseenBy(c *conversation, d *logpb.Decision, class byte) (unseen
 func (r Reader) hasSeenAll(conv event.Conv, d *logpb.Decision) (bool, error) {
 	seen := logpb.ToCursor(d.GetSeen()).With(d.GetOrigin(), d.GetSeq())
 	classLen, end := len(decisionPrefix(conv, grantClass)), keyAfter(decisionPrefix(conv))
-	it, err := r.r.NewIter(&pebble.IterOptions{LowerBound: decisionPrefix(conv), UpperBound: end})
+	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: decisionPrefix(conv), UpperBound: end})
 	if err != nil {
 		return false, fmt.Errorf("read the decisions of %s: %w", conv, err)
 	}

@@ -26,7 +26,7 @@ func (s *testRegion) finalizeDeletions() bool {
 
 // decide writes a setting event that no request can cause. It is not in the region's list of entries.
 func (s *testRegion) decide(conv event.Conv, text string) {
-	t := s.newTxn()
+	t := newTxn(s.State)
 	t.version, t.now = s.version, s.clock
 	c, err := t.loadConversation(conv)
 	require.NoError(s.w.t, err)

@@ -23,7 +23,7 @@ func TestImportedMessageIsMarkedAsEditedOnlyAfterTheUpgrade(t *testing.T) {
 			Members:  []*logpb.Member{{User: "a0", Home: "aa"}},
 			Messages: []*logpb.ImportedMessage{{Message: message, Edited: true}},
 		}})
-		tx := aa.newTxn()
+		tx := newTxn(aa.State)
 		events, _, err := tx.Page(room, Query{Limit: 1, Bytes: 1 << 20})
 		require.NoError(t, err)
 		require.NoError(t, tx.close())

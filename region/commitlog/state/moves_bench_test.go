@@ -154,8 +154,8 @@ func BenchmarkStandby(b *testing.B) {
 		}
 		disk := func() float64 {
 			require.NoError(b, bb.Flush())
-			require.NoError(b, bb.db.Compact(b.Context(), []byte{0}, []byte{0xff}, false))
-			n, err := bb.db.EstimateDiskUsage([]byte{0}, []byte{0xff})
+			require.NoError(b, engineOf(bb.State).Compact(b.Context(), []byte{0}, []byte{0xff}, false))
+			n, err := engineOf(bb.State).EstimateDiskUsage([]byte{0}, []byte{0xff})
 			require.NoError(b, err)
 			return float64(n)
 		}

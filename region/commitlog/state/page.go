@@ -92,7 +92,7 @@ func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more b
 		if p.Seq < from {
 			continue
 		}
-		s, err := r.stream(c.id, p.Origin, from, p.Seq, !q.Forward)
+		s, err := openStream(r, c.id, p.Origin, from, p.Seq, !q.Forward)
 		if err != nil {
 			return err
 		}
@@ -132,8 +132,8 @@ func (s *stream) comesAfter(other *stream) bool {
 	return event.Order(other.head, s.head) < 0 != s.backward
 }
 
-func (r Reader) stream(conv event.Conv, origin string, low, top uint64, back bool) (*stream, error) {
-	it, err := r.r.NewIter(&pebble.IterOptions{
+func openStream(r Reader, conv event.Conv, origin string, low, top uint64, back bool) (*stream, error) {
+	it, err := newIter(r.r, &pebble.IterOptions{
 		LowerBound: eventKey(conv, event.ID{Origin: origin, Seq: low}),
 		UpperBound: eventKey(conv, event.ID{Origin: origin, Seq: top + 1}),
 	})

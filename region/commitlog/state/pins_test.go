@@ -79,7 +79,7 @@ func TestNumberOfRemovedPinsIsLimited(t *testing.T) {
 	defer rs.close()
 	aa := rs.at("aa")
 	room := aa.room("a0")
-	txn := aa.newTxn()
+	txn := newTxn(aa.State)
 	defer func() { require.NoError(t, txn.close()) }()
 	c, err := txn.loadConversation(room)
 	require.NoError(t, err)

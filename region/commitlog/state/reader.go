@@ -14,7 +14,7 @@ import (
 
 // Reader reads a state. It is safe for concurrent use.
 type Reader struct {
-	r      pebble.Reader
+	r      keyReader
 	region string // the region of this log
 }
 
@@ -58,7 +58,7 @@ func (r Reader) getForUsers(prefix []byte, users []string, f func(user string, v
 		}
 		return nil
 	}
-	it, err := r.r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", prefix, err)
 	}
@@ -103,7 +103,7 @@ func (r Reader) lookUp(key []byte, f func(key, value []byte) error) error {
 // scan calls f with each key in [low, high) and its value, until f returns more = false. Key and value are valid until
 // f returns.
 func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err error)) error {
-	it, err := r.r.NewIter(&pebble.IterOptions{LowerBound: low, UpperBound: high})
+	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: low, UpperBound: high})
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", low, err)
 	}

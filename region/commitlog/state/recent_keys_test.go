@@ -32,7 +32,7 @@ func TestFilterForgetsNoKeyThatIsNotFlushed(t *testing.T) {
 	for i := range 100 {
 		aa.say(room, "a0", fmt.Sprint(i))
 		if i%25 == 24 {
-			require.NoError(t, aa.db.Flush())
+			require.NoError(t, engineOf(aa.State).Flush())
 		}
 		aa.requireRepeats(room, i+1)
 		filters[aa.recentKeys.previous] = true

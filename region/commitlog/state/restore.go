@@ -56,7 +56,7 @@ func (s *State) sort(dir, to string) (tables []string, err error) {
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for ok := it.First(); ok; {
 		name := s.fs.PathJoin(to, fmt.Sprint(len(tables)))
-		if ok, err = s.table(name, it); err != nil {
+		if ok, err = writeTable(s, name, it); err != nil {
 			return nil, err
 		}
 		tables = append(tables, name)
@@ -64,15 +64,15 @@ func (s *State) sort(dir, to string) (tables []string, err error) {
 	return tables, it.Error()
 }
 
-// table writes one table, starting at the iterator's position, and reports whether there is more.
-func (s *State) table(name string, it *pebble.Iterator) (more bool, err error) {
+// writeTable writes one table, starting at the iterator's position, and reports whether there is more.
+func writeTable(s *State, name string, it *pebble.Iterator) (more bool, err error) {
 	file, err := s.fs.Create(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return false, err
 	}
 	const lowest = 6 // level
 	w := sstable.NewWriter(objstorageprovider.NewFileWritable(file),
-		s.opts.MakeWriterOptions(lowest, s.db.TableFormat()))
+		engineOf(s).options.MakeWriterOptions(lowest, engineOf(s).TableFormat()))
 	defer func() { err = errors.Join(err, w.Close()) }() // syncs the file
 	more = true
 	for size := 0; more && size < tableBytes; more = it.Next() {
@@ -95,7 +95,7 @@ func (s *State) replace(tables []string) error {
 		return err
 	}
 	s.replacements.n.Add(1)
-	_, err := s.db.IngestAndExcise(context.Background(), tables, nil, nil, pebble.KeyRange{
+	_, err := engineOf(s).IngestAndExcise(context.Background(), tables, nil, nil, pebble.KeyRange{
 		Start: []byte{0},
 		End:   []byte{0xff},
 	})

@@ -32,7 +32,7 @@ func TestRestoreReplacesTheState(t *testing.T) {
 	}
 
 	old := behind.Snapshot()
-	it, err := old.r.NewIter(&pebble.IterOptions{})
+	it, err := newIter(old.r, &pebble.IterOptions{})
 	require.NoError(t, err)
 	restore(t, behind, ahead)
 	require.Equal(t, ahead.dump(), behind.dump())

@@ -35,7 +35,7 @@ func (c *keyCounter) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
 
 // keysReadBy returns how many keys of the region's state f reads.
 func (s *testRegion) keysReadBy(f func()) int {
-	counter := &keyCounter{Reader: s.r}
+	counter := &keyCounter{Reader: s.r.(pebble.Reader)}
 	s.r = counter
 	defer func() { s.r = counter.Reader }()
 	f()

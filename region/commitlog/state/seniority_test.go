@@ -78,7 +78,7 @@ func TestReconciliationBringsBackASeniority(t *testing.T) {
 	interleave(t, "", func(t *testing.T, aa, bb, cc, _ *testRegion) {
 		room := removeWithoutAuthority(aa, bb)
 		aa.w.replicateAll(true)
-		tx := cc.newTxn()
+		tx := newTxn(cc.State)
 		c, err := tx.loadConversation(room)
 		require.NoError(t, err)
 		m, err := cc.membership(room, "b1")

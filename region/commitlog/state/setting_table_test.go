@@ -99,7 +99,7 @@ func TestImportSkipsALaterSetting(t *testing.T) {
 	aa, _, _ := newRoomRegions(t)
 	room := aa.room("a0")
 	withTestSetting(Version+1, func() {
-		tx := aa.newTxn()
+		tx := newTxn(aa.State)
 		defer func() { require.NoError(t, tx.close()) }()
 		tx.version = Version
 		c, err := tx.loadConversation(room)

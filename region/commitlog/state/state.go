@@ -45,8 +45,7 @@ type Config struct {
 type State struct {
 	Reader
 
-	db           *pebble.DB
-	opts         *pebble.Options
+	engine       any // see engineOf
 	fs           vfs.FS
 	dir          string
 	replacements *replaceCounter
@@ -77,8 +76,8 @@ func (s *State) clearCache() {
 	s.clearLedgers()
 }
 
-// listener reports the results of background work to cfg.ObserveFlush.
-func (cfg Config) listener() *pebble.EventListener {
+// newListener returns a listener that reports the results of background work to cfg.ObserveFlush.
+func newListener(cfg Config) *pebble.EventListener {
 	report := cfg.ObserveFlush
 	if report == nil {
 		report = func(error) {}
@@ -111,7 +110,7 @@ func Open(cfg Config) (*State, error) {
 		L0CompactionThreshold: 2,
 		MaxManifestFileSize:   lsm.ManifestBytes,
 		MaxOpenFiles:          cfg.MaxOpenFiles,
-		EventListener:         cfg.listener(),
+		EventListener:         newListener(cfg),
 		Logger:                pebbleLogger{cfg.Logger},
 	}
 	for i := range opts.Levels {
@@ -126,8 +125,7 @@ func Open(cfg Config) (*State, error) {
 		return nil, fmt.Errorf("state in %s: %w", cfg.Dir, err)
 	}
 	s := &State{
-		db:           db,
-		opts:         opts,
+		engine:       &engine{DB: db, options: opts},
 		fs:           cfg.FS,
 		dir:          cfg.Dir,
 		replacements: &replaceCounter{},
@@ -165,24 +163,24 @@ func (s *State) publishVersions() {
 
 // Flush waits until everything applied is on disk.
 func (s *State) Flush() error {
-	if err := s.db.Flush(); err != nil {
+	if err := engineOf(s).Flush(); err != nil {
 		return fmt.Errorf("flush state: %w", err)
 	}
 	return nil
 }
 
 // Close flushes and closes the state. No reader may be active.
-func (s *State) Close() error { return errors.Join(s.Flush(), s.db.Close()) }
+func (s *State) Close() error { return errors.Join(s.Flush(), engineOf(s).Close()) }
 
 // Bytes returns the size of the state's tables on disk.
-func (s *State) Bytes() uint64 { return s.db.Metrics().Table.Local.LiveSize }
+func (s *State) Bytes() uint64 { return engineOf(s).Metrics().Table.Local.LiveSize }
 
 // Checkpoint writes a copy of the current state into the new directory dir.
 func (s *State) Checkpoint(dir string) error {
 	if err := s.Flush(); err != nil {
 		return err
 	}
-	if err := s.db.Checkpoint(dir); err != nil {
+	if err := engineOf(s).Checkpoint(dir); err != nil {
 		return fmt.Errorf("checkpoint to %s: %w", dir, err)
 	}
 	return nil
@@ -191,21 +189,19 @@ func (s *State) Checkpoint(dir string) error {
 // Snapshot returns a view of the current state. The caller must close it.
 func (s *State) Snapshot() *Snapshot {
 	at := s.replacements.n.Load()
-	snap := s.db.NewSnapshot()
+	snap := engineOf(s).NewSnapshot()
 	return &Snapshot{
 		Reader: Reader{r: &snapshotReader{Snapshot: snap, replacements: s.replacements, at: at}, region: s.region},
-		snap:   snap,
 	}
 }
 
 // Snapshot is the state between two entries.
 type Snapshot struct {
 	Reader
-	snap *pebble.Snapshot
 }
 
 // Close releases the view.
-func (s *Snapshot) Close() error { return s.snap.Close() }
+func (s *Snapshot) Close() error { return s.r.Close() }
 
 // pebbleLogger logs Pebble's errors only.
 type pebbleLogger struct{ log *slog.Logger }

@@ -272,7 +272,7 @@ func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) 
 	if q.Before.Origin != "" {
 		bounds.UpperBound = appendPlace(prefix[:len(prefix):len(prefix)], q.Before)
 	}
-	it, err := r.r.NewIter(bounds)
+	it, err := newIter(r.r, bounds)
 	if err != nil {
 		return fmt.Errorf("read the thread %s of %s: %w", q.Thread, c.id, err)
 	}

@@ -58,8 +58,8 @@ const (
 	maxScratchBytes = 64 << 10
 )
 
-func (s *State) newTxn() *txn {
-	b := s.db.NewIndexedBatch()
+func newTxn(s *State) *txn {
+	b := engineOf(s).NewIndexedBatch()
 	t := &txn{Reader: Reader{r: b, region: s.region}, s: s, b: b, scratch: s.scratch}
 	t.flushedKeys.skipsMemtables = true
 	s.scratch = (scratch{})

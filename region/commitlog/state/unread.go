@@ -41,7 +41,7 @@ func (r Reader) countUnread(
 		return &Unread{More: true}, nil
 	}
 	prefix := append([]byte{tableEvent}, c.id[:]...)
-	it, err := r.r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
 	if err != nil {
 		return nil, fmt.Errorf("count unread events of %s: %w", c.id, err)
 	}
@@ -65,7 +65,7 @@ func (r Reader) countUnread(
 				unread.More = true
 				return unread, it.Error()
 			}
-			if err := unread.examine(it, user, limit); err != nil {
+			if err := countIfUnread(unread, it, user, limit); err != nil {
 				return nil, fmt.Errorf("count unread events of %s: %w", c.id, err)
 			}
 			remaining--
@@ -84,7 +84,7 @@ func (r Reader) countUnread(
 		if limit.bytes <= 0 || !it.SeekGE(key) || !bytes.Equal(it.Key(), key) {
 			continue
 		}
-		if err := unread.examine(it, user, limit); err != nil {
+		if err := countIfUnread(unread, it, user, limit); err != nil {
 			return nil, fmt.Errorf("count unread mentions in %s: %w", c.id, err)
 		}
 	}
@@ -97,7 +97,7 @@ func (r Reader) countUnread(
 func (r Reader) mentionsBetween(
 	conv event.Conv, user string, after, upto event.Cursor, limit *countLimit,
 ) (ids []event.ID, err error) {
-	index, err := r.r.NewIter(nil)
+	index, err := newIter(r.r, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -123,8 +123,8 @@ func (r Reader) mentionsBetween(
 	return ids, nil
 }
 
-// examine counts the event at an iterator, and charges the limit for it.
-func (u *Unread) examine(it *pebble.Iterator, user string, limit *countLimit) error {
+// countIfUnread counts the event at an iterator, and charges the limit for it.
+func countIfUnread(u *Unread, it *pebble.Iterator, user string, limit *countLimit) error {
 	value, err := it.ValueAndErr()
 	if err != nil {
 		return err

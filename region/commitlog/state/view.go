@@ -252,7 +252,7 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 		id, err := event.ConvFromBytes(key[len(prefix):])
 		if err == nil && all == nil {
 			bounds := &pebble.IterOptions{LowerBound: []byte{tableConv}, UpperBound: []byte{tableConv + 1}}
-			all, err = r.r.NewIter(bounds)
+			all, err = newIter(r.r, bounds)
 		}
 		if err != nil {
 			return false, fmt.Errorf("read the conversations of %q: %w", user, err)

@@ -1,0 +1,31 @@
+package state
+
+import (
+	"io"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// No exported type of this package mentions Pebble's types in its fields or method signatures, not even in unexported
+// ones. The compiler instantiates Pebble's generics again in every package that can reach them that way, which takes
+// seconds for each package. The types therefore hold interfaces, and the functions below recover Pebble's types.
+
+// engine is the Pebble database of a State.
+type engine struct {
+	*pebble.DB
+	options *pebble.Options
+}
+
+// engineOf returns the database of a state.
+func engineOf(s *State) *engine { return s.engine.(*engine) }
+
+// keyReader is a pebble.Reader, without the methods that mention Pebble's types.
+type keyReader interface {
+	Get(key []byte) ([]byte, io.Closer, error)
+	io.Closer
+}
+
+// newIter returns an iterator over the keys of r.
+func newIter(r keyReader, options *pebble.IterOptions) (*pebble.Iterator, error) {
+	return r.(pebble.Reader).NewIter(options)
+}
