@@ -49,8 +49,17 @@ help: ## list the targets
 	  /^##@/ { printf "\n%s\n", substr($$0, 5) } \
 	  /^[a-z0-9-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
+.PHONY: dev
+dev: dev-build ## run three regions on this machine (DEVFLAGS='--data data' passes flags to parley dev)
+	./parley dev $(DEVFLAGS)
+
+# It has the flags of .ci/test, so that the tests don't compile the same packages again.
+.PHONY: dev-build
+dev-build: ## build ./parley quickly, without the optimizations of a release
+	CGO_ENABLED=0 GOGC=400 go build $(QUICK_BUILD) -o parley ./cmd/parley
+
 .PHONY: build
-build: ## build the binary, ./parley
+build: ## build ./parley as it is released, for production and measurements
 	$(BUILD) -o parley ./cmd/parley
 
 .PHONY: test
