@@ -15,8 +15,8 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// changes collects the effect of some rows of the log on the tables. It has only the last state of each record,
-// because a statement may change a record only once.
+// changes collects the effect of some rows of the log on the tables. It has only the last state of each table row,
+// because a statement may change a row only once.
 type changes struct {
 	region string
 
@@ -31,7 +31,7 @@ type changes struct {
 	// Conversations with deletions of events that were copied from other regions, for which the log has no rows.
 	withDeletions []event.Conv
 	homes         map[string]*logpb.UserHome
-	records       copyColumns
+	records       recordColumns
 
 	sealed sealedChanges // set by Store.encrypt
 }

@@ -122,7 +122,7 @@ func (s *Store) decryptName(c *storedConversation) error {
 }
 
 // decryptRecord returns the plaintext of a record's item, or nil if its key is lost.
-func (s *Store) decryptRecord(r storedCopy) ([]byte, error) {
+func (s *Store) decryptRecord(r storedRecord) ([]byte, error) {
 	if keyring.KeyOf(r.item) == keyring.Plaintext {
 		return r.item, nil
 	}

@@ -17,9 +17,9 @@ import (
 	"github.com/parley-chat/parley/region/keyring"
 )
 
-// The table records has a copy of each state.Record of a shard. A row only says which record has changed: the writer
-// reads its present state. So the table never goes back to an earlier one, also when a recovered log is read from its
-// first row, and an erased profile replaces the former one like any other change.
+// In this package, a record is a state.DatabaseCopy in the table records. A row of the log only says which record has
+// changed: the writer reads its present state. So the table never goes back to an earlier one, also when a recovered
+// log is read from its first row, and an erased profile replaces the former one like any other change.
 
 // completeKey is the key of a row in the table that is no record. Its item is the origin of the log whose records were
 // copied completely, so that later rows keep the table up to date.
@@ -80,7 +80,7 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 }
 
 // changedRecords returns the records that rows have changed.
-func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (copyColumns, error) {
+func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (recordColumns, error) {
 	sources := make(map[string]struct{})
 	for _, row := range rows {
 		for _, source := range state.CopySources(row) {
@@ -88,7 +88,7 @@ func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (copyCol
 		}
 	}
 	if len(sources) == 0 {
-		return copyColumns{}, nil
+		return recordColumns{}, nil
 	}
 	var records []state.DatabaseCopy
 	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
@@ -103,20 +103,20 @@ func (w *writer) changedRecords(ctx context.Context, rows []*state.Row) (copyCol
 		return nil
 	})
 	if err != nil {
-		return copyColumns{}, err
+		return recordColumns{}, err
 	}
 	return newRecordColumns(records)
 }
 
-// copyColumns has records as columns, and the keys of records to delete.
-type copyColumns struct {
+// recordColumns has records as columns, and the keys of records to delete.
+type recordColumns struct {
 	keys, items [][]byte
 	expires     []int64
 	removed     [][]byte
 	sealed      [][]byte // the items, if Store.encrypt has encrypted them
 }
 
-func newRecordColumns(records []state.DatabaseCopy) (c copyColumns, err error) {
+func newRecordColumns(records []state.DatabaseCopy) (c recordColumns, err error) {
 	for _, r := range records {
 		if r.Item == nil {
 			c.removed = append(c.removed, r.Key)
@@ -131,13 +131,13 @@ func newRecordColumns(records []state.DatabaseCopy) (c copyColumns, err error) {
 	return c, nil
 }
 
-func (c *copyColumns) add(key, item []byte, expires int64) {
+func (c *recordColumns) add(key, item []byte, expires int64) {
 	c.keys, c.items, c.expires = append(c.keys, key), append(c.items, item), append(c.expires, expires)
 }
 
 // queueRecords adds the statements that write records. Like the state, it removes expired ones when it adds one that
 // will expire.
-func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c copyColumns) {
+func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c recordColumns) {
 	region := w.s.cfg.Region
 	if len(c.removed) > 0 {
 		b.Queue(queries["delete_records"], region, w.number, c.removed)
@@ -149,7 +149,7 @@ func (w *writer) queueRecords(b *pgx.Batch, queries map[string]string, c copyCol
 }
 
 // queueUpsert adds the statements that insert or replace the records.
-func (c *copyColumns) queueUpsert(b *pgx.Batch, queries map[string]string, region string, shard int) {
+func (c *recordColumns) queueUpsert(b *pgx.Batch, queries map[string]string, region string, shard int) {
 	items := c.items
 	if c.sealed != nil {
 		items = c.sealed
@@ -160,13 +160,13 @@ func (c *copyColumns) queueUpsert(b *pgx.Batch, queries map[string]string, regio
 	})
 }
 
-// storedCopy is a row of the table. Its item may be encrypted.
-type storedCopy struct{ key, item []byte }
+// storedRecord is a row of the table. Its item may be encrypted.
+type storedRecord struct{ key, item []byte }
 
 // readRecords returns a page of the records whose keys begin with a prefix, from a key on.
-func (w *writer) readRecords(ctx context.Context, prefix, from []byte) ([]storedCopy, error) {
+func (w *writer) readRecords(ctx context.Context, prefix, from []byte) ([]storedRecord, error) {
 	end := slices.Concat(prefix, bytes.Repeat([]byte{0xff}, len(event.Conv{})+1)) // above any conversation and name
-	return queryPage(ctx, w.s, "restore_records", func(row pgx.CollectableRow) (r storedCopy, err error) {
+	return queryPage(ctx, w.s, "restore_records", func(row pgx.CollectableRow) (r storedRecord, err error) {
 		return r, row.Scan(&r.key, &r.item)
 	}, w.number, from, end, restoreRows)
 }
@@ -192,7 +192,7 @@ func (w *writer) restoreRecords(ctx context.Context, step logpb.RestoreStep, pre
 }
 
 // appendPage is appendRecords, except that it sets bad records aside.
-func (w *writer) appendPage(ctx context.Context, step logpb.RestoreStep, page []storedCopy) error {
+func (w *writer) appendPage(ctx context.Context, step logpb.RestoreStep, page []storedRecord) error {
 	if err := w.appendRecords(ctx, step, page); !isBadData(err) {
 		return err
 	}
@@ -216,7 +216,7 @@ func (w *writer) restoreRecord(ctx context.Context, key []byte) error {
 
 // appendRecords writes records into the log, in entries of about restoreBytes. A missing key doesn't make a record
 // bad data: the writer has to wait for it, or it would replace the record with the log's older one.
-func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, records []storedCopy) error {
+func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, records []storedRecord) error {
 	var items []*logpb.ReplicationItem
 	size := 0
 	for i, r := range records {

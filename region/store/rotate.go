@@ -243,7 +243,7 @@ func (r *rewrite) readConversation(row pgx.CollectableRow) error {
 
 func (r *rewrite) readRecord(row pgx.CollectableRow) error {
 	var (
-		record  storedCopy
+		record  storedRecord
 		shard   int
 		expires int64
 	)
