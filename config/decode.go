@@ -34,7 +34,7 @@ func (r *reader) decodeDocument(data []byte, v reflect.Value, key string) {
 
 // parseDocuments returns the content of each YAML document, without empty ones.
 func (r *reader) parseDocuments(data []byte) []ast.Node {
-	// As they come with text from a web page.
+	// Text that was copied from a web page may have non-breaking spaces.
 	text := bytes.ReplaceAll(textfile.Decode(data), []byte("\u00a0"), []byte(" "))
 	lines := bytes.Split(text, []byte("\n"))
 	for i, line := range lines {

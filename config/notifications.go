@@ -82,7 +82,7 @@ func (r *reader) checkSMTP(s SMTP) {
 	u, err := url.Parse(s.URL)
 	if err != nil || u.Hostname() == "" || (u.Scheme != "smtp" && u.Scheme != "smtps") ||
 		strings.Trim(u.Path, "/") != "" {
-		// Without what may be a secret.
+		// The error omits the URL, which may contain a password.
 		r.fail("notifications.smtp.url",
 			"want a URL such as smtps://parley@mail.example.net, or smtp://... for STARTTLS")
 		return

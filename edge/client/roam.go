@@ -178,8 +178,8 @@ const unreachable = time.Hour
 
 // distance returns the round trip to a node.
 func (l *connection) distance(web *http.Client, url string) time.Duration {
+	// The first request establishes the connection, so that each further request measures one round trip.
 	if l.get(web, url, "/readyz", nil) != nil {
-		// Establishes the connection, so that each further request measures one round trip.
 		return unreachable
 	}
 	shortest := unreachable

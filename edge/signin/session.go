@@ -100,8 +100,8 @@ func (h *Handler) accept(w http.ResponseWriter, r *http.Request) {
 		refuse(w, wire.CodeBadRequest, "ticket: "+err.Error())
 		return
 	}
+	// Without this check, a link with an attacker's ticket would sign the user in as the attacker.
 	if hostOf(r.Header.Get("Origin")) != t.Page {
-		// Otherwise a link with an attacker's ticket would sign the user in as the attacker.
 		refuse(w, wire.CodeForbidden, "Origin: want the origin of the page that started the session")
 		return
 	}

@@ -227,7 +227,7 @@ func (f *Files) uploadedElsewhere(ctx context.Context, id, user string) (event.F
 	if !h.GetIsKept() || h.GetOwner() != user {
 		return event.File{}, ErrNotFound
 	}
-	// With its preview.
+	// The reply includes the file's preview.
 	file, content, err := f.readRemote(ctx, []string{first}, &filespb.ReadRequest{Id: id, MaxBytes: 1})
 	if err != nil {
 		return event.File{}, err

@@ -254,8 +254,8 @@ func (f *Folder) list(ctx context.Context, prefix string, yield func(Stored, err
 // readDir returns the entries right below a prefix. The names of folders end with a slash.
 func (f *Folder) readDir(prefix string) (all []Stored, err error) {
 	entries, err := os.ReadDir(f.path(prefix))
+	// A missing folder is no error: it was removed meanwhile, or nothing was written yet.
 	if err = f.explain(err); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		// Removed meanwhile, or nothing was written yet.
 		return nil, err
 	}
 	for _, entry := range entries {

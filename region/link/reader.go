@@ -279,8 +279,8 @@ func (r *reader) writeItems(
 ) (*state.Refusal, error) {
 	for {
 		n := len(items)
+		// A batch with Reconcile must not be divided.
 		if !slices.ContainsFunc(items, (*logpb.ReplicationItem).GetReconcile) {
-			// A batch with Reconcile must not be divided.
 			n = countForEntry(items)
 		}
 		batch := &logpb.ReplicationBatch{

@@ -154,8 +154,8 @@ or
 		{
 			name:     "ParleyFeedSilent",
 			severity: page,
-			expr: "parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, " +
-				"shard) (parley_shard_leader) > 0",
+			expr: "parley_feed_silent_seconds > 5 " +
+				"and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0",
 			after:       30 * time.Second,
 			summary:     "{{ $labels.node }} is not receiving data from shard {{ $labels.shard }}",
 			description: "Its clients are not getting messages from this shard.",
@@ -298,8 +298,8 @@ func (w *writer) disks() []nodeAlert {
 			severity: ticket,
 			expr:     ofLeader("target", "parley_export_lag_seconds") + behind,
 			after:    5 * time.Minute,
-			summary: "The export from {{ $labels.region }} to {{ $labels.target }} is {{ $value | " +
-				"humanizeDuration }} behind",
+			summary: "The export from {{ $labels.region }} to {{ $labels.target }} is " +
+				"{{ $value | humanizeDuration }} behind",
 			description: "Chat is not affected. The commit log retains the events until the export target recovers.",
 		},
 		{
@@ -332,8 +332,8 @@ func (w *writer) disks() []nodeAlert {
 			severity: ticket,
 			expr:     "parley_purge_pending_seconds > parley_purge_within_seconds",
 			after:    5 * time.Minute,
-			summary: "Deleted content has remained on the disk of {{ $labels.node }} for {{ $value | " +
-				"humanizeDuration }}",
+			summary: "Deleted content has remained on the disk of {{ $labels.node }} for " +
+				"{{ $value | humanizeDuration }}",
 			description: "This exceeds log.purge_within. Run parley status to see why.",
 		},
 		{
@@ -430,8 +430,8 @@ unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}`, w.time(ba
 		severity: ticket,
 		expr:     failing,
 		after:    20 * time.Minute,
-		summary: "The background job {{ $labels.name }} in {{ $labels.region }} is {{ $value | " +
-			"humanizeDuration }} overdue",
+		summary: "The background job {{ $labels.name }} in {{ $labels.region }} is " +
+			"{{ $value | humanizeDuration }} overdue",
 		description: "It keeps failing or is stuck. The logs of the node that runs it have the error.",
 	}}
 }

@@ -24,7 +24,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden screens anew")
 
-// TestMain keeps to one processor: the race detector has one context for all timers of a synctest bubble, which two conversations
+// TestMain keeps to one processor: the race detector has one context for all timers of a synctest bubble, which two threads
 // that run some at once corrupt.
 func TestMain(m *testing.M) {
 	runtime.GOMAXPROCS(1)

@@ -72,8 +72,8 @@ func (p *Parley) dial(
 	if err != nil {
 		return nil, fmt.Errorf("connect %s to %s: %w", user, url, err)
 	}
+	// The default handler breaks the connection if this process pauses for a second.
 	ws.SetPingHandler(func(data string) error {
-		// The default handler breaks the connection if this process pauses for a second.
 		// After an error the next read fails.
 		_ = ws.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(answerWithin))
 		return nil
