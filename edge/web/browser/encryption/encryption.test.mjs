@@ -369,7 +369,8 @@ step('both see the same safety number, and a reset stops messages until it is ac
   await click(alice, 'Review');
   assert.notEqual(await code(alice, 'Safety number'), numbers[0]);
   await inspect(alice, 'key-changed');
-  await alice.answer('Accept new number');
+  await click(alice, 'Accept new number');
+  await alice.answer('Admit');
   await alice.send('secret for the new key');
   await bob.receives('secret for the new key');
 });
