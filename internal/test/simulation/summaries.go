@@ -54,11 +54,12 @@ func (u reader) observeUnread(c summarized) {
 			}
 		}
 	}
+	if have.More && have.Messages <= want.Messages && have.Mentions <= want.Mentions {
+		have = want // the counts are only a minimum, for example if unread messages are older than the region's replica
+	}
 	unread := fact{kind: "unread", room: c.name, name: u.Name}
 	u.sees(unread, fmt.Sprint(have.Messages, " with ", have.Mentions))
-	if !have.More {
-		u.counts(unread, fmt.Sprint(want.Messages, " with ", want.Mentions))
-	}
+	u.counts(unread, fmt.Sprint(want.Messages, " with ", want.Mentions))
 	readJoin := fact{kind: "read-own-join", room: c.name, name: u.Name}
 	u.sees(readJoin, valueOf(hasReadJoin))
 	u.counts(readJoin, valueOf(hasJoined))
