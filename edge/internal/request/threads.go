@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -24,8 +26,12 @@ var threadFrames = []declaration{
 	declare(listThreads, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/threads"),
 }
 
-// olderThreadTimeout is how long a response waits for the region that has the beginning of a thread.
-const olderThreadTimeout = time.Second
+const (
+	// olderThreadTimeout is how long a response waits for the regions that have the beginnings of threads.
+	olderThreadTimeout = time.Second
+	// maxOlderThreadReads is how many of those threads a request reads at the same time.
+	maxOlderThreadReads = 8
+)
 
 // marksThread reports whether a frame changes the user's mark.
 func marksThread(f *wire.UpdateThread) bool { return f.Follow != nil || len(f.Upto) > 0 }
@@ -50,17 +56,35 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 	if len(views) == 0 {
 		return nil, refusal(state.NotFound, "Message %s doesn't exist in this conversation.", f.Root)
 	}
-	if views[0].GetFirst() == nil {
-		ctx, cancel := progress.WithTimeout(ctx, olderThreadTimeout)
-		defer cancel()
-		q := history.Query{Thread: f.Root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
-		if page, err := s.Region.History.Page(ctx, f.Conv, q); err == nil && len(page.Threads) > 0 {
-			views = page.Threads
-		}
-	}
+	s.addOlderReplies(ctx, views)
 	response := describeThread(views[0])
 	response.Re = f.ID
 	return response, nil
+}
+
+// addOlderReplies completes the threads that are older than this region's replica, by asking their history regions. If
+// a region doesn't respond in time, its threads keep only the replies that this region has.
+func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView) {
+	ctx, cancel := progress.WithTimeout(ctx, olderThreadTimeout)
+	defer cancel()
+	var reads errgroup.Group
+	reads.SetLimit(maxOlderThreadReads)
+	for i, v := range views {
+		if v.GetFirst() != nil || ctx.Err() != nil {
+			continue
+		}
+		reads.Go(func() error {
+			root := logpb.ToID(v.GetRoot())
+			q := history.Query{Thread: root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
+			page, err := s.Region.History.Page(ctx, event.Conv(v.GetConv()), q)
+			if err == nil && len(page.Threads) > 0 {
+				views[i] = page.Threads[0]
+				views[i].SortKey = v.GetSortKey()
+			}
+			return nil
+		})
+	}
+	_ = reads.Wait() // no read returns an error
 }
 
 // threadSortKey matches a logpb.ThreadView.SortKey, or nothing.
@@ -86,6 +110,7 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		return nil, err
 	}
 	slices.SortFunc(views, func(a, b *logpb.ThreadView) int { return cmp.Compare(b.GetSortKey(), a.GetSortKey()) })
+	s.addOlderReplies(ctx, views[:min(len(views), f.Limit)])
 	response, size := &wire.Threads{Re: f.ID, Incomplete: r.isIncomplete.Load()}, 0
 	for i, v := range views {
 		thread := describeThread(v)
