@@ -35,6 +35,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	}
 	d.drawSequels()
 	d.drawNarrowLinks(seed)
+	d.drawPinnedRoom(seed)
 	d.drawJourney(seed)
 	d.drawRemoval(seed)
 	return d.s

@@ -1,6 +1,9 @@
 package simulation
 
-import "slices"
+import (
+	"math/rand/v2"
+	"slices"
+)
 
 // A feature's data is often lost or left behind when it is copied, long after the request that stored it. So most
 // scenarios end with a room in which many features have stored something, and then with sequels: steps that copy or
@@ -28,7 +31,7 @@ func (d *drawer) drawSequels() {
 		return
 	}
 	d.add("settle")
-	room := d.furnishRoom()
+	room := d.furnishRoom(func(*stepDraft) bool { return true })
 	if room == nil {
 		return
 	}
@@ -43,6 +46,19 @@ func (d *drawer) drawSequels() {
 	d.add("check")
 	d.addAfterthoughts(room)
 	d.renewBot()
+}
+
+// drawPinnedRoom furnishes a pinned room in most scenarios with a zone, because each feature has its own way to leak
+// data from the zone. It has its own random source.
+func (d *drawer) drawPinnedRoom(seed uint64) {
+	d.rand = rand.New(rand.NewPCG(seed, 5)) //nolint:gosec // as in Draw
+	if len(d.s.Zone) == 0 || !d.chance(80) {
+		return
+	}
+	d.add("check")
+	d.furnishRoom(func(s *stepDraft) bool {
+		return slices.Contains(s.Args, "pinned") && slices.Contains(d.s.Zone, d.homes[s.Actor])
+	})
 }
 
 // renewBot suspends a bot by revoking its creator's tokens, and lets the creator renew it. Random drawing hardly ever
@@ -75,8 +91,8 @@ func (s *stepDraft) isAbout(room *drawnConv) bool {
 
 // furnishRoom creates a room, and adds most of the requests that store something. The verb tables list each verb after
 // the verbs that it builds on.
-func (d *drawer) furnishRoom() *drawnConv {
-	created := d.addIf("create", func(*stepDraft) bool { return true })
+func (d *drawer) furnishRoom(isWanted func(creation *stepDraft) bool) *drawnConv {
+	created := d.addIf("create", isWanted)
 	if created == nil {
 		return nil
 	}
