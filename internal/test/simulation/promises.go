@@ -64,7 +64,8 @@ func (r *run) authority() *authority {
 func (r *run) reportLasting(check func(context.Context) []Violation) {
 	isNew := func(v Violation) bool { return !slices.Contains(r.opts.Known, v.Signature()) }
 	found := check(r.t.Context())
-	for _, d := range []time.Duration{2 * time.Second, 10 * time.Second, 30 * time.Second, 90 * time.Second} {
+	// The slowest thing to converge is a detour, which may outlast a flapping link's last fault by 160 s.
+	for _, d := range []time.Duration{2 * time.Second, 10 * time.Second, 30 * time.Second, 150 * time.Second} {
 		if slices.ContainsFunc(found, isNew) {
 			r.wait(d)
 			found = check(r.t.Context())
