@@ -81,10 +81,12 @@ func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView
 				views[i] = page.Threads[0]
 				views[i].SortKey = v.GetSortKey()
 			}
-			return nil
+			return err
 		})
 	}
-	_ = reads.Wait() // no read returns an error
+	if err := reads.Wait(); err != nil {
+		s.Log.Info("cannot read older replies from another region: threads may be incomplete", "err", err)
+	}
 }
 
 // threadSortKey matches a logpb.ThreadView.SortKey, or nothing.
