@@ -2,10 +2,14 @@ package link
 
 import (
 	"context"
+	"time"
 
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
+
+// roomSignersTimeout is how long a region may take to go through its rooms.
+const roomSignersTimeout = time.Minute
 
 // RoomSigners implements accounts.Remote.
 func (l *Links) RoomSigners(ctx context.Context, name, user string) (accounts.RoomSigners, error) {
@@ -18,6 +22,8 @@ func (l *Links) RoomSigners(ctx context.Context, name, user string) (accounts.Ro
 		return accounts.RoomSigners{}, err
 	}
 	defer cancel()
+	ctx, cancelTimeout := context.WithTimeout(ctx, roomSignersTimeout)
+	defer cancelTimeout()
 	reply, err := p.client.RoomSigners(ctx, &linkpb.RoomSignersRequest{User: user})
 	return accounts.RoomSigners{Creators: reply.GetCreators(), Others: reply.GetOthers()}, p.fromStatus(err)
 }
