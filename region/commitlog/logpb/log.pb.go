@@ -6441,7 +6441,8 @@ type Conversation struct {
 	Settings       *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone           *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
 	Imported       *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
-	Horizon        *Horizon               `protobuf:"bytes,3100,opt,name=horizon,proto3" json:"horizon,omitempty"` // for the decisions below the history start; from version 6 on
+	Horizon        *Horizon               `protobuf:"bytes,3100,opt,name=horizon,proto3" json:"horizon,omitempty"`                          // for the decisions below the history start; from version 6 on
+	DroppedRow     uint64                 `protobuf:"varint,3700,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"` // the row in which this region last dropped its replica; from version 7 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -6670,6 +6671,13 @@ func (x *Conversation) GetHorizon() *Horizon {
 		return x.Horizon
 	}
 	return nil
+}
+
+func (x *Conversation) GetDroppedRow() uint64 {
+	if x != nil {
+		return x.DroppedRow
+	}
+	return 0
 }
 
 // Thread is the state of a thread in a conversation.
@@ -8247,7 +8255,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xbf\b\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xe1\b\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -8280,7 +8288,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x124\n" +
 	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\x121\n" +
-	"\ahorizon\x18\x9c\x18 \x01(\v2\x16.parley.log.v1.HorizonR\ahorizon\"\"\n" +
+	"\ahorizon\x18\x9c\x18 \x01(\v2\x16.parley.log.v1.HorizonR\ahorizon\x12 \n" +
+	"\vdropped_row\x18\xf4\x1c \x01(\x04R\n" +
+	"droppedRow\"\"\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\"R\n" +
 	"\bEventRef\x12\x16\n" +

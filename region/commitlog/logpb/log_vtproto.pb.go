@@ -6657,6 +6657,15 @@ func (m *Conversation) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.DroppedRow != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.DroppedRow))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xe7
+		i--
+		dAtA[i] = 0xa0
+	}
 	if m.Horizon != nil {
 		size, err := m.Horizon.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -10569,6 +10578,9 @@ func (m *Conversation) SizeVT() (n int) {
 	if m.Horizon != nil {
 		l = m.Horizon.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.DroppedRow != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.DroppedRow))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -29438,6 +29450,25 @@ func (m *Conversation) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 3700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DroppedRow", wireType)
+			}
+			m.DroppedRow = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.DroppedRow |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -190,7 +190,13 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	if err := t.clearTables(id, tableThreadMark, tableThreadReader, tableActivity); err != nil {
 		return Result{}, err
 	}
-	return Result{Progress: uint64(len(events))}, t.addRow(&ReplicaDropped{id})
+	if err := t.addRow(&ReplicaDropped{id}); err != nil {
+		return Result{}, err
+	}
+	if t.version >= versionDroppedRows {
+		c.droppedRow = t.s.meta.GetRows()
+	}
+	return Result{Progress: uint64(len(events))}, nil
 }
 
 // removeEvent removes an event and its index entries.

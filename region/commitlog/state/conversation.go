@@ -28,6 +28,7 @@ type conversation struct {
 	dirty             bool // differs from the stored conversation
 	// A row has described all members and read marks to the region's own readers: see txn.describe.
 	isDescribed bool
+	droppedRow  uint64 // the latest ReplicaDropped row, or 0
 
 	expired       event.Cursor // retention is done with the events up to here: see expire.go
 	expiredBefore int64        // later than all of these events, in Unix milliseconds
@@ -72,6 +73,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 		historyRegion:     x.GetHistoryRegion(),
 		historyStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()),
 		gaps:              toGaps(x.GetGaps()),
+		droppedRow:        x.GetDroppedRow(),
 		needsBackfill:     x.GetNeedsBackfill(),
 		latestStamp:       logpb.ToStamp(x.GetTs(), x.GetN()),
 		lastListed:        event.ID{Origin: x.GetLast().GetOrigin(), Seq: x.GetLast().GetSeq()},
@@ -118,6 +120,7 @@ func (c *conversation) encode() *logpb.Conversation {
 		Successor:      c.successor,
 		SuccessorKnown: c.successorKnown,
 		HasBlocks:      c.hasBlocks,
+		DroppedRow:     c.droppedRow,
 		Described:      c.isDescribed,
 		Topic:          c.topic,
 	}

@@ -22,7 +22,7 @@ func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 			break
 		}
 		if r.Event() != nil {
-			if err := t.trimEvent(r.Event()); err != nil {
+			if err := t.trimEvent(r.Event(), r.N); err != nil {
 				return Result{}, err
 			}
 		}
@@ -40,13 +40,17 @@ func (t *txn) isRecent(at event.Stamp, before int64) bool {
 	return at.TS >= before && at.TS <= t.now+maxClockLead
 }
 
-func (t *txn) trimEvent(e *event.Event) error {
+// trimEvent removes the content of the event in a row that the database has.
+func (t *txn) trimEvent(e *event.Event, row uint64) error {
 	c, err := t.loadConversation(e.Conv)
 	if err != nil {
 		return err
 	}
 	if c != nil && c.settings.IsDeleted() {
 		return nil // the database drops the room
+	}
+	if c != nil && row < c.droppedRow {
+		return nil // the database drops the event, and gets it back only with a later row
 	}
 	if !e.HasContent() || e.ServerMade() || e.Kind == event.KindDelete || (c != nil && c.lastListed == e.ID()) {
 		return nil

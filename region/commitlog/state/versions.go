@@ -225,4 +225,6 @@ const (
 	versionLastMessage = 7
 	// VersionRoomSigners is the first version whose binaries keep the keys that rooms need when they erase a user.
 	VersionRoomSigners = 7
+	// versionDroppedRows is the first version in which the rows of a dropped replica don't trim its returned events.
+	versionDroppedRows = 7
 )
