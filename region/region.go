@@ -84,7 +84,7 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 	r.SignUp = signup.New(name, shards, r.Peers, others)
 	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, r.SignUp, others)
 	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(
-		name, shards, r.Peers, r.Zones, r.Invitations, r.SignUp, others)
+		name, shards, r.Peers, r.Zones, r.History, r.Invitations, r.SignUp, others)
 	r.Recipients = accounts.NewRecipients(name, r.Accounts, r.Homes, others)
 	r.Logins = accounts.NewLogins(name, r.Accounts, r.Peers, r.Homes, r.SignUp, others)
 	r.Remover = removal.New(removal.Config{

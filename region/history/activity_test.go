@@ -33,7 +33,10 @@ func TestMergedActivityEndsWhereAShardMayHaveMore(t *testing.T) {
 }
 
 // textDatabase has the same text for all events. It is unavailable while that is empty.
-type textDatabase struct{ text string }
+type textDatabase struct {
+	Database
+	text string
+}
 
 func (db *textDatabase) Contents(_ context.Context, _ event.Conv, ids []event.ID) (map[event.ID]Content, error) {
 	if db.text == "" {

@@ -73,14 +73,17 @@ func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.Vie
 		return shard.ErrUnavailable
 	}
 	page, err := h.pageBeforeStart(ctx, c)
+	if err == nil && !reachesUpto(page, c.HistoryStart) {
+		page, err = h.completeFromDatabase(ctx, c, page)
+	}
 	if err != nil {
 		return err
 	}
-	return writeBackfill(ctx, sh, c, page)
+	return WriteBackfill(ctx, sh, c, page)
 }
 
-// writeBackfill writes a page of the events below a conversation's history start, the newest first, in several entries.
-func writeBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page) error {
+// WriteBackfill writes a page of the events below a conversation's history start, the newest first, in several entries.
+func WriteBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page) error {
 	start := c.HistoryStart
 	for remaining := page.Events; ; {
 		first := startOfNewest(remaining)
@@ -146,6 +149,20 @@ func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, err
 		}
 	}
 	return fullest, nil
+}
+
+// completeFromDatabase adds the events that only the database has to a result of pageBeforeStart. A recovered log may
+// have backfilled them before it was lost, so that the other regions have dropped them.
+func (h *History) completeFromDatabase(ctx context.Context, c *state.View, page Page) (Page, error) {
+	if b, err := h.recoveredWithDatabase(ctx, c.ID); err != nil || b == nil {
+		return page, err
+	}
+	stored, err := h.database.OlderPage(ctx, c, maxBackfillEvents)
+	if err != nil {
+		return Page{}, err
+	}
+	shareEvents([]Page{page, stored})
+	return mergePages(page, stored, Query{Limit: maxBackfillEvents, Bytes: maxBackfillBytes}), nil
 }
 
 // reachesUpto reports whether a page has the latest events up to a cursor without gaps. If page.More is false, the page

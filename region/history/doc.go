@@ -10,6 +10,7 @@
 //   - A page has the same events in every region that has replicated them, wherever they are stored.
 //   - A forward page for a client has no gaps: each lost event is replaced by an event without content.
 //   - A backfill records an event as lost only after all regions have confirmed that they lack it.
+//   - Content that is missing from the database is read from any region that has it.
 //
 // # Left to others
 //

@@ -34,9 +34,11 @@ type Query struct {
 	Messages []event.ID
 
 	// AskedRegions are the regions through which this query has passed. None of them is asked again for events that
-	// are missing here. With LocalOnly, no region is asked.
+	// are missing here. With LocalOnly, no region is asked for such events.
 	AskedRegions []string
 	LocalOnly    bool
+	// AllowsTrimmed returns an event whose content is missing from the database with Stored set, instead of an error.
+	AllowsTrimmed bool
 }
 
 // Page is the result of a Query: events in order, the oldest first.

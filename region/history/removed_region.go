@@ -76,11 +76,18 @@ func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Query) (
 		}
 		return page, err
 	})
-	// All pages share one copy of each event. One without content wins: it was deleted, or is a duplicate.
+	shareEvents(pages)
+	return pages, err
+}
+
+// shareEvents makes all pages use the same copy of each event. One without content wins, because it was deleted or is a
+// duplicate, unless it was only trimmed.
+func shareEvents(pages []Page) {
 	events := make(map[event.ID]*event.Event)
 	for _, p := range pages {
 		for _, e := range p.Events {
-			if events[e.ID()] == nil || !e.HasContent() {
+			known := events[e.ID()]
+			if known == nil || known.Stored || (known.HasContent() && !e.HasContent() && !e.Stored) {
 				events[e.ID()] = e
 			}
 		}
@@ -90,7 +97,6 @@ func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Query) (
 			p.Events[i] = events[e.ID()]
 		}
 	}
-	return pages, err
 }
 
 // isWhole reports whether no other region can add an event to a page.

@@ -6,6 +6,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -33,11 +34,11 @@ type Invitations interface {
 
 // New returns the parts of this package for the region with a name.
 func New(
-	name string, shards shard.Set, p *peers.Peers, z *zones.Zones, invitations Invitations, s *signup.Agreement,
-	remote Remote,
+	name string, shards shard.Set, p *peers.Peers, z *zones.Zones, h *history.History, invitations Invitations,
+	s *signup.Agreement, remote Remote,
 ) (*Homes, *Moves, *Standby, *Failovers) {
 	l := &local{name: name, shards: shards, peers: p, remote: remote}
-	moves := &Moves{local: l, zones: z, invitations: invitations}
+	moves := &Moves{local: l, zones: z, invitations: invitations, history: h}
 	standby := &Standby{local: l, moves: moves}
 	failovers := &Failovers{local: l, standby: standby}
 	return &Homes{local: l, moves: moves, standby: standby, failovers: failovers, signUp: s}, moves, standby, failovers

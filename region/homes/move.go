@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -60,6 +61,7 @@ type Moves struct {
 
 	zones       *zones.Zones
 	invitations Invitations
+	history     *history.History
 }
 
 // MoveUser moves a user whose home is this region to the home region newHome, while the user stays connected. It calls
@@ -368,8 +370,13 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 		if err != nil {
 			return a, err
 		}
-		if v != nil && v.NeedsReplica && len(v.HistoryStart) == 0 {
+		if v == nil || !v.NeedsReplica || len(v.HistoryStart) > 0 {
+			continue
+		}
+		if err := m.history.CheckIndependent(ctx, conv); err == nil {
 			a.Complete[conv] = v.Head
+		} else if u.GetUser() != "" { // a move waits, whereas the removal of a region copies what is incomplete
+			return a, err
 		}
 	}
 	return a, nil

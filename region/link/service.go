@@ -162,7 +162,7 @@ func (s *Service) shard(q interface {
 	shards := s.region.Shards()
 	if int(q.GetShards()) != len(shards) || int(q.GetShard()) >= len(shards) {
 		return shard.Shard{}, status.Errorf(codes.FailedPrecondition,
-			"the commit log of %s has %d shards, but that of %s has %d: want the same number",
+			"the commit log of %s has %d shards, but %s has %d: want the same number",
 			s.region.Name(), len(shards), q.GetRegion(), q.GetShards())
 	}
 	if err := event.CheckRegion(q.GetRegion()); err != nil {
@@ -303,17 +303,18 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	query := history.Query{
-		Forward:      q.GetForward(),
-		After:        logpb.ToCursor(q.GetAfter()),
-		Before:       event.ID{Origin: q.GetBefore().GetOrigin(), Seq: q.GetBefore().GetSeq()},
-		BeforeAt:     event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
-		Limit:        int(q.GetLimit()),
-		Bytes:        int(q.GetBytes()),
-		AskedRegions: q.GetAskedRegions(),
-		LocalOnly:    q.GetLocalOnly(),
-		Thread:       event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()},
-		CountReplies: q.GetCountReplies(),
-		Messages:     logpb.ToIDs(q.GetMessages()),
+		Forward:       q.GetForward(),
+		After:         logpb.ToCursor(q.GetAfter()),
+		Before:        event.ID{Origin: q.GetBefore().GetOrigin(), Seq: q.GetBefore().GetSeq()},
+		BeforeAt:      event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
+		Limit:         int(q.GetLimit()),
+		Bytes:         int(q.GetBytes()),
+		AskedRegions:  q.GetAskedRegions(),
+		LocalOnly:     q.GetLocalOnly(),
+		AllowsTrimmed: q.GetAllowsTrimmed(),
+		Thread:        event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()},
+		CountReplies:  q.GetCountReplies(),
+		Messages:      logpb.ToIDs(q.GetMessages()),
 	}
 	if q.GetBounded() {
 		query.Upto = append(event.Cursor{}, logpb.ToCursor(q.GetUpto())...)

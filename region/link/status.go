@@ -119,7 +119,7 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 	if shardCount := len(reply.GetLastRows()); shardCount != len(shards) {
 		s.Node, s.RoundTrip = "", 0 // the node cannot be used
 		s.Err = fmt.Errorf(
-			"the commit log of %s has %d shards, but that of %s has %d: bootstrap all regions with the same log.shards",
+			"the commit log of %s has %d shards, but %s has %d: bootstrap all regions with the same log.shards",
 			p.name, shardCount, l.region.Name(), len(shards))
 		return s
 	}

@@ -31,7 +31,7 @@ type Config struct {
 	// Dir is the folder of the log. Indexes in it whose shard the node does not hold are removed.
 	Dir string
 	// History has the content that was removed from the log; nil without a database.
-	History history.Database
+	History history.ContentSource
 	Logger  *slog.Logger
 
 	isUnpaced bool // see pacer; for benchmarks

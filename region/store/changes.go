@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -32,6 +33,8 @@ type changes struct {
 	withDeletions []event.Conv
 	homes         map[string]*logpb.UserHome
 	records       recordColumns
+
+	keepsEvents bool // events that the database has already stay as they are
 
 	sealed sealedChanges // set by Store.encrypt
 }
@@ -85,6 +88,9 @@ func (c *changes) add(ctx context.Context, shard shard.Shard, r *state.Row) erro
 			c.homes[u.GetUser()] = u
 		}
 	case *state.ReplicaDropped:
+		if isOutdated, err := isOutdatedDrop(ctx, shard, x.Conv, r.N); isOutdated || err != nil {
+			return err
+		}
 		c.dropReplica(x.Conv)
 	}
 	return nil
@@ -170,6 +176,21 @@ func (c *changes) recordDeletion(ctx context.Context, shard shard.Shard, e *even
 		c.withDeletions = append(c.withDeletions, e.Conv)
 	}
 	return err
+}
+
+// isOutdatedDrop reports whether a replica has returned since the row that drops it, and that row may have been written
+// before a recovery or a restore. The database may then have the only copy of its content.
+func isOutdatedDrop(ctx context.Context, shard shard.Shard, conv event.Conv, row uint64) (bool, error) {
+	view, err := shard.Conversation(ctx, conv)
+	if err != nil || view == nil || view.Settings.IsDeleted() || !hasEvents(view) {
+		return false, err
+	}
+	bootstrap, err := shard.Bootstrap(ctx)
+	if err != nil || commitlog.IDOf(bootstrap).IsRecovered() {
+		return err == nil, err
+	}
+	stored, err := shard.StorePosition(ctx)
+	return row <= stored.Row, err
 }
 
 // dropReplica deletes a conversation, and removes its earlier changes.
@@ -397,7 +418,7 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 		return []any{
 			c.region, convs[i:j], ts[i:j], ns[i:j], origins[i:j], seqs[i:j], authors[i:j], keys[i:j], kinds[i:j],
 			texts[i:j], raws[i:j], data[i:j],
-			refOrigins[i:j], refSeqs[i:j], members[i:j], mentions[i:j], sealed[i:j],
+			refOrigins[i:j], refSeqs[i:j], members[i:j], mentions[i:j], sealed[i:j], !c.keepsEvents,
 		}
 	})
 }

@@ -130,7 +130,7 @@ func frequentStatements(long, short string) map[string][]any {
 		"read": {long, "{a.1,a.1,a.1}", "{10,2000,4000}"},
 		"events": {
 			"{" + long + "}", "{9000}", "{0}", "{a.1}", "{9000}", "{ann}", "{k}", "{message}", "{x}",
-			null, null, null, null, null, null, null,
+			null, null, null, null, null, null, null, true,
 		},
 		"conversations":      {"{" + long + "}", "{room}", "{name}", `{""}`, `{""}`, null},
 		"records":            {0, "{key}", "{item}", "{0}"},
@@ -141,5 +141,6 @@ func frequentStatements(long, short string) map[string][]any {
 		"delete_events_page": {long, 1000, 5000, 10},
 		"expired_page":       {long, "a.1", 1000, 5000, 10},
 		"restore_events":     {long, 1000, 0, "a.1", "{a.1}", "{1005}", 10},
+		"restore_older":      {long, 1000, "{a.1}", "{1005}", 10},
 	}
 }

@@ -3,19 +3,27 @@ package store
 import (
 	"context"
 
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// copyState copies the log's state to the database, if rows that the database lacks were removed: the database is new
-// or was restored from a backup. It returns the position from which to read the log. The events follow in the
-// background, like those from before the region had a replica.
-func (w *writer) copyState(ctx context.Context, at position) (position, error) {
-	w.log.Info("rows are missing from the commit log: copying the state to the database")
-	end, err := w.shard.LastRow(ctx) // before the state is read
-	if err != nil {
-		return at, err
-	}
+// lastTrimmedRow returns the last row that the log has trimmed or removed. Only later rows can be written.
+func (w *writer) lastTrimmedRow(ctx context.Context) (row uint64, err error) {
+	err = w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
+		meta, err := l.Meta()
+		row = max(meta.GetTrimmed(), meta.GetCompacted())
+		return err
+	})
+	return row, err
+}
+
+// copyState copies the log's state to the database, instead of the rows up to row trimmed. That is needed for a new or
+// restored database, and for a recovered log. The events follow in the background, like those from before the region
+// had a replica. copyState returns the position at row trimmed. Later rows must still be written, because the log trims
+// them without waiting for the copy.
+func (w *writer) copyState(ctx context.Context, at position, trimmed uint64) (position, error) {
+	w.log.Info("the commit log has trimmed its older rows: copying the state to the database")
 	bootstrap, err := w.shard.Bootstrap(ctx) // after the row, which its tenure must cover
 	if err != nil {
 		return at, err
@@ -50,7 +58,7 @@ func (w *writer) copyState(ctx context.Context, at position) (position, error) {
 			return at, err
 		}
 	}
-	next, err := w.advance(ctx, at, bootstrap.GetOrigin(), end, bootstrap.GetTenure())
+	next, err := w.advance(ctx, at, bootstrap.GetOrigin(), trimmed, bootstrap.GetTenure())
 	if err != nil {
 		return at, err
 	}
@@ -76,6 +84,9 @@ func (w *writer) copyConversation(ctx context.Context, c *changes, snapshot *log
 	if err != nil {
 		return err
 	}
+	if _, isAdded := c.convs[conv]; isAdded {
+		return nil // an empty room has two snapshots
+	}
 	view, err := w.shard.Conversation(ctx, conv)
 	if err != nil || view == nil {
 		return err
@@ -83,7 +94,7 @@ func (w *writer) copyConversation(ctx context.Context, c *changes, snapshot *log
 	if !view.Settings.IsDeleted() && len(view.Head) == 0 {
 		return nil // its events have yet to be restored, and the database may have the only copy
 	}
-	if view.Settings.IsDeleted() || (!view.NeedsReplica && view.HistoryStart.Covers(view.Head)) {
+	if view.Settings.IsDeleted() || (!view.NeedsReplica && !hasEvents(view)) {
 		c.dropReplica(conv)
 		return nil
 	}

@@ -55,3 +55,18 @@ func testCopy(t *testing.T, url string) {
 	us.copied(st, url)
 	check([]string{"one", "", "three", "four"}, []string{"ann", "ben"})
 }
+
+func TestCopyIncludesAnEmptyRoom(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	near, _ := migrate(t, url)
+	us := newTestRegion(t, near, url)
+	room := us.room("ann")
+	us.say(room, "ann", "goodbye")
+	us.do(room, &logpb.Command{RemoveMembers: &logpb.ConversationChange{Conv: room[:], By: "ann", Members: []*logpb.Member{{User: "ann"}}}})
+	us.do(room, &logpb.Command{Compact: &logpb.Compact{Bytes: math.MaxUint64, Upto: math.MaxUint64}})
+	st := us.open()
+	defer func() { require.NoError(t, st.Close()) }()
+	us.copied(st, url)
+	us.holds(url, room)
+}

@@ -28,6 +28,9 @@
 // other records (restore.go). state/database.go explains what happens when the restored data is older than what the log
 // has received meanwhile.
 //
+// The writer never reads trimmed rows, because they lack content. If it would have to, it copies the log's state
+// instead (copy.go), and the events follow in the background (older.go).
+//
 // # Left to others
 //
 // The log decides about conversations. Callers check who may read them.

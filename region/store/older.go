@@ -7,12 +7,26 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 )
 
 // pageEvents is how many older events are copied at a time.
 const pageEvents = 500
+
+// IsCopying implements history.Database.
+func (s *Store) IsCopying(ctx context.Context, b *logpb.Bootstrap, conv event.Conv) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	number := int(b.GetShard())
+	at, err := s.position(ctx, number)
+	if err != nil || at.origin != b.GetOrigin() {
+		return true, err // the writer has yet to list what it must copy
+	}
+	pending, err := queryPage(ctx, s, "older_has", pgx.RowTo[event.Conv], number, conv)
+	return len(pending) > 0, err
+}
 
 // copyOlderEvents copies events from before the region had a replica, which other regions hold, one conversation after
 // the other. It returns only after an error.
@@ -59,15 +73,19 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 	if err != nil {
 		return err
 	}
+	if view != nil && !view.NeedsReplica {
+		done = done.Max(view.HistoryStart) // history doesn't come to a region that its users have left
+	}
 	var page history.Page
 	if view != nil && !done.Covers(view.Head) {
 		// Includes events above the history start, because copyState has no rows for them.
 		page, err = w.region.History.Page(ctx, conv, history.Query{
-			Forward: true,
-			After:   done,
-			Upto:    view.Head,
-			Limit:   pageEvents,
-			Bytes:   1 << 20,
+			Forward:       true,
+			After:         done,
+			Upto:          view.Head,
+			Limit:         pageEvents,
+			Bytes:         1 << 20,
+			AllowsTrimmed: true, // content that nobody has must not hold up the rest
 		})
 		if err != nil {
 			return err
@@ -76,17 +94,11 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 	if err := cmp.Or(w.checkPlace(ctx), w.checkEncryption(ctx)); err != nil {
 		return err
 	}
-	c := newChanges(w.s.cfg.Region)
 	for _, e := range page.Events {
 		done = done.With(e.Origin, e.Seq)
-		if e.Kind != event.KindLost { // a lost event has no content to write
-			c.events[eventID{conv, e.ID()}] = e
-		}
 	}
-	if !page.More {
-		c.withDeletions = append(c.withDeletions, conv) // applies deletions that were written during the copy
-	}
-	if err := w.s.encrypt(c); err != nil {
+	whole, emptied := w.olderChanges(conv, page)
+	if err := cmp.Or(w.s.encrypt(whole), w.s.encrypt(emptied)); err != nil {
 		return err
 	}
 	return w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
@@ -95,6 +107,33 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 		} else {
 			b.Queue(queries["older_remove"], w.s.cfg.Region, w.number, conv)
 		}
-		c.queue(b, queries)
+		whole.queue(b, queries)
+		emptied.queue(b, queries)
 	})
+}
+
+// olderChanges returns the changes for a page's events with and without content. Only the latter replace rows, because
+// an event may have expired or been deleted since the page was read.
+func (w *writer) olderChanges(conv event.Conv, page history.Page) (whole, emptied *changes) {
+	whole, emptied = newChanges(w.s.cfg.Region), newChanges(w.s.cfg.Region)
+	whole.keepsEvents = true
+	missing := 0
+	for _, e := range page.Events {
+		switch {
+		case e.Stored:
+			missing++
+		case e.HasContent():
+			whole.events[eventID{conv, e.ID()}] = e
+		case e.Kind != event.KindLost:
+			emptied.events[eventID{conv, e.ID()}] = e
+		}
+	}
+	if missing > 0 {
+		w.log.Error("the content of older messages is lost: neither the database nor another region has it",
+			"conv", conv, "events", missing)
+	}
+	if !page.More {
+		emptied.withDeletions = []event.Conv{conv} // applies deletions that were written during the copy
+	}
+	return whole, emptied
 }

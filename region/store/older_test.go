@@ -44,7 +44,14 @@ const origin = "eu-west.1"
 // region, and eva's is the other one.
 func introduced(t *testing.T, url string, said ...event.Event) (us *testRegion, others *startOtherRegion, room event.Conv) {
 	migrate(t, url)
-	us, others, room = newTestRegion(t, "us-east", url), &startOtherRegion{}, event.NewRoom()
+	us = newTestRegion(t, "us-east", url)
+	others, room = introduce(us, said...)
+	return us, others, room
+}
+
+// introduce is introduced for a region that exists.
+func introduce(us *testRegion, said ...event.Event) (others *startOtherRegion, room event.Conv) {
+	others, room = &startOtherRegion{}, event.NewRoom()
 	for i, e := range said {
 		others.said = append(others.said, far(room, i+1, e))
 	}
@@ -55,7 +62,7 @@ func introduced(t *testing.T, url string, said ...event.Event) (us *testRegion, 
 		Conv: room[:], Kind: event.ConvRoom, Heads: logpb.FromCursor(event.Cursor{{Origin: origin, Seq: uint64(len(said))}}), Ts: int64(len(said)),
 		Memberships: []*logpb.Membership{{Member: eva, Origin: origin}, {Member: ann, Origin: origin}},
 	}}}})
-	return us, others, room
+	return others, room
 }
 
 // far returns an event of the other region.

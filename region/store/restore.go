@@ -214,7 +214,11 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 			return events, err
 		}
 	}
-	return events, cmp.Or(w.restoreMarks(ctx, c, own), bad)
+	err = w.restoreReturn(ctx, c.id, heads)
+	if err != nil && !isBadData(err) {
+		return events, err
+	}
+	return events, cmp.Or(w.restoreMarks(ctx, c, own), bad, err)
 }
 
 // errNeedsUpgrade is why a log of an earlier version doesn't take a conversation.

@@ -23,11 +23,7 @@ func (w *writer) restoreEvents(
 ) (events int, damage error) {
 	heads := logpb.ToCursor(own.GetHeads())
 	seen := completeUpTo(own) // events up to here are in the log, or read from the database already
-	var origins []string
-	var after []int64
-	for _, p := range seen {
-		origins, after = append(origins, p.Origin), append(after, int64(p.Seq))
-	}
+	origins, after := cursorColumns(seen)
 	for last := (event.Place{}); ; {
 		page, err := queryPage(ctx, w.s, "restore_events", scanEvent,
 			conv, last.Stamp.Packed(), int32(last.Stamp.N), last.Origin, origins, after, restoreRows)
@@ -58,6 +54,15 @@ func (w *writer) restoreEvents(
 			return events, err
 		}
 	}
+}
+
+// cursorColumns returns a cursor as two arguments of a query.
+func cursorColumns(c event.Cursor) (origins []string, seqs []int64) {
+	for _, p := range c {
+		origins = append(origins, p.Origin)
+		seqs = append(seqs, int64(p.Seq))
+	}
+	return origins, seqs
 }
 
 // completeUpTo returns the cursor that ends before the gaps of a snapshot.

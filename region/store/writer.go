@@ -158,6 +158,7 @@ func (w *writer) follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	w.writtenUpTo.Store(min(w.writtenUpTo.Load(), at.row)) // the log must not trim what a restored database lacks
 	bootstrap, err := w.shard.Bootstrap(ctx)
 	if err != nil {
 		return err
@@ -189,14 +190,17 @@ func (w *writer) follow(ctx context.Context) error {
 		return err
 	}
 	defer w.startRetries(ctx)()
-	feed, err := w.shard.Feed(ctx, after, "")
-	if errors.Is(err, shard.ErrCompacted) {
-		if at, err = w.copyState(ctx, at); err != nil {
+	trimmed, err := w.lastTrimmedRow(ctx)
+	if err != nil {
+		return err
+	}
+	if after < trimmed {
+		if at, err = w.copyState(ctx, at, trimmed); err != nil {
 			return err
 		}
 		after = at.row
-		feed, err = w.shard.Feed(ctx, after, "")
 	}
+	feed, err := w.shard.Feed(ctx, after, "")
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func searchPart(n *Node) part {
 		start: func(context.Context) error {
 			cfg := search.Config{Shards: n.cluster.LocalShards, Dir: n.cfg.DataDir, Logger: n.log}
 			if n.database != nil {
-				cfg.History = n.database
+				cfg.History = n.region.History
 			}
 			n.search = search.Start(cfg)
 			n.startedSearch.Store(&n.search)

@@ -1218,9 +1218,10 @@ type PageRequest struct {
 	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // only the thread to which this event belongs
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	CountReplies  bool                   `protobuf:"varint,382,opt,name=count_replies,json=countReplies,proto3" json:"count_replies,omitempty"`
-	Messages      []*logpb.Pos           `protobuf:"bytes,830,rep,name=messages,proto3" json:"messages,omitempty"` // only these, with their latest text; earlier versions ignore it
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`      // as in ReadRequest
-	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`    // the region that asks
+	Messages      []*logpb.Pos           `protobuf:"bytes,830,rep,name=messages,proto3" json:"messages,omitempty"`                                  // only these, with their latest text; earlier versions ignore it
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                       // as in ReadRequest
+	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`                                     // the region that asks
+	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // content that is missing from the database is no error; earlier versions ignore it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1386,6 +1387,13 @@ func (x *PageRequest) GetRegion() string {
 		return x.Region
 	}
 	return ""
+}
+
+func (x *PageRequest) GetAllowsTrimmed() bool {
+	if x != nil {
+		return x.AllowsTrimmed
+	}
+	return false
 }
 
 type PageReply struct {
@@ -2162,7 +2170,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
 	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\xed\x04\n" +
+	"\x04home\x18\x01 \x01(\tR\x04home\"\x95\x05\n" +
 	"\vPageRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -2185,7 +2193,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12/\n" +
 	"\bmessages\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\bmessages\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
-	"\x06region\x18\xe9\a \x01(\tR\x06region\"\xc1\x02\n" +
+	"\x06region\x18\xe9\a \x01(\tR\x06region\x12&\n" +
+	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\"\xc1\x02\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +

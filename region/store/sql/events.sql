@@ -7,3 +7,4 @@ FROM unnest($2::uuid[], $3::int8[], $4::int4[], $5::text[], $6::int8[], $7::text
 ON CONFLICT (region, conv, ts, n, origin) DO UPDATE
 SET kind = excluded.kind, text = excluded.text, raw = excluded.raw, data = excluded.data, ref_origin = excluded.ref_origin, ref_seq = excluded.ref_seq,
     members = excluded.members, mentions = excluded.mentions, sealed = excluded.sealed
+WHERE $18::bool

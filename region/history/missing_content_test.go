@@ -1,0 +1,80 @@
+package history_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+type emptyDatabase struct{ history.Database }
+
+func (emptyDatabase) Contents(context.Context, event.Conv, []event.ID) (map[event.ID]history.Content, error) {
+	return map[event.ID]history.Content{}, nil
+}
+
+// regionsWithContent has two regions: bb, which returns one event per page, and cc, which returns all at once.
+type regionsWithContent struct {
+	region.OtherRegions
+	inBB    []*event.Event
+	inCC    []*event.Event
+	errOfCC error
+}
+
+func (*regionsWithContent) Names() []string { return []string{"bb", "cc"} }
+
+func (r *regionsWithContent) Page(_ context.Context, at string, _ event.Conv, q history.Query) (history.Page, error) {
+	if at == "cc" {
+		return history.Page{Events: r.inCC}, r.errOfCC
+	}
+	for _, e := range r.inBB {
+		if e.Seq > q.After.Get(e.Origin) && e.Seq <= q.Upto.Get(e.Origin) {
+			return history.Page{Events: []*event.Event{e}, More: true}, nil
+		}
+	}
+	return history.Page{}, nil
+}
+
+func TestMissingContentComesFromOtherRegions(t *testing.T) {
+	room := event.NewRoom()
+	first := &event.Event{Conv: room, Origin: "aa.1", Seq: 1, Text: "first"}
+	lost := &event.Event{Conv: room, Origin: "aa.1", Seq: 2, Stored: true}
+	unwanted := &event.Event{Conv: room, Origin: "aa.1", Seq: 3, Text: "unwanted"}
+	other := &event.Event{Conv: room, Origin: "bb.1", Seq: 7, Text: "other"}
+	last := &event.Event{Conv: room, Origin: "aa.1", Seq: 4, Text: "last"}
+	others := &regionsWithContent{inBB: []*event.Event{first, lost, unwanted, other, last}}
+	h := region.New("aa", regiontest.Open(t, 1, nil), others).History
+	h.SetDatabase(emptyDatabase{})
+	want := map[event.ID]history.Content{first.ID(): {Text: "first"}, other.ID(): {Text: "other"}, last.ID(): {Text: "last"}}
+
+	found, err := h.Contents(t.Context(), room, []event.ID{last.ID(), other.ID(), lost.ID(), first.ID()})
+	require.NoError(t, err, "all regions have responded")
+	require.Equal(t, want, found)
+	_, err = h.WithContent(t.Context(), []*event.Event{lost})
+	require.ErrorContains(t, err, "event aa.1/2 of "+room.String()+" is missing from the database")
+
+	others.errOfCC = context.DeadlineExceeded
+	found, err = h.Contents(t.Context(), room, []event.ID{first.ID(), other.ID(), last.ID()})
+	require.NoError(t, err, "bb has them all")
+	require.Equal(t, want, found)
+	_, err = h.Contents(t.Context(), room, []event.ID{lost.ID()})
+	require.ErrorIs(t, err, shard.ErrUnavailable, "cc may have it")
+}
+
+func TestDeletionInOneRegionHidesMissingContent(t *testing.T) {
+	whole := &event.Event{Conv: event.NewRoom(), Origin: "aa.1", Seq: 1, Kind: event.KindMessage, Text: "secret"}
+	others := &regionsWithContent{inBB: []*event.Event{whole.Emptied()}, inCC: []*event.Event{whole}}
+	h := region.New("aa", regiontest.Open(t, 1, nil), others).History
+	h.SetDatabase(emptyDatabase{})
+	trimmed := whole.Emptied()
+	trimmed.Stored = true
+	events, err := h.WithContent(t.Context(), []*event.Event{trimmed})
+	require.NoError(t, err)
+	require.Equal(t, []*event.Event{whole.Emptied()}, events)
+}

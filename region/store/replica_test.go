@@ -1,0 +1,276 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/homes"
+)
+
+// movingReplica is the replica of a room that us-east drops when its member ann moves away, and copies again.
+type movingReplica struct {
+	*testRegion
+	url    string
+	conv   event.Conv
+	others *startOtherRegion
+	store  *Store
+	backup string
+}
+
+// newMovingReplica returns a replica that began after some messages, and has three of its own. The database and the
+// other region have them all.
+func newMovingReplica(t *testing.T, version uint32, older int) *movingReplica {
+	r := &movingReplica{url: storetest.Database(t), backup: filepath.Join(t.TempDir(), "backup")}
+	var said []event.Event
+	for i := range older {
+		said = append(said, event.Event{Kind: event.KindMessage, Text: fmt.Sprint("older ", i)})
+	}
+	migrate(t, r.url)
+	r.testRegion = newTestRegion(t, "us-east", r.url)
+	r.log.Config.SharedVersion = func() uint32 { return version }
+	r.restartEmpty()
+	r.others, r.conv = introduce(r.testRegion, said...)
+	regiontest.Execute(t, r.UserShard("ann"), &logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "us-east"}})
+	for _, text := range []string{"one", "two", "three"} {
+		e, err := r.ShardOf(r.conv).Event(t.Context(), r.conv, r.say(r.conv, "ann", text))
+		require.NoError(t, err)
+		r.others.said = append(r.others.said, e)
+	}
+	r.startStore()
+	t.Cleanup(r.stopStore)
+	return r
+}
+
+func (r *movingReplica) openStore() {
+	st, err := Open(r.cfg)
+	require.NoError(r.t, err)
+	r.store = st
+	r.History.SetDatabase(st)
+}
+
+// startStore opens the database, and waits until it has caught up.
+func (r *movingReplica) startStore() {
+	r.openStore()
+	r.store.Follow(r.Region, r.log.Leads)
+	r.copied(r.store, r.url)
+}
+
+func (r *movingReplica) stopStore() { require.NoError(r.t, r.store.Close()) }
+
+// drop moves ann away, and drops the replica.
+func (r *movingReplica) drop() {
+	for _, u := range []*logpb.UserHome{
+		{User: "ann", Home: "us-east", NextHome: "eu-west", Moves: 1},
+		{User: "ann", Home: "eu-west", Moves: 2},
+	} {
+		for _, shard := range r.Shards() {
+			regiontest.Execute(r.t, shard, &logpb.Command{MoveUser: u})
+		}
+	}
+	view, err := r.ShardOf(r.conv).Conversation(r.t.Context(), r.conv)
+	require.NoError(r.t, err)
+	drop := &logpb.DropReplica{Conv: r.conv[:], HistoryRegion: "eu-west", Upto: logpb.FromCursor(view.Head)}
+	r.do(r.conv, &logpb.Command{DropReplica: drop})
+}
+
+// backfill copies all events below the history start.
+func (r *movingReplica) backfill() {
+	for {
+		view, err := r.ShardOf(r.conv).Conversation(r.t.Context(), r.conv)
+		require.NoError(r.t, err)
+		if len(view.HistoryStart) == 0 {
+			return
+		}
+		require.NoError(r.t, r.History.BackfillPage(r.t.Context(), r.ShardOf(r.conv), view))
+	}
+}
+
+// lastWritten waits until the database has all rows, and returns the last one in the room's shard.
+func (r *movingReplica) lastWritten() uint64 {
+	r.copied(r.store, r.url)
+	row, err := r.ShardOf(r.conv).LastRow(r.t.Context())
+	require.NoError(r.t, err)
+	return row
+}
+
+func (r *movingReplica) trim(upto uint64) {
+	r.do(r.conv, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: upto, Before: math.MaxInt64}})
+}
+
+// dropAfterBackup backs up the trimmed replica, drops it, and stops the store.
+func (r *movingReplica) dropAfterBackup() {
+	r.trim(r.lastWritten())
+	r.save(r.backup)
+	r.drop()
+	r.written(r.store)
+	require.Empty(r.t, rows(r.t, r.url, "SELECT text FROM events"))
+	r.stopStore()
+}
+
+// recoverWith restores the backup, and gives the other region these events. The store must be stopped.
+func (r *movingReplica) recoverWith(elsewhere []*event.Event) {
+	r.restore(r.backup)
+	r.Region = region.New("us-east", r.Shards(), &startOtherRegion{said: elsewhere})
+	r.startStore()
+}
+
+// requireWhole checks that the database and the history have all messages.
+func (r *movingReplica) requireWhole() {
+	var want []string
+	for _, e := range r.others.said {
+		want = append(want, e.Text)
+	}
+	require.Equal(r.t, want, rows(r.t, r.url, "SELECT text FROM events ORDER BY ts, n"))
+	r.holds(r.url, r.conv)
+}
+
+func TestRowsFromBeforeADropTrimNothing(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.drop()
+	written := r.lastWritten()
+	r.stopStore()
+	r.backfill()
+	r.trim(written)
+	r.restart() // rows that are still in memory have their content
+	r.startStore()
+	r.requireWhole()
+}
+
+func TestRecoveryDoesNotRepeatTheDropOfAReturnedReplica(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.drop()
+	r.backfill()
+	r.trim(r.lastWritten())
+	r.save(r.backup)
+	r.stopStore()
+	r.recoverWith(nil)
+	r.requireWhole()
+}
+
+// At version 6, the rows from before a drop trim the returned events, so a recovery reads the drop after trimmed rows.
+func TestRecoveryFromVersion6SkipsAnOutdatedDrop(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, 6, 1)
+	lastMessage := r.lastWritten()
+	r.drop()
+	r.backfill()
+	r.do(r.conv, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: r.lastWritten()}}) // all events are too recent
+	r.trim(lastMessage)
+	r.save(r.backup)
+	r.stopStore()
+	r.recoverWith(nil)
+	r.requireWhole()
+}
+
+func TestRecoveryFetchesTheContentOfAReplicaDroppedAfterTheBackup(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.dropAfterBackup()
+	r.recoverWith(r.others.said)
+	r.requireWhole()
+}
+
+// slowRegion responds only when isReady is closed.
+type slowRegion struct {
+	*startOtherRegion
+	isReady chan struct{}
+}
+
+func (o slowRegion) Page(ctx context.Context, name string, conv event.Conv, q history.Query) (history.Page, error) {
+	select {
+	case <-o.isReady:
+		return o.startOtherRegion.Page(ctx, name, conv, q)
+	case <-ctx.Done():
+		return history.Page{}, ctx.Err()
+	}
+}
+
+// The other region would drop the only copy of the content.
+func TestRecoveredReplicaIsIncompleteUntilTheDatabaseHasIt(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.backfill()
+	r.dropAfterBackup()
+	r.restore(r.backup)
+	others := slowRegion{r.others, make(chan struct{})}
+	r.Region = region.New("us-east", r.Shards(), others)
+	progress := func() (homes.MoveProgress, error) {
+		return r.Moves.Progress(t.Context(), &logpb.UserHome{User: "ann"}, []event.Conv{r.conv})
+	}
+
+	r.openStore()
+	_, err := progress()
+	require.ErrorContains(t, err, "still copying", "before the restore")
+	r.store.Follow(r.Region, r.log.Leads)
+	r.written(r.store)
+	_, err = progress()
+	require.ErrorContains(t, err, "still copying", "after the restore")
+
+	close(others.isReady)
+	r.copied(r.store, r.url)
+	p, err := progress()
+	require.NoError(t, err)
+	require.Contains(t, p.Complete, r.conv)
+	r.requireWhole()
+}
+
+func TestContentThatNobodyHasDoesNotStopTheCopy(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.dropAfterBackup()
+	r.recoverWith(nil)
+	require.Equal(t, []string{"three"}, rows(t, r.url, "SELECT text FROM events"))
+}
+
+func TestRecoveryBackfillsFromTheDatabase(t *testing.T) {
+	t.Parallel()
+	for name, beforeBackup := range map[string]func(*movingReplica){
+		"a partial replica": func(*movingReplica) {},
+		"a dropped replica": (*movingReplica).drop,
+		"a dropped replica whose rows are trimmed": func(r *movingReplica) {
+			r.drop()
+			r.trim(r.lastWritten())
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newMovingReplica(t, state.Version, restoreRows+10)
+			beforeBackup(r)
+			r.save(r.backup)
+			r.backfill()
+			r.written(r.store)
+			r.stopStore()
+			// The join or move that causes a backfill also writes this row.
+			rows(t, r.url, `INSERT INTO conversations (region, conv, kind, name) VALUES ('us-east', $1, 'room', '')
+				ON CONFLICT DO NOTHING`, r.conv)
+			r.recoverWith(nil)
+			r.backfill()
+			r.requireWhole()
+		})
+	}
+}
+
+func TestCopyOfOlderEventsDoesNotBringBackExpiredContent(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.trim(r.lastWritten())
+	r.save(r.backup)
+	r.stopStore()
+	rows(t, r.url, "UPDATE events SET text = '' WHERE origin = $1", origin)
+	r.recoverWith(r.others.said)
+	require.Equal(t, []string{""}, rows(t, r.url, "SELECT text FROM events WHERE origin = $1", origin))
+}
