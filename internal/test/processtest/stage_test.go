@@ -133,6 +133,10 @@ func (s *stage) configure() {
 			voters = "us-east-1, us-east-2, us-east-3"
 			more = fmt.Sprintf("gossip: { listen: %q, join: [%q, %q] }\nstore: { url: %q, unflushed_bytes: %d }\n",
 				s.address(3000, i), s.address(3000, 0), s.address(3000, 1), s.database, 2<<20)
+		} else { // a single node stores files by default, but its disk here is smaller than their reserve
+			files := filepath.Join(s.dir, "files-"+n.name)
+			require.NoError(s.t, os.MkdirAll(files, 0o700))
+			more = fmt.Sprintf("files: { to: %q }\n", files)
 		}
 		if s.noDetours {
 			more += "detours: { enabled: false }\n"
@@ -153,7 +157,9 @@ links: { %[9]s }
 auth: { keys: [ { alg: HS256, secret_file: %[3]s/secret } ] }
 %[10]s`, n.region, n.name, s.dir, s.address(0, i), admin, s.address(2000, i), voters,
 			n.shards, strings.Join(links, ", "), more)
-		require.NoError(s.t, os.WriteFile(filepath.Join(s.dir, n.name+".yaml"), []byte(text), 0o600))
+		file := filepath.Join(s.dir, n.name+".yaml") // a running node may read it for its status
+		require.NoError(s.t, os.WriteFile(file+".new", []byte(text), 0o600))
+		require.NoError(s.t, os.Rename(file+".new", file))
 	}
 }
 
