@@ -332,7 +332,7 @@ func (r *run) connect(user, region string) *worldtest.User {
 		Token: func(context.Context) (string, error) {
 			r.waitForMorning()
 			attempts++ // vary the token: a client gives up if it is handed a refused token again
-			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts%2))
+			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts))
 		},
 		MaxBackoff: 2 * time.Second,
 		Handlers: client.Handlers{
