@@ -148,6 +148,26 @@ func TestDetourLastsLongerOnAFlappingLink(t *testing.T) {
 	})
 }
 
+func TestDetourOfACongestedNodeOutlastsAShortSilence(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startDetourWorld(t, us, eu, ap, sa)
+		congest := func() {
+			w.nodes[us].allPeers()[ap].conn.pace.NoteCongestion()
+			w.nodes[eu].allPeers()[ap].conn.pace.NoteCongestion()
+		}
+		congest()
+		require.NoError(t, w.Cut(us, eu))
+		w.reaches(sa, 5*time.Second) // the first detour doesn't wait
+		w.settle()
+
+		congest()
+		require.NoError(t, w.Cut(sa, eu))
+		time.Sleep(unsettledPatience - 2*time.Second) // virtual time
+		require.Equal(t, sa, w.nodes[us].Via(eu))
+		w.reaches(ap, 8*time.Second)
+	})
+}
+
 // The fastest detour is through sa. Then it fails too, and finally no region reaches both ends.
 func TestDetourIsReplacedWhenBrokenAndHasOneHop(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {

@@ -20,7 +20,8 @@
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
 //   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
 //     was quiet (pace.go). A detour has one hop, and TLS and certificate checks remain end to end. Traffic returns when
-//     the link has been good for a while. With many links, several that break at once may take longer.
+//     the link has been good for a while. With many links, several that break at once may take longer. So
+//     does a second change of route on a node with a congested link, which waits for 10 s of silence.
 //   - A low-bandwidth link isn't considered broken: streams, probes and requests stay alive as long as their bytes keep
 //     arriving, or are queued behind other bytes that do (package rpc, congestion.go). A link that drops only large
 //     packets is broken (packet_size.go).

@@ -19,6 +19,9 @@ const (
 	fasterInterval = 5 * time.Second
 	// searchPause is the time between two searches to replace a broken route. Each search opens several connections.
 	searchPause = 2 * time.Second
+	// unsettledPatience is how long an unsettled route may be silent, and unsettledMemory is for how long congestion
+	// makes a route unsettled: see isUnsettled.
+	unsettledPatience, unsettledMemory = 10 * time.Second, 30 * time.Second
 	// maxSearches is how many searches a node runs at a time. When the node is CPU-starved, the probes of all links are
 	// late, and a search for each link would prolong the overload.
 	maxSearches = 4
@@ -58,9 +61,10 @@ type router struct {
 	isTestingPackets atomic.Bool
 
 	// Only the run goroutine uses these fields.
-	hold       time.Duration // see minHold
-	goodSince  time.Time     // since when the direct link has been good during a detour; zero if it is not
-	searchedAt time.Time
+	hold        time.Duration // see minHold
+	goodSince   time.Time     // since when the direct link has been good during a detour; zero if it is not
+	searchedAt  time.Time
+	hasRerouted bool
 	// congestedDetourAt is when a detour was last congested. An idle path always looks faster than a congested one, so
 	// a backlog would otherwise move back and forth, and lose what is in flight each time.
 	congestedDetourAt time.Time
@@ -146,15 +150,32 @@ func (r *router) decide(ctx context.Context) {
 		route.end(ErrRerouted)
 	case health.isBroken:
 		r.goodSince = time.Time{}
-		r.replaceBroken(ctx, route)
+		if !r.isUnsettled(route) || time.Since(health.answeredAt) > unsettledPatience {
+			r.replaceBroken(ctx, route)
+		}
 	case route.via != "" && r.hasDirectRecovered(health):
 		r.use(ctx, r.direct, "the direct link has recovered")
 	default:
 		r.tried.clear()
-		if health.isMeasured && time.Since(r.searchedAt) >= fasterInterval {
+		if health.isMeasured && time.Since(r.searchedAt) >= fasterInterval && !r.isUnsettled(route) {
 			r.replaceSlow(ctx, route, health)
 		}
 	}
+}
+
+// isUnsettled reports whether the route has changed recently, and one of this node's links was congested recently too.
+// Detours share narrow links with other routes, whose probes then wait behind data that they can't see. If all of these
+// routes searched at once, their handshakes would delay yet more probes, and no transfer would ever finish.
+func (r *router) isUnsettled(route *route) bool {
+	if !r.hasRerouted || time.Since(route.since) > maxHold || route.dropsLargePackets.Load() {
+		return false
+	}
+	for _, p := range r.links.allPeers() {
+		if p.conn.pace.wasCongestedWithin(unsettledMemory) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasDirectRecovered reports whether the direct link has been working, and fast enough compared with the detour, for at
@@ -266,6 +287,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 func (r *router) use(ctx context.Context, p *path, why string) {
 	next := newRoute(ctx, p)
 	previous := r.current.Swap(next)
+	r.hasRerouted = true
 	r.tried.clear()
 	if previous.health().isBroken {
 		previous.end(ErrRerouted)
