@@ -19,11 +19,18 @@ type reader struct {
 
 	// isForScreens means that the observations are compared with earlier or later ones, and not with the history.
 	isForScreens bool
+	// mayLackThreads means that the list of threads that the user follows may have been lost with their home.
+	mayLackThreads bool
 }
 
 // observeUser records what a user sees on a new device.
 func (r *run) observeUser(ctx context.Context, o observations, user User, isForScreens bool) error {
-	u := reader{witness{name: user.Name, all: o}, r.connect(user.Name, user.Home), isForScreens}
+	u := reader{
+		witness:        witness{name: user.Name, all: o},
+		User:           r.connect(user.Name, user.Home),
+		isForScreens:   isForScreens,
+		mayLackThreads: slices.Contains(r.unprepared, user.Name),
+	}
 	defer u.Close()
 	ctx, cancel := context.WithTimeout(ctx, worldtest.Patience) // rate limits can make it slow
 	defer cancel()

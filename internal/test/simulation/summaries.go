@@ -82,7 +82,7 @@ func (u reader) observeReplies(ctx context.Context, c summarized, list *wire.Thr
 			u.observeThreadCounts(c, t)
 		}
 	}
-	if u.isForScreens || list.Next != "" {
+	if u.isForScreens || u.mayLackThreads || list.Next != "" {
 		return nil
 	}
 	for _, root := range c.events {
