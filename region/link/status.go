@@ -84,7 +84,7 @@ func (l *Links) status(ctx context.Context, p *peer) Status {
 		s.Err = err
 	}
 	isLate := s.Err != nil && !s.IsCongested && ctx.Err() != nil && !p.conn.isUnreachable()
-	if isLate && s.Node == "" {
+	if isLate { // one of the two requests may have been ahead of a transfer, and the other behind it
 		p.conn.pace.noteLateGreeting()
 	}
 	if isLate && p.conn.pace.wasCongestedWithin(lagMemory) {
