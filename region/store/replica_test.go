@@ -119,6 +119,12 @@ func (r *movingReplica) dropAfterBackup() {
 	r.stopStore()
 }
 
+// listInDatabase adds the room's own row, as the join or move that causes a backfill does.
+func (r *movingReplica) listInDatabase() {
+	rows(r.t, r.url, `INSERT INTO conversations (region, conv, kind, name) VALUES ('us-east', $1, 'room', '')
+		ON CONFLICT DO NOTHING`, r.conv)
+}
+
 // recoverWith restores the backup, and gives the other region these events. The store must be stopped.
 func (r *movingReplica) recoverWith(elsewhere []*event.Event) {
 	r.restore(r.backup)
@@ -254,9 +260,7 @@ func TestRecoveryBackfillsFromTheDatabase(t *testing.T) {
 			r.backfill()
 			r.written(r.store)
 			r.stopStore()
-			// The join or move that causes a backfill also writes this row.
-			rows(t, r.url, `INSERT INTO conversations (region, conv, kind, name) VALUES ('us-east', $1, 'room', '')
-				ON CONFLICT DO NOTHING`, r.conv)
+			r.listInDatabase()
 			r.recoverWith(nil)
 			r.backfill()
 			r.requireWhole()
@@ -273,4 +277,19 @@ func TestCopyOfOlderEventsDoesNotBringBackExpiredContent(t *testing.T) {
 	rows(t, r.url, "UPDATE events SET text = '' WHERE origin = $1", origin)
 	r.recoverWith(r.others.said)
 	require.Equal(t, []string{""}, rows(t, r.url, "SELECT text FROM events WHERE origin = $1", origin))
+}
+
+func TestRecoveryKeepsAReturnedReplicaWhoseLastEventIsDamaged(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.drop()
+	r.save(r.backup)
+	r.backfill()
+	r.written(r.store)
+	r.stopStore()
+	r.listInDatabase()
+	rows(t, r.url, "UPDATE events SET mentions = '5' WHERE text = 'three'")
+	r.recoverWith(nil)
+	require.Equal(t, []string{"older 0", "one", "two", "three"}, rows(t, r.url, "SELECT text FROM events ORDER BY ts, n"))
+	r.waitForUnrestored(r.store, "conversation "+r.conv.String())
 }

@@ -14,7 +14,8 @@ import (
 // A lost log may have backfilled a conversation after the backup, and the history region may then have dropped its
 // replica. The recovered log backfills it again when it learns of the move, and gets the events from the database.
 
-// OlderPage implements history.Database. It leaves out damaged events.
+// OlderPage implements history.Database. It leaves out damaged events. If they fill the whole page, it fails, because
+// its caller couldn't get past them.
 func (s *Store) OlderPage(ctx context.Context, view *state.View, limit int) (page history.Page, err error) {
 	start := view.HistoryStart
 	origins, seqs := cursorColumns(start)
@@ -25,6 +26,7 @@ func (s *Store) OlderPage(ctx context.Context, view *state.View, limit int) (pag
 	}
 	page.More = len(stored) == limit
 	size := 0
+	var damage error
 	for _, e := range stored {
 		if size >= restoreBytes {
 			page.More = true
@@ -35,12 +37,16 @@ func (s *Store) OlderPage(ctx context.Context, view *state.View, limit int) (pag
 		case errors.Is(err, keyring.ErrMissingKey):
 			return page, err
 		case err != nil:
+			damage = err
 			s.cfg.Logger.Error("cannot restore from the database: continuing with the rest",
 				"conv", view.ID, "err", err)
 		default:
 			page.Events = append(page.Events, e.Event)
 			size += e.Size()
 		}
+	}
+	if page.More && len(page.Events) == 0 {
+		return page, damage
 	}
 	slices.Reverse(page.Events)
 	return page, nil
