@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
@@ -22,7 +23,7 @@ func (l *Links) RoomSigners(ctx context.Context, name, user string) (accounts.Ro
 		return accounts.RoomSigners{}, err
 	}
 	defer cancel()
-	ctx, cancelTimeout := context.WithTimeout(ctx, roomSignersTimeout)
+	ctx, cancelTimeout := progress.WithTimeout(ctx, roomSignersTimeout)
 	defer cancelTimeout()
 	reply, err := p.client.RoomSigners(ctx, &linkpb.RoomSignersRequest{User: user})
 	return accounts.RoomSigners{Creators: reply.GetCreators(), Others: reply.GetOthers()}, p.fromStatus(err)
