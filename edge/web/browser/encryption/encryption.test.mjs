@@ -52,7 +52,9 @@ const step = (name, run) => test(name, async (t) => {
   if (hasFailed) return t.skip();
   hasFailed = true;
   await run().catch(async (error) => {
-    for (const { name: user, page, problems } of devices) console.log(user, problems, await page.innerText('body'));
+    for (const { name: user, page, problems } of devices) {
+      console.log(user, problems, await page.innerText('body').catch(String)); // some pages are closed
+    }
     throw error;
   });
   hasFailed = false;
