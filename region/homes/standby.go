@@ -18,7 +18,8 @@ import (
 // home of each user, as during a move: it has replicas of all their conversations with the whole history, and the log
 // accepts their messages there. But the users do not move.
 //
-// A new user has a standby from their registration on. Prepare gives the others one.
+// A user who registers in their home region has a standby from then on. Prepare gives the others one, such as the
+// newcomers whom an evacuated region sends here.
 
 const (
 	// standbyInterval is the delay before the next search for users without a standby, such as those who have moved

@@ -229,12 +229,32 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 	if p := s.Standby; p != nil && (p.Why != "" || p.Prepared < p.Users) {
 		return fmt.Errorf("its standby has %d of %d users %s", p.Prepared, p.Users, p.Why)
 	}
+	if s.Standby != nil {
+		if err := r.checkPrepared(ctx, region, s.Standby.Region); err != nil {
+			return err
+		}
+	}
 	if s.SignUp != nil && s.SignUp.Waiting != "" {
 		return fmt.Errorf("a change of sign-up is waiting: %s", s.SignUp.Waiting)
 	}
 	for _, shard := range s.Shards {
 		if b := shard.Backlog; b != nil && (b.Rows > 0 || b.Why != "") {
 			return fmt.Errorf("the database lacks %d rows of shard %d %s", b.Rows, shard.Number, b.Why)
+		}
+	}
+	return nil
+}
+
+// checkPrepared returns an error if a user of the region lacks its standby. The count in the status can be too old to
+// include a user who has just arrived from another region.
+func (r *run) checkPrepared(ctx context.Context, region *worldtest.Region, standby string) error {
+	for _, user := range r.everyone() {
+		u, err := region.Node().Region().UserShard(user).UserHome(ctx, user)
+		if err != nil {
+			return err
+		}
+		if u.GetHome() == region.Name && u.GetNextHome() != standby {
+			return fmt.Errorf("its standby isn't prepared for %s", user)
 		}
 	}
 	return nil
