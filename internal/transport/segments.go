@@ -18,6 +18,7 @@ type Segments struct {
 // tcpCounters are the kernel's counters of a connection.
 type tcpCounters struct {
 	sent, retransmitted uint32
+	bytesWritten        uint64 // including those that wait in the send buffer
 	bytesAcked          uint64
 	outOfOrder          uint32 // received segments that had to wait for a lost one
 	queueDelay          time.Duration

@@ -10,18 +10,21 @@ import (
 
 func readTCPCounters(conn syscall.RawConn) (tcpCounters, error) {
 	var (
-		info    *unix.TCPInfo
-		infoErr error
+		info               *unix.TCPInfo
+		buffered           int // unsent or unacknowledged bytes
+		infoErr, bufferErr error
 	)
 	err := conn.Control(func(fd uintptr) {
 		info, infoErr = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
+		buffered, bufferErr = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ) // second, so that no byte counts twice
 	})
-	if err := cmp.Or(err, infoErr); err != nil {
+	if err := cmp.Or(err, infoErr, bufferErr); err != nil {
 		return tcpCounters{}, err
 	}
 	return tcpCounters{
 		sent:          info.Data_segs_out,
 		retransmitted: info.Total_retrans,
+		bytesWritten:  info.Bytes_acked + uint64(max(buffered, 0)),
 		bytesAcked:    info.Bytes_acked,
 		outOfOrder:    info.Rcv_ooopack,
 		queueDelay:    time.Duration(info.Rtt-min(info.Min_rtt, info.Rtt)) * time.Microsecond,

@@ -33,10 +33,10 @@ var errLagUnknown = errors.New("the link is congested, and its lag has not been 
 type congestion struct {
 	noted chan struct{} // wakes watchLag; has room for one signal
 
-	mu            sync.Mutex
-	notedAt       time.Time
-	transferredAt time.Time // when a large message was last under way
-	sample        lagSample // the latest sample during this period of congestion
+	mu       sync.Mutex
+	notedAt  time.Time
+	loadedAt time.Time // when a connection last reported load
+	sample   lagSample // the latest sample during this period of congestion
 }
 
 // lagSample is the result of a request for a region's positions.
@@ -60,20 +60,20 @@ func (c *congestion) NoteCongestion() {
 	}
 }
 
-// NoteTransfer implements rpc.Pace.
-func (c *congestion) NoteTransfer() {
+// NoteLoad implements rpc.Pace.
+func (c *congestion) NoteLoad() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.transferredAt = time.Now()
+	c.loadedAt = time.Now()
 }
 
-// noteLateGreeting counts an unanswered greeting as congestion if it has waited behind a transfer. At the start of a
-// backlog, the connection may not have noticed the congestion yet.
+// noteLateGreeting counts an unanswered greeting as congestion if the link is under load. The connection itself doesn't
+// notice congestion at the start of a backlog, or when the backlog is on a connection that the other region has dialed.
 func (c *congestion) noteLateGreeting() {
 	c.mu.Lock()
-	isBehindTransfer := time.Since(c.transferredAt) <= congestionMemory
+	isLoaded := time.Since(c.loadedAt) <= congestionMemory
 	c.mu.Unlock()
-	if isBehindTransfer {
+	if isLoaded {
 		c.NoteCongestion()
 	}
 }

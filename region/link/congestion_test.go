@@ -1,11 +1,13 @@
 package link
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -36,4 +38,32 @@ func TestARequestWaitsBehindTLSRecordsOfAnySize(t *testing.T) {
 			require.Greater(t, time.Since(start), 30*time.Second)
 		})
 	}
+}
+
+func TestStatusBlamesLatePositionsOnCongestionOnlyUnderLoad(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := newDetourWorld(t, us, eu)
+		w.start(us, 0)
+		w.start(eu, 0, func(_ transport.Identity, _ string, request any) error {
+			if q, _ := request.(*linkpb.GreetRequest); q.GetLastRows() {
+				<-t.Context().Done()
+			}
+			return nil
+		})
+		w.settle()
+		status := func() Status {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			return w.nodes[us].Statuses(ctx)[0]
+		}
+		require.EqualError(t, status().Err, noRemoteLeader)
+
+		w.nodes[us].allPeers()[eu].conn.pace.NoteLoad()
+		require.True(t, status().IsCongested)
+
+		time.Sleep(lagMemory) // virtual time
+		s := status()
+		require.EqualError(t, s.Err, noRemoteLeader)
+		require.False(t, s.IsCongested)
+	})
 }

@@ -125,6 +125,22 @@ func (b backlog) cross(t *testing.T) {
 	assert.NotRegexp(t, "as their standby|drops large packets", aa.logged(t)+bb.logged(t))
 }
 
+// A region's backlog leaves on connections that the other region has dialed. Its own connections only lose packets.
+func TestALinkThatHoldsUpRequestsIsNotDown(t *testing.T) {
+	slowtest.Mark(t, "check-narrow")
+	asRouter(t, func() {
+		regions := layout{regions: 2, voters: 1, control: "cubic"}.start(t)
+		aa, bb := regions[0], regions[1]
+		openChat(t, aa, bb)
+		heal := drop(t, "ip saddr "+aa.ip+" tcp dport 7000 tcp flags psh") // acknowledgments still pass
+		require.Empty(t, aa.linkProblem(t))
+		heal()
+
+		dropOver(t, aa.site, bb.site, 0)
+		until(t, "aa hasn't noticed the cut", func() bool { return aa.linkProblem(t) != "" })
+	})
+}
+
 func TestATunnelThatDropsLargePacketsGetsADetour(t *testing.T) {
 	slowtest.Mark(t, "check-narrow")
 	asRouter(t, func() {

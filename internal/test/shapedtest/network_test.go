@@ -92,10 +92,14 @@ func (s site) limitedBytes(t *testing.T) int {
 
 // dropOver silently drops the packets between two sites that have more than a number of bytes, until heal is called.
 func dropOver(t *testing.T, a, b site, bytes int) (heal func()) {
+	return drop(t, fmt.Sprintf("ip saddr %[1]s ip daddr %[1]s ip length gt %[2]d", "{"+a.ip+","+b.ip+"}", bytes))
+}
+
+// drop silently drops the packets that match an nftables expression, until heal is called.
+func drop(t *testing.T, match string) (heal func()) {
 	shell(t, `
 		nft add table ip faults
 		nft add chain ip faults link '{ type filter hook forward priority 0; }'
-		nft add rule ip faults link ip saddr '%[1]s' ip daddr '%[1]s' ip length gt %[2]d drop`,
-		"{"+a.ip+","+b.ip+"}", bytes)
+		nft add rule ip faults link '%s' drop`, match)
 	return func() { shell(t, "nft delete table ip faults") }
 }

@@ -39,6 +39,9 @@ type backlog struct {
 	congestedAt time.Time
 	sentLargeAt time.Time // the latest update that has seen a large message leave
 	echoedAt    time.Time // when the latest echo was sent
+	// isHeldUp is set while the server's data arrives, but the client's is late. A backlog on another connection does
+	// that by filling the queue in one direction.
+	isHeldUp bool
 
 	mu         sync.Mutex
 	caughtUpTo time.Time // when the latest echo that is back was sent
@@ -48,6 +51,7 @@ type backlog struct {
 // has to wait on the way.
 func (b *backlog) update(ctx context.Context) (isAlive, isCongested bool) {
 	t, now := b.conn.takeTraffic(), time.Now()
+	b.isHeldUp = t.hasReceived && t.isSendLate
 	if t.hasSentLarge {
 		b.sentLargeAt = now
 	}
@@ -68,8 +72,8 @@ func (b *backlog) update(ctx context.Context) (isAlive, isCongested bool) {
 	return t.hasReceived, isCongested
 }
 
-// isTransferring reports whether the latest update has seen a transfer under way.
-func (b *backlog) isTransferring() bool { return b.echoedAt.Equal(b.updatedAt) }
+// isLoaded reports whether the latest update has seen a transfer under way, or signs of one on another connection.
+func (b *backlog) isLoaded() bool { return b.echoedAt.Equal(b.updatedAt) || b.isHeldUp }
 
 // mayBeRetransmitting reports whether a full queue could explain the connection's silence so far.
 func (b *backlog) mayBeRetransmitting() bool {

@@ -104,8 +104,8 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		if isCongested && how.pace != nil {
 			how.pace.NoteCongestion()
 		}
-		if queue.isTransferring() && how.pace != nil {
-			how.pace.NoteTransfer()
+		if queue.isLoaded() && how.pace != nil {
+			how.pace.NoteLoad()
 		}
 		isQuiet := how.pace != nil && how.pace.IsQuiet()
 		if queue.mayBeRetransmitting() {

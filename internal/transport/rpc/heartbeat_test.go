@@ -140,7 +140,7 @@ type quiet struct{ ended atomic.Int64 }
 
 func (*quiet) IsQuiet() bool   { return true }
 func (*quiet) NoteCongestion() {}
-func (*quiet) NoteTransfer()   {}
+func (*quiet) NoteLoad()       {}
 func (q *quiet) Suspect()      { q.ended.Add(1) }
 
 // A server sends no pings while it receives something, such as signals of typing.

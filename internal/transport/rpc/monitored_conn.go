@@ -33,6 +33,7 @@ type monitoredConn struct {
 	sent     frameScanner   // only for Write
 	headers  *hpack.Decoder // only for Write
 	arrivals uint64         // only for takeTraffic
+	written  uint64         // only for takeTraffic
 }
 
 func newMonitoredConn(conn net.Conn, calls *observedCalls) *monitoredConn {
@@ -92,6 +93,7 @@ type traffic struct {
 	hasReceived  bool // anything, even a heartbeat
 	isReceiving  bool // bytes have arrived, and the rest of their message is still on its way
 	hasSentLarge bool
+	isSendLate   bool // bytes that were written before the interval are still unacknowledged
 }
 
 // takeTraffic returns the traffic since its last call.
@@ -104,6 +106,9 @@ func (c *monitoredConn) takeTraffic() traffic {
 		t.hasReceived, t.isReceiving = true, true
 	}
 	c.arrivals = arrivals
+	written, acknowledged := transport.SentBytes(c.Conn)
+	t.isSendLate = acknowledged < c.written
+	c.written = written
 	return t
 }
 

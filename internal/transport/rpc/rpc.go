@@ -61,8 +61,9 @@ type Pace interface {
 	Suspect()
 	// NoteCongestion is called twice a second while calls wait behind the data of others.
 	NoteCongestion()
-	// NoteTransfer is called twice a second while a large message is under way. It may precede congestion by a second.
-	NoteTransfer()
+	// NoteLoad is called twice a second while a large message is under way, or while the network holds up requests
+	// to a server that is alive. Neither proves congestion, but either explains a late response.
+	NoteLoad()
 }
 
 // DialWithPace is Dial for one of many connections that are mostly idle.
