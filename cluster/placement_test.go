@@ -337,7 +337,7 @@ func TestPlacementLetsNodesStartWithoutShardZero(t *testing.T) {
 	require.Empty(t, voters[0].Leader)
 	require.NotEmpty(t, voters[1].Leader)
 	r.await("shard 0 is leaderless", func() bool { return r.all["new"].IsLeaderless(r.ctx, 0) })
-	require.False(t, r.all["new"].IsLeaderless(r.ctx, 1))
+	r.await("shard 1 has a leader", func() bool { return !r.all["new"].IsLeaderless(r.ctx, 1) })
 	r.start(down...)
 	r.settle("new", all...)
 }
