@@ -118,7 +118,7 @@ const (
 	fieldLeft   = "left"
 )
 
-// dmFields splits settings into their fields. A field's stamp is the settings' timestamp, followed by their 16-bit
+// dmFields splits settings into their fields. Each field has its own stamp, which packs a timestamp and a 16-bit
 // counter.
 func dmFields(x *logpb.DMSettings) *fieldSet[logpb.DMSettings] {
 	s := newFieldSet[logpb.DMSettings](min(x.GetTs(), math.MaxInt64>>16)<<16|int64(x.GetN()&math.MaxUint16),

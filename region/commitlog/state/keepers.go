@@ -90,6 +90,8 @@ func (r Reader) headsForKeeper(c *conversation, region string) (*logpb.Conversat
 		return nil, err
 	}
 	snapshot := c.briefSnapshot()
-	snapshot.Brief = false // a region that has lost the room refuses a brief snapshot, but skips a full one
+	// A region that has lost the room would refuse a snapshot that is marked as brief. Without the mark, it skips this
+	// snapshot, which lists no members.
+	snapshot.Brief = false
 	return snapshot, nil
 }

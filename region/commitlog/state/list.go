@@ -72,7 +72,7 @@ func (r Reader) listUsers(q *logpb.ListQuery) (page []*logpb.Listed, err error) 
 			if users, ok, err := r.usersContaining(q.GetWords()); err != nil {
 				return nil, err
 			} else if ok {
-				users = append(users, q.GetWords()[0]) // an erased user matches only by their exact user name
+				users = append(users, q.GetWords()[0]) // may be the name of an erased user, who isn't indexed
 				isPassed := func(user string) bool { return user <= after || !isListed(user) }
 				return r.appendKnownUsers(page, slices.DeleteFunc(users, isPassed), q)
 			}

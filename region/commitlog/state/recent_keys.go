@@ -16,8 +16,8 @@ import (
 // have none, and a search for a random key in them misses the CPU cache at each step. recentKeys provides the missing
 // filter.
 //
-// The filter must contain every key that may be in a memtable. Otherwise one voter would accept a duplicate message
-// that other voters, which flush at different times, would reject. These rules ensure that:
+// The filter must contain every key that may be in a memtable. Otherwise one voter would store a message again
+// that other voters, which flush at different times, recognize as a duplicate. These rules ensure that:
 //
 //   - txn.set, through which all keys are written, adds each key to the filter.
 //   - A keyFilter is dropped only after the last entry that added to it has been flushed to Pebble's tables.

@@ -138,7 +138,8 @@ func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 	return t.addReport(x, q.GetText())
 }
 
-// addReport stores a new report, unless its reporter already has an identical open report, or too many open reports.
+// addReport stores a new report, unless its reporter already has an open report of the same message and edit, or has
+// too many open reports.
 func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	count, isRepeated, prefix := 0, false, reporterPrefix(x.GetReporter())
 	err := t.eachIndexedReport(prefix, keyAfter(prefix), func(_ []byte, old *logpb.Report) bool {

@@ -224,7 +224,8 @@ func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error)
 }
 
 // unlessVoid replaces a void policy with the default, which loses to any policy that a region still has. For a pinned
-// room, it is possible that no region still has a policy, so the room's messages are kept.
+// room, it is possible that no region still has a policy, so the replacement keeps the room's messages forever instead
+// of inheriting the installation's period.
 func (t *txn) unlessVoid(x *logpb.Retention) (*logpb.Retention, error) {
 	if isVoid, err := t.hasLostAdministrator(x.GetWarrant(), keyOfRetention(x)); err != nil || !isVoid {
 		return x, err
