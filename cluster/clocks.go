@@ -60,7 +60,7 @@ type clocks struct {
 // wrongClock is the error while this node's clock differs from the majority's.
 type wrongClock struct {
 	node          string
-	at            time.Time     // when the skew was detected
+	at            time.Time     // when the skew was last computed
 	majorityAhead time.Duration // how far the majority was ahead at that time
 }
 

@@ -302,7 +302,8 @@ func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
 	return ""
 }
 
-// promote makes a key primary. The previous primary key, which is initially plaintext, stays in use.
+// promote makes a key primary. The previous primary key stays in use. Initially, that is keyring.Plaintext, which
+// stands for unencrypted data.
 func (m *Manager) promote(ctx context.Context, inUse *logpb.KeysInUse, id keyring.ID) error {
 	previous := append(slices.Clone(inUse.GetPrevious()), inUse.GetPrimary())
 	next := &logpb.KeysInUse{

@@ -9,10 +9,11 @@
 //
 //   - An event counts once in each region with a replica, in the minute in which it was accepted.
 //   - An event's delivery ends with the last write to a connected client. Clients that are offline are not included,
-//     nor is the wait for a slow client, unless there are several users and all of them are slow (see package
-//     sendqueue). If no client is connected, the delivery ends when the region has written the event. After a change of
-//     the shard's leader, that time may be unknown: a remote event then counts until it was read, and a local one is
-//     left out.
+//     nor is the wait for a slow client. But an overloaded node makes all of its clients look slow. So if several users
+//     on a node wait for the event, or the node's recent writes were slow for most users (at least two), the delivery
+//     lasts at least until the node's first write of the event is complete (see package sendqueue).
+//   - If no client is connected, the delivery ends when the region has written the event. After a change of the shard's
+//     leader, that time may be unknown: a remote event then counts until it was read, and a local one is left out.
 //   - An event counts with its real delay, however long. If a node does not report it within a minute, it counts with
 //     the time until then. The metrics wait only for MaxDelivery, so that alerts are not delayed.
 //   - Differences between the clocks of nodes are corrected. The remaining uncertainty is stored.

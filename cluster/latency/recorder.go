@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// MaxDelivery is how long the metrics wait for the nodes to report a delivery. The delivery then counts above all
-	// bounds.
+	// MaxDelivery is how long the metrics wait for the nodes to report a delivery. After that, they count it in the
+	// histogram's +Inf bucket.
 	MaxDelivery = 10 * time.Second
 	// maxReportWait is how long the stored measurements wait for that report.
 	maxReportWait = time.Minute

@@ -27,7 +27,7 @@ type publisher struct {
 
 	// Guarded by Tracker.mu.
 	isConnected      bool      // there is a stream
-	disconnectedAt   time.Time // when the last stream ended
+	disconnectedAt   time.Time // since when there has been no stream; unused while isConnected
 	shownUnreachable bool      // watchers have received the status unreachable
 }
 

@@ -31,7 +31,7 @@ type Region struct {
 // Backup is the status of the scheduled backups.
 type Backup struct {
 	Node  string     `json:"node"`           // the node that makes the next backup
-	Name  string     `json:"name,omitempty"` // the latest complete backup; if unknown, missing with Began and Bytes
+	Name  string     `json:"name,omitempty"` // the latest complete backup; Name, Began and Bytes are missing if unknown
 	Began *time.Time `json:"began,omitempty"`
 	Bytes uint64     `json:"bytes,omitempty"`
 	Every float64    `json:"every_seconds"`

@@ -323,7 +323,8 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	// A region outside the zone has no events or threads, and returns an empty page to a region that asks all others.
+	// An empty page needs no check. A region outside a pinned room's zone has none of its events or threads, and must
+	// be able to say so to a region that asks all others.
 	if len(page.Events)+len(page.Threads) > 0 {
 		if err := s.checkRequester(ctx, q, conv); err != nil {
 			return nil, err

@@ -259,8 +259,8 @@ func (d *drawer) addOneOf(names ...string) {
 	}
 }
 
-// addRetry repeats a request through an entry point where a different region will decide it, if there is such an entry
-// point.
+// addRetry repeats a request through an entry point where it will be decided by a region that is cut off from the
+// region that decided the first attempt. It adds nothing if there is no such entry point.
 func (d *drawer) addRetry(first *stepDraft) {
 	step := first.Step
 	if i := slices.Index(findVerb(step.Verb).args, argNewMessage); i >= 0 {

@@ -62,7 +62,7 @@ func (r *run) checkNames(ctx context.Context) (all []Violation) {
 			case first.name != second.name:
 			case first.isAccount && second.isAccount:
 				if !first.isAtRisk || (isSignedIn(first) && isSignedIn(second)) {
-					// the first may have been lost with a disk
+					// If the first account may have been lost with a disk, this is a violation only if both still work.
 					what = "two accounts"
 				}
 			case first.isAccount != second.isAccount:

@@ -14,7 +14,7 @@ import (
 const (
 	// travelDay is the length of a day in a scenario with a journey.
 	travelDay = 4 * time.Second
-	// daysToSettle is how many days a user must connect through another region before they would be moved.
+	// daysToSettle is the length of a stay in another region that is safely long enough for the user to be moved.
 	daysToSettle = 10
 	// maxPause is how long after a repair the probes that had failed may still pause moves.
 	maxPause = 4 * time.Minute
