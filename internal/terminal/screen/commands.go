@@ -129,15 +129,15 @@ type roomChange func(ctx context.Context, conv event.Conv, users ...string) erro
 
 // change sends a change of the room, such as new members, and shows done or the error.
 func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, error) {
-	t := m.currentConversation()
+	c := m.currentConversation()
 	switch {
-	case t == nil:
+	case c == nil:
 		return nil, errNoConversation
-	case t.isDirect():
+	case c.isDirect():
 		return nil, errNotARoom
 	}
 	return m.request(func(ctx context.Context) answerMsg {
-		err := f(ctx, t.conv, users...)
+		err := f(ctx, c.conv, users...)
 		return func(m *model) tea.Cmd {
 			if err == nil {
 				m.showNote("%s", done)
@@ -169,25 +169,25 @@ func (m *model) role(role string) roomChange {
 }
 
 func (m *model) showMembers([]string) (tea.Cmd, error) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, errNoConversation
 	}
 	return m.request(func(ctx context.Context) answerMsg {
-		reply, err := m.client.Members(ctx, wire.Members{Conv: t.conv, Limit: wire.MaxPage})
+		reply, err := m.client.Members(ctx, wire.Members{Conv: c.conv, Limit: wire.MaxPage})
 		if err != nil {
 			return errorAnswer(err)
 		}
 		var states map[string]string
-		if t.conv.IsEncrypted() {
-			if states, err = m.encryption.MemberStates(ctx, t.conv); err != nil {
+		if c.conv.IsEncrypted() {
+			if states, err = m.encryption.MemberStates(ctx, c.conv); err != nil {
 				return errorAnswer(err)
 			}
 		}
 		profiles := m.fetchNamed(ctx, usersOf(reply.Members))
 		return func(m *model) tea.Cmd {
 			m.learn(profiles...)
-			p := &panel{kind: panelText, title: "Members of " + m.title(t.conv)}
+			p := &panel{kind: panelText, title: "Members of " + m.title(c.conv)}
 			for _, x := range reply.Members {
 				text := fmt.Sprintf("%s · %s · %s · %s", m.fullName(x.User), x.Role, x.Home, states[x.User])
 				p.lines = append(p.lines, oneLine(strings.TrimSuffix(text, " · ")))

@@ -94,7 +94,7 @@ func (m *model) completeMention(before string) (tea.Cmd, bool) {
 	}
 	typed := before[found[len(found)-1][1]-1:]
 	users, areAll := m.knownMembers()
-	if t := m.currentConversation(); t != nil && !t.isDirect() {
+	if c := m.currentConversation(); c != nil && !c.isDirect() {
 		users = append(users, event.MentionRoom)
 	}
 	if strings.Contains(typed, " ") && len(m.userSuggestions(typed, "@", users)) == 0 {

@@ -92,153 +92,153 @@ func newConversation(conv event.Conv) *conversation {
 }
 
 // isDirect reports whether the conversation is known to be a direct conversation, which may be a group.
-func (t *conversation) isDirect() bool { return t.isOneToOne() || t.isGroup() }
+func (c *conversation) isDirect() bool { return c.isOneToOne() || c.isGroup() }
 
 // isGroup reports whether the conversation is known to be a group. An encrypted one never is, whatever the server says.
-func (t *conversation) isGroup() bool { return t.info != nil && t.info.Group && !t.conv.IsEncrypted() }
+func (c *conversation) isGroup() bool { return c.info != nil && c.info.Group && !c.conv.IsEncrypted() }
 
 // isOneToOne reports whether the conversation is known to be a direct conversation with one user.
-func (t *conversation) isOneToOne() bool {
-	return t.info != nil && (t.conv.IsEncryptedDirect() || (t.info.Kind == event.ConvDM && !t.conv.IsEncrypted()))
+func (c *conversation) isOneToOne() bool {
+	return c.info != nil && (c.conv.IsEncryptedDirect() || (c.info.Kind == event.ConvDM && !c.conv.IsEncrypted()))
 }
 
 // describe applies the server's description of the conversation.
-func (t *conversation) describe(about *wire.Conversation) {
-	if t.info == nil {
-		t.delivered = t.delivered.Max(about.Head)
+func (c *conversation) describe(about *wire.Conversation) {
+	if c.info == nil {
+		c.delivered = c.delivered.Max(about.Head)
 	}
-	t.info, t.hasLeft = about, false
-	t.isCountCut = about.Unread != nil && about.Unread.More
-	t.head = t.head.Max(about.Head)
-	t.readUpTo(about.Read)
+	c.info, c.hasLeft = about, false
+	c.isCountCut = about.Unread != nil && about.Unread.More
+	c.head = c.head.Max(about.Head)
+	c.readUpTo(about.Read)
 	if about.Last != nil {
-		t.last = t.last.Max(about.Last.Stamp)
+		c.last = c.last.Max(about.Last.Stamp)
 	}
-	t.version++
+	c.version++
 }
 
 // addEvent adds an event.
-func (t *conversation) addEvent(e *event.Event) {
+func (c *conversation) addEvent(e *event.Event) {
 	id := e.ID()
-	t.last = t.last.Max(e.Stamp)
-	t.noteReading(e)
-	if t.known[id] {
+	c.last = c.last.Max(e.Stamp)
+	c.noteReading(e)
+	if c.known[id] {
 		// The event may have become a duplicate since.
-		i := slices.IndexFunc(t.events, func(x *event.Event) bool { return x.ID() == id })
-		if t.events[i].Kind != e.Kind {
-			t.events[i] = e
-			t.version++
+		i := slices.IndexFunc(c.events, func(x *event.Event) bool { return x.ID() == id })
+		if c.events[i].Kind != e.Kind {
+			c.events[i] = e
+			c.version++
 		}
 		return
 	}
 	at := event.Cursor(nil).With(e.Origin, e.Seq)
-	t.head, t.delivered = t.head.Max(at), t.delivered.Max(at)
-	t.version++
-	if t.skipBeyondWindow(e) {
+	c.head, c.delivered = c.head.Max(at), c.delivered.Max(at)
+	c.version++
+	if c.skipBeyondWindow(e) {
 		return
 	}
-	i, _ := slices.BinarySearchFunc(t.events, e, event.Order)
-	t.events = slices.Insert(t.events, i, e)
-	t.known[id] = true
+	i, _ := slices.BinarySearchFunc(c.events, e, event.Order)
+	c.events = slices.Insert(c.events, i, e)
+	c.known[id] = true
 }
 
 // addDelivered adds an event that was delivered. me is this user.
-func (t *conversation) addDelivered(e *event.Event, me string) {
-	t.addEvent(e)
-	t.noteDelay(e.ID(), e.Stamp, t.lastArrived)
-	t.lastArrived = t.lastArrived.Max(e.Stamp)
-	t.removeOutgoing(e, me)
-	delete(t.typing, e.From)
+func (c *conversation) addDelivered(e *event.Event, me string) {
+	c.addEvent(e)
+	c.noteDelay(e.ID(), e.Stamp, c.lastArrived)
+	c.lastArrived = c.lastArrived.Max(e.Stamp)
+	c.removeOutgoing(e, me)
+	delete(c.typing, e.From)
 	// Of joins and leaves that name this user, the last one in order applies: an old leave may arrive over a slow
 	// link after a later join. No events are delivered after the leave that applies.
 	switch {
 	case !e.ServerMade() || !slices.Contains(strings.Fields(e.Text), me):
-		t.hasLeft = false
-	case t.lastOwnChange == nil || event.Order(e, t.lastOwnChange) > 0:
-		t.lastOwnChange, t.hasLeft = e, e.Kind == event.KindLeave
+		c.hasLeft = false
+	case c.lastOwnChange == nil || event.Order(e, c.lastOwnChange) > 0:
+		c.lastOwnChange, c.hasLeft = e, e.Kind == event.KindLeave
 	}
 }
 
 // removeOutgoing removes the outgoing event that was received.
-func (t *conversation) removeOutgoing(e *event.Event, me string) {
-	if e.From == me && len(t.outgoing) > 0 {
-		t.outgoing = slices.DeleteFunc(t.outgoing, func(o *outgoing) bool { return o.Key == e.Key })
-		t.version++
+func (c *conversation) removeOutgoing(e *event.Event, me string) {
+	if e.From == me && len(c.outgoing) > 0 {
+		c.outgoing = slices.DeleteFunc(c.outgoing, func(o *outgoing) bool { return o.Key == e.Key })
+		c.version++
 	}
 }
 
 // addEarlierPage adds a page of history that ends where the loaded events begin.
-func (t *conversation) addEarlierPage(events []*event.Event, more bool) {
+func (c *conversation) addEarlierPage(events []*event.Event, more bool) {
 	for _, e := range events {
-		t.addEvent(e)
+		c.addEvent(e)
 	}
 	if len(events) > 0 {
-		t.oldest = events[0].ID()
+		c.oldest = events[0].ID()
 		// In a later epoch, a wrong clock may have dated the event before those that precede it.
-		more = more && (!t.hasExpired(events[0]) || events[0].Stamp.Epoch > 0)
+		more = more && (!c.hasExpired(events[0]) || events[0].Stamp.Epoch > 0)
 	}
-	t.hasNewestPage, t.hasFirstPage = true, !more
-	t.version++
+	c.hasNewestPage, c.hasFirstPage = true, !more
+	c.version++
 }
 
 // hasExpired reports whether an event is older than the conversation's retention period.
-func (t *conversation) hasExpired(e *event.Event) bool {
-	return t.info != nil && e.Stamp.TS < t.info.ExpiredBefore
+func (c *conversation) hasExpired(e *event.Event) bool {
+	return c.info != nil && e.Stamp.TS < c.info.ExpiredBefore
 }
 
 // trim removes the oldest events beyond limit.
-func (t *conversation) trim(limit int) {
-	n := len(t.events) - limit
+func (c *conversation) trim(limit int) {
+	n := len(c.events) - limit
 	if n <= 0 {
 		return
 	}
-	t.forget(t.events[:n])
-	t.events = slices.Clone(t.events[n:])
+	c.forget(c.events[:n])
+	c.events = slices.Clone(c.events[n:])
 	// Late events may precede the loaded pages, with a hole after them.
-	if t.hasNewestPage && (t.hasFirstPage || !t.known[t.oldest]) {
-		t.oldest = t.events[0].ID()
+	if c.hasNewestPage && (c.hasFirstPage || !c.known[c.oldest]) {
+		c.oldest = c.events[0].ID()
 	}
-	t.hasFirstPage = false
-	t.version++
+	c.hasFirstPage = false
+	c.version++
 }
 
-func (t *conversation) forget(events []*event.Event) {
+func (c *conversation) forget(events []*event.Event) {
 	for _, e := range events {
-		delete(t.known, e.ID())
-		delete(t.delayed, e.ID())
+		delete(c.known, e.ID())
+		delete(c.delayed, e.ID())
 	}
 }
 
 // unread returns the number of unread messages from others.
-func (t *conversation) unread(me string) int {
-	if t.isListed() {
-		return len(t.reading.unseen())
+func (c *conversation) unread(me string) int {
+	if c.isListed() {
+		return len(c.reading.unseen())
 	}
-	if t.counted.version == t.version {
-		return t.counted.unread
+	if c.counted.version == c.version {
+		return c.counted.unread
 	}
 	n := 0
-	if !t.hasNewestPage && t.info != nil && t.info.Unread != nil && t.read.Equal(t.info.Read) {
-		n = t.unreadSinceInfo(me)
+	if !c.hasNewestPage && c.info != nil && c.info.Unread != nil && c.read.Equal(c.info.Read) {
+		n = c.unreadSinceInfo(me)
 	} else { // all events that are not loaded count
-		n = int(min(t.read.Count(t.head), 1<<20))
-		for _, e := range t.events {
-			if e.Seq > t.read.Get(e.Origin) && (e.From == me || !e.CountsAsUnread()) {
+		n = int(min(c.read.Count(c.head), 1<<20))
+		for _, e := range c.events {
+			if e.Seq > c.read.Get(e.Origin) && (e.From == me || !e.CountsAsUnread()) {
 				n--
 			}
 		}
 	}
-	t.counted.version, t.counted.unread = t.version, max(n, 0)
-	return t.counted.unread
+	c.counted.version, c.counted.unread = c.version, max(n, 0)
+	return c.counted.unread
 }
 
 // unreadSinceInfo returns the number of unread messages by the server's count, and those that have arrived since.
-func (t *conversation) unreadSinceInfo(me string) int {
-	n, upto := t.info.Unread.Messages, t.info.Unread.Upto
+func (c *conversation) unreadSinceInfo(me string) int {
+	n, upto := c.info.Unread.Messages, c.info.Unread.Upto
 	if upto == nil {
-		upto = t.info.Head
+		upto = c.info.Head
 	}
-	for _, e := range t.events {
+	for _, e := range c.events {
 		if e.Seq > upto.Get(e.Origin) && e.From != me && e.CountsAsUnread() {
 			n++
 		}
@@ -247,8 +247,8 @@ func (t *conversation) unreadSinceInfo(me string) int {
 }
 
 // row returns the row of an event.
-func (t *conversation) row(id event.ID) *row {
-	for _, r := range t.rows() {
+func (c *conversation) row(id event.ID) *row {
+	for _, r := range c.rows() {
 		if r.ID() == id {
 			return r
 		}
@@ -257,13 +257,13 @@ func (t *conversation) row(id event.ID) *row {
 }
 
 // typingUsers returns the users who are typing, sorted.
-func (t *conversation) typingUsers(now time.Time) []string {
+func (c *conversation) typingUsers(now time.Time) []string {
 	var who []string
-	for user, at := range t.typing {
+	for user, at := range c.typing {
 		if now.Sub(at) < typingTime {
 			who = append(who, user)
 		} else {
-			delete(t.typing, user)
+			delete(c.typing, user)
 		}
 	}
 	slices.Sort(who)

@@ -76,24 +76,24 @@ func (m *model) updateEncryption() tea.Cmd {
 		m.panel = m.encryption.unsaved
 	}
 	var cmds []tea.Cmd
-	for _, t := range m.conversations {
-		cmds = append(cmds, m.sealNext(t))
+	for _, c := range m.conversations {
+		cmds = append(cmds, m.sealNext(c))
 	}
-	if t := m.currentConversation(); t != nil && t.conv.IsEncrypted() {
-		cmds = append(cmds, m.openNext(t), m.fetchWarning(t))
+	if c := m.currentConversation(); c != nil && c.conv.IsEncrypted() {
+		cmds = append(cmds, m.openNext(c), m.fetchWarning(c))
 	}
 	return tea.Batch(slices.DeleteFunc(cmds, func(cmd tea.Cmd) bool { return cmd == nil })...)
 }
 
 // fetchWarning finds out whether all members of a conversation can read and write, after that may have changed.
-func (m *model) fetchWarning(t *conversation) tea.Cmd {
-	s := &t.sealed
-	if s.isChecking || s.checkedAt == m.encryption.changes || t.hasLeft || !m.online {
+func (m *model) fetchWarning(c *conversation) tea.Cmd {
+	s := &c.sealed
+	if s.isChecking || s.checkedAt == m.encryption.changes || c.hasLeft || !m.online {
 		return nil
 	}
 	s.isChecking, s.checkedAt = true, m.encryption.changes
 	return m.request(func(ctx context.Context) answerMsg {
-		warning, err := m.encryption.Warning(ctx, t.conv)
+		warning, err := m.encryption.Warning(ctx, c.conv)
 		return func(*model) tea.Cmd {
 			s.isChecking = false
 			if err != nil {
@@ -107,8 +107,8 @@ func (m *model) fetchWarning(t *conversation) tea.Cmd {
 
 // warning returns the warning about the open conversation, or "".
 func (m *model) warning() string {
-	if t := m.currentConversation(); t != nil && !t.hasLeft {
-		return t.sealed.warning
+	if c := m.currentConversation(); c != nil && !c.hasLeft {
+		return c.sealed.warning
 	}
 	return ""
 }

@@ -44,19 +44,19 @@ func lacksGroups(err error) bool {
 }
 
 // othersIn returns whom a direct conversation is with: this user for notes to self, and nobody for a room.
-func (m *model) othersIn(t *conversation) []string {
-	if t.isGroup() {
-		return slices.DeleteFunc(usersOf(t.info.Members), func(user string) bool { return user == m.user })
+func (m *model) othersIn(c *conversation) []string {
+	if c.isGroup() {
+		return slices.DeleteFunc(usersOf(c.info.Members), func(user string) bool { return user == m.user })
 	}
-	if partner := m.directPartner(t); partner != "" {
+	if partner := m.directPartner(c); partner != "" {
 		return []string{partner}
 	}
 	return nil
 }
 
 // groupTitle returns the current names of the others in a group, in alphabetical order.
-func (m *model) groupTitle(t *conversation) string {
-	others := m.othersIn(t)
+func (m *model) groupTitle(c *conversation) string {
+	others := m.othersIn(c)
 	slices.SortFunc(others, func(a, b string) int {
 		return strings.Compare(fold.Text(m.name(a)), fold.Text(m.name(b)))
 	})

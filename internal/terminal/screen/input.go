@@ -184,18 +184,18 @@ func (m *model) isCommand(text string) bool {
 // inputChanged updates the height of the input, and sends a typing notice.
 func (m *model) inputChanged(before string) {
 	m.resize()
-	t, text := m.currentConversation(), m.input.Value()
-	canSend := t != nil && !t.hasLeft && m.online
+	c, text := m.currentConversation(), m.input.Value()
+	canSend := c != nil && !c.hasLeft && m.online
 	isCommand := strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "//")
 	isTypingMessage := text != before && strings.TrimSpace(text) != "" && m.target.kind == "" && !isCommand
 	if !canSend || !isTypingMessage || time.Since(m.typingSentAt) < typingInterval {
 		return
 	}
-	if t.checkWritable(event.KindMessage) != nil {
+	if c.checkWritable(event.KindMessage) != nil {
 		return
 	}
 	m.typingSentAt = time.Now()
-	_ = m.client.Typing(t.conv) // losing one does not matter
+	_ = m.client.Typing(c.conv) // losing one does not matter
 }
 
 // maxRecalled is how many sent texts are kept.

@@ -93,8 +93,8 @@ func (m *model) scrollKey(name string) bool {
 	case "home", "ctrl+home":
 		m.scrollBy(-1 << 30)
 	case "end", "ctrl+end":
-		if t := m.currentConversation(); t != nil {
-			m.jumpToLatest(t)
+		if c := m.currentConversation(); c != nil {
+			m.jumpToLatest(c)
 		}
 	default:
 		return false

@@ -57,17 +57,17 @@ type layout struct {
 
 // rows returns the rows of a conversation. It computes them again when events have changed. Changes of members are left
 // out in direct conversations.
-func (t *conversation) rows() []*row {
-	l := &t.layout
-	if l.rows == nil || l.rowsOf != t.version {
-		if events := slices.Concat(t.events, t.window.changes); t.conv.IsEncrypted() {
-			l.rows = decryptedRows(t.conv, events, t.sealed.opened)
+func (c *conversation) rows() []*row {
+	l := &c.layout
+	if l.rows == nil || l.rowsOf != c.version {
+		if events := slices.Concat(c.events, c.window.changes); c.conv.IsEncrypted() {
+			l.rows = decryptedRows(c.conv, events, c.sealed.opened)
 		} else {
 			l.rows = rowsOf(events)
 		}
-		l.rowsOf = t.version
-		l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return t.hasExpired(r.Event) })
-		if t.isDirect() {
+		l.rowsOf = c.version
+		l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return c.hasExpired(r.Event) })
+		if c.isDirect() {
 			l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return r.ServerMade() })
 		}
 		warnOncePerRun(l.rows) // last, so that a row that is shown has the warning
@@ -76,9 +76,9 @@ func (t *conversation) rows() []*row {
 }
 
 // lines returns the present lines of the conversation.
-func (m *model) lines(t *conversation) []line {
-	l, now, width := &t.layout, t.layout.key, m.conversationWidth()
-	now.version = t.version
+func (m *model) lines(c *conversation) []line {
+	l, now, width := &c.layout, c.layout.key, m.conversationWidth()
+	now.version = c.version
 	now.width = width
 	now.cells = m.cells
 	now.chosen = m.chosen
@@ -90,16 +90,16 @@ func (m *model) lines(t *conversation) []line {
 	}
 	old := l.drawn
 	l.key, l.lines, l.drawn = now, make([]line, 0, len(l.lines)+8), make(map[event.ID]drawnRow, len(old))
-	day, unread := "", t.unreadFrom != nil
+	day, unread := "", c.unreadFrom != nil
 	importedOn := "" // the day of the previous message, if that was imported
-	for _, r := range t.rows() {
+	for _, r := range c.rows() {
 		id := r.ID()
 		above := func(text string) { l.lines = append(l.lines, line{text: text, id: id, rule: true}) }
 		if today := m.localTime(r.saidAt).Format("Monday, January 2, 2006"); today != day {
 			day = today
 			above(m.styles.dim.Render(m.cells.rule(day, width)))
 		}
-		if unread && r.From != m.user && r.Seq > t.unreadFrom.Get(r.Origin) {
+		if unread && r.From != m.user && r.Seq > c.unreadFrom.Get(r.Origin) {
 			unread = false
 			above(m.styles.mark.Render(m.cells.rule("New messages", width)))
 		}
@@ -110,7 +110,7 @@ func (m *model) lines(t *conversation) []line {
 		case from.author != "" && importedOn != day:
 			from.end, importedOn = "imported", day
 		}
-		if t.delayed[id] && from.author != "" {
+		if c.delayed[id] && from.author != "" {
 			from.end, from.hasEndLine = strings.TrimSuffix("delayed · "+from.end, " · "), true
 		}
 		d := old[id]
@@ -122,10 +122,10 @@ func (m *model) lines(t *conversation) []line {
 			l.lines = append(l.lines, line{text: text, id: id})
 		}
 	}
-	if t.window.isCut {
+	if c.window.isCut {
 		return l.lines // outgoing messages are shown below the latest event, which is not loaded
 	}
-	for _, o := range t.outgoing {
+	for _, o := range c.outgoing {
 		for _, text := range m.drawOutgoing(o) {
 			l.lines = append(l.lines, line{text: text})
 		}

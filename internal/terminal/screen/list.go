@@ -11,9 +11,9 @@ import (
 // entry returns the line of a conversation in a list: a sign for the user's status or for a room, the name, and the
 // number of unread messages.
 func (m *model) entry(conv event.Conv, width int, chosen bool) string {
-	t := m.conversations[conv]
-	sign, name := m.presence.sign(m.directPartner(t)), m.title(conv)
-	if room, ok := strings.CutPrefix(name, "#"); ok && !t.isDirect() {
+	c := m.conversations[conv]
+	sign, name := m.presence.sign(m.directPartner(c)), m.title(conv)
+	if room, ok := strings.CutPrefix(name, "#"); ok && !c.isDirect() {
 		sign, name = "#", room
 	}
 	name = markedTitle(conv, name)
@@ -22,7 +22,7 @@ func (m *model) entry(conv event.Conv, width int, chosen bool) string {
 		open = "›"
 	}
 	unread := ""
-	switch n := t.unread(m.user); {
+	switch n := c.unread(m.user); {
 	case n > 99:
 		unread = " 99+ "
 	case n > 0:

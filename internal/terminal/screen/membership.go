@@ -15,21 +15,21 @@ import (
 // leave makes this user leave the open conversation. The server announces that for a room. A direct conversation
 // comes back with the next message, and the other user is not notified.
 func (m *model) leave([]string) (tea.Cmd, error) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, errNoConversation
 	}
-	before := t.delivered
+	before := c.delivered
 	return m.request(func(ctx context.Context) answerMsg {
-		err := m.signed("leave", m.client.Remove)(ctx, t.conv, m.user)
+		err := m.signed("leave", m.client.Remove)(ctx, c.conv, m.user)
 		return func(m *model) tea.Cmd {
 			switch {
 			case errors.Is(err, errAsked):
 			case err != nil:
 				m.showError(err)
-			case t.isDirect():
+			case c.isDirect():
 				// An event that has arrived meanwhile may be later. The server's mark says whether it is.
-				t.hasLeft = t.hasLeft || before.Covers(t.delivered)
+				c.hasLeft = c.hasLeft || before.Covers(c.delivered)
 				m.showNote("You left this conversation. A new message will reopen it.")
 			}
 			return nil
@@ -49,7 +49,7 @@ func (m *model) announceAddition(join *event.Event) tea.Cmd {
 			})
 		}
 		return func(m *model) tea.Cmd {
-			if t := m.conversations[join.Conv]; isWanted && t != nil && !t.hasLeft {
+			if c := m.conversations[join.Conv]; isWanted && c != nil && !c.hasLeft {
 				m.showNote("%s added you to %s.", m.name(join.From), m.title(join.Conv))
 			}
 			return nil
@@ -65,18 +65,18 @@ func lacksBlockList(err error) bool {
 
 // applyDMSettings applies this user's settings of a direct conversation, which another device may have changed. Nil
 // changes nothing.
-func (t *conversation) applyDMSettings(settings *wire.DMSettings) {
+func (c *conversation) applyDMSettings(settings *wire.DMSettings) {
 	if settings != nil {
-		t.hasLeft = settings.Left
-		t.setBlocked(settings.Blocked)
+		c.hasLeft = settings.Left
+		c.setBlocked(settings.Blocked)
 	}
 }
 
-func (t *conversation) setBlocked(blocked bool) {
-	if t.info != nil {
-		about := *t.info
+func (c *conversation) setBlocked(blocked bool) {
+	if c.info != nil {
+		about := *c.info
 		about.Blocked = blocked
-		t.info = &about
+		c.info = &about
 	}
 }
 
@@ -88,8 +88,8 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 		return nil, err
 	}
 	user := ""
-	if t := m.currentConversation(); t != nil {
-		user = m.directPartner(t)
+	if c := m.currentConversation(); c != nil {
+		user = m.directPartner(c)
 	}
 	if len(users) > 0 {
 		user = users[0]
@@ -114,8 +114,8 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 				return nil
 			}
 			for _, conv := range both {
-				if t := m.conversations[conv]; t != nil {
-					t.setBlocked(blocks)
+				if c := m.conversations[conv]; c != nil {
+					c.setBlocked(blocks)
 				}
 			}
 			m.showNote(done, m.name(user))

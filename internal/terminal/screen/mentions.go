@@ -22,8 +22,8 @@ var (
 )
 
 // mentionsIn returns whom a text mentions. Display names count if all members of the conversation are known.
-func (m *model) mentionsIn(t *conversation, text string) []string {
-	if users, areAll := m.members(t); areAll {
+func (m *model) mentionsIn(c *conversation, text string) []string {
+	if users, areAll := m.members(c); areAll {
 		text = m.replaceMentions(text, users, func(user, after string) string {
 			if usernameStart.FindString(after) != "" {
 				return user + " "

@@ -13,38 +13,38 @@ import (
 const delayedAfter = 2 * time.Second
 
 // noteDelay labels a message as delayed if it has arrived well after one with the given stamp.
-func (t *conversation) noteDelay(id event.ID, stamp, after event.Stamp) {
-	if stamp.Compare(after) < 0 && after.TS-stamp.TS >= delayedAfter.Milliseconds() && t.known[id] && !t.delayed[id] {
-		t.delayed[id] = true
-		t.version++
+func (c *conversation) noteDelay(id event.ID, stamp, after event.Stamp) {
+	if stamp.Compare(after) < 0 && after.TS-stamp.TS >= delayedAfter.Milliseconds() && c.known[id] && !c.delayed[id] {
+		c.delayed[id] = true
+		c.version++
 	}
 }
 
 // missed returns the unseen messages above the screen: the late ones, or else the others.
-func (m *model) missed(t *conversation) (above []*unreadEvent, areLate bool) {
-	above = t.reading.unseen()
-	if len(above) == 0 || !t.hasNewestPage || t.scroll.seek {
+func (m *model) missed(c *conversation) (above []*unreadEvent, areLate bool) {
+	above = c.reading.unseen()
+	if len(above) == 0 || !c.hasNewestPage || c.scroll.seek {
 		return nil, false
 	}
-	if top, _ := m.visible(t, 0); !above[0].Before(top) {
+	if top, _ := m.visible(c, 0); !above[0].Before(top) {
 		return nil, false
 	}
-	first, _ := m.visible(t, 1) // the bar covers a line
+	first, _ := m.visible(c, 1) // the bar covers a line
 	above = slices.DeleteFunc(above, func(u *unreadEvent) bool { return !u.Before(first) })
-	if len(above) == 0 || !t.reading.isLate(above[0]) {
+	if len(above) == 0 || !c.reading.isLate(above[0]) {
 		return above, false
 	}
-	return slices.DeleteFunc(above, func(u *unreadEvent) bool { return !t.reading.isLate(u) }), true
+	return slices.DeleteFunc(above, func(u *unreadEvent) bool { return !c.reading.isLate(u) }), true
 }
 
 // missedBar returns the line that covers the top of a conversation while there are unseen messages above it, or "".
-func (m *model) missedBar(t *conversation, width int) string {
-	above, areLate := m.missed(t)
+func (m *model) missedBar(c *conversation, width int) string {
+	above, areLate := m.missed(c)
 	if len(above) == 0 {
 		return ""
 	}
 	n := fmt.Sprint(len(above))
-	if t.mayHaveMore(above) {
+	if c.mayHaveMore(above) {
 		n += "+"
 	}
 	noun := "messages"
@@ -67,59 +67,59 @@ func (m *model) missedBar(t *conversation, width int) string {
 }
 
 // mayHaveMore reports whether unlisted messages may follow those above the screen.
-func (t *conversation) mayHaveMore(above []*unreadEvent) bool {
-	unseen := t.reading.unseen()
-	return len(t.reading.unread) >= maxUnread && !t.isListed() && above[len(above)-1] == unseen[len(unseen)-1]
+func (c *conversation) mayHaveMore(above []*unreadEvent) bool {
+	unseen := c.reading.unseen()
+	return len(c.reading.unread) >= maxUnread && !c.isListed() && above[len(above)-1] == unseen[len(unseen)-1]
 }
 
 // jumpToUnseen starts scrolling to the first unseen message, and draws the divider there.
 func (m *model) jumpToUnseen() {
-	t := m.currentConversation()
-	if t == nil || len(t.reading.unseen()) == 0 {
+	c := m.currentConversation()
+	if c == nil || len(c.reading.unseen()) == 0 {
 		m.showNote("No unread messages in this conversation.")
 		return
 	}
-	t.scroll.seek, t.unreadFrom = true, append(event.Cursor{}, t.read...)
-	t.version++
+	c.scroll.seek, c.unreadFrom = true, append(event.Cursor{}, c.read...)
+	c.version++
 }
 
 // seekUnseen scrolls to the first unseen message. Until that is loaded it scrolls to the top, which loads older pages.
-func (m *model) seekUnseen(t *conversation) {
-	unseen := t.reading.unseen()
+func (m *model) seekUnseen(c *conversation) {
+	unseen := c.reading.unseen()
 	switch {
-	case t.hasLeft:
-	case !t.hasNewestPage || (t.hasMoreToList() && m.online && !t.reading.hasFailed):
+	case c.hasLeft:
+	case !c.hasNewestPage || (c.hasMoreToList() && m.online && !c.reading.hasFailed):
 		return
 	case len(unseen) == 0:
-	case !t.isLoadedFrom(unseen[0].Place):
-		t.scroll.setTop(m.lines(t), m.conversationHeight(), 0, false)
-		t.scroll.seek = true
+	case !c.isLoadedFrom(unseen[0].Place):
+		c.scroll.setTop(m.lines(c), m.conversationHeight(), 0, false)
+		c.scroll.seek = true
 		return
 	default:
-		rows, lines := t.rows(), m.lines(t)
+		rows, lines := c.rows(), m.lines(c)
 		top := len(lines)
 		if i := slices.IndexFunc(rows, func(r *row) bool { return !r.Place().Before(unseen[0].Place) }); i >= 0 {
 			top = slices.IndexFunc(lines, func(l line) bool { return l.id == rows[i].ID() })
 		}
-		t.scroll.setTop(lines, m.conversationHeight(), top-1, !t.window.isCut)
+		c.scroll.setTop(lines, m.conversationHeight(), top-1, !c.window.isCut)
 	}
-	t.scroll.seek = false
+	c.scroll.seek = false
 }
 
 // isLoadedFrom reports whether the pages of history reach back to a place. Late events may be loaded before them.
-func (t *conversation) isLoadedFrom(at event.Place) bool {
-	i := slices.IndexFunc(t.events, func(e *event.Event) bool { return e.ID() == t.oldest })
-	return t.hasFirstPage || (i >= 0 && !at.Before(t.events[i].Place()))
+func (c *conversation) isLoadedFrom(at event.Place) bool {
+	i := slices.IndexFunc(c.events, func(e *event.Event) bool { return e.ID() == c.oldest })
+	return c.hasFirstPage || (i >= 0 && !at.Before(c.events[i].Place()))
 }
 
 // dismissMissed marks the messages in the bar as read. It reports whether there were any.
-func (m *model) dismissMissed(t *conversation) bool {
-	above, areLate := m.missed(t)
+func (m *model) dismissMissed(c *conversation) bool {
+	above, areLate := m.missed(c)
 	if len(above) == 0 {
 		return false
 	}
-	if !areLate && t.mayHaveMore(above) && t.scroll.follow {
-		m.setReadMark(t, t.head)
+	if !areLate && c.mayHaveMore(above) && c.scroll.follow {
+		m.setReadMark(c, c.head)
 		return true
 	}
 	for _, u := range above {
@@ -129,25 +129,25 @@ func (m *model) dismissMissed(t *conversation) bool {
 }
 
 // jumpToLatest scrolls to the end. The messages on the way count as read, unless they are late.
-func (m *model) jumpToLatest(t *conversation) {
-	if !t.scroll.follow {
-		first, _ := m.visible(t, 0)
-		for _, u := range t.reading.unseen() {
-			u.isUnseen = u.Before(first) || t.reading.isLate(u)
+func (m *model) jumpToLatest(c *conversation) {
+	if !c.scroll.follow {
+		first, _ := m.visible(c, 0)
+		for _, u := range c.reading.unseen() {
+			u.isUnseen = u.Before(first) || c.reading.isLate(u)
 		}
 	}
-	t.scroll = scroll{follow: true}
+	c.scroll = scroll{follow: true}
 }
 
 // unreadBelow returns the number of unread messages that aren't above the screen.
-func (m *model) unreadBelow(t *conversation) int {
+func (m *model) unreadBelow(c *conversation) int {
 	above := 0
-	if r := t.row(t.scroll.id); r != nil { // the height of the screen depends on the result, so visible can't tell
-		for _, u := range t.reading.unseen() {
+	if r := c.row(c.scroll.id); r != nil { // the height of the screen depends on the result, so visible can't tell
+		for _, u := range c.reading.unseen() {
 			if !r.Place().Before(u.Place) {
 				above++
 			}
 		}
 	}
-	return t.unread(m.user) - above
+	return c.unread(m.user) - above
 }

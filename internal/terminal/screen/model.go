@@ -172,8 +172,8 @@ func (m *model) cancelled() tea.Msg {
 type tickMsg struct{}
 
 func (m *model) tick() tea.Cmd {
-	t := m.currentConversation()
-	if m.ticking || (m.online && (t == nil || len(t.typingUsers(time.Now())) == 0)) {
+	c := m.currentConversation()
+	if m.ticking || (m.online && (c == nil || len(c.typingUsers(time.Now())) == 0)) {
 		return nil
 	}
 	m.ticking = true
@@ -261,12 +261,12 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case client.Violation:
 		m.showError(errViolation)
 	case *wire.Error:
-		if t := m.conversations[msg.Conv]; t != nil && msg.Code == wire.CodeNotFound {
-			if t.deletedBy != "" {
-				return m.forgetRoom(t.conv, t.deletedBy)
+		if c := m.conversations[msg.Conv]; c != nil && msg.Code == wire.CodeNotFound {
+			if c.deletedBy != "" {
+				return m.forgetRoom(c.conv, c.deletedBy)
 			}
-			t.hasLeft = true // the user was removed while disconnected
-			m.showNote("You're no longer a member of %s.", m.title(t.conv))
+			c.hasLeft = true // the user was removed while disconnected
+			m.showNote("You're no longer a member of %s.", m.title(c.conv))
 			return nil
 		}
 		if !m.deleted[msg.Conv] {
@@ -275,13 +275,13 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case *wire.Outage:
 		m.outage.Convs = msg.Convs
 	case *wire.MarkNotice:
-		if t := m.conversations[msg.Conv]; t != nil && msg.From == m.user {
-			t.readUpTo(msg.Upto)
-			t.applyDMSettings(msg.DMSettings)
+		if c := m.conversations[msg.Conv]; c != nil && msg.From == m.user {
+			c.readUpTo(msg.Upto)
+			c.applyDMSettings(msg.DMSettings)
 		}
 	case *wire.TypingNotice:
-		if t := m.conversations[msg.Conv]; t != nil && msg.From != m.user {
-			t.typing[msg.From] = time.Now()
+		if c := m.conversations[msg.Conv]; c != nil && msg.From != m.user {
+			c.typing[msg.From] = time.Now()
 			m.people.want(msg.From)
 		}
 	case *wire.Presence:
@@ -291,63 +291,63 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 }
 
 func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
-	t := m.conversationOf(e.Conv)
-	t.addDelivered(e, m.user)
-	t.noteDeletion(e)
-	m.noteArrival(t, e)
+	c := m.conversationOf(e.Conv)
+	c.addDelivered(e, m.user)
+	c.noteDeletion(e)
+	m.noteArrival(c, e)
 	m.moveInOrder(e.Conv)
 	if e.ServerMade() {
-		t.hasMemberChanges, t.roster.isCurrent, t.sealed.checkedAt = true, false, 0
+		c.hasMemberChanges, c.roster.isCurrent, c.sealed.checkedAt = true, false, 0
 		switch {
-		case t == m.currentConversation() && t.hasLeft:
-			m.showNote("You're no longer a member of %s.", m.title(t.conv))
+		case c == m.currentConversation() && c.hasLeft:
+			m.showNote("You're no longer a member of %s.", m.title(c.conv))
 		case e.IsVoluntaryJoin():
-		case t == m.currentConversation() || t.lastOwnChange != e || t.hasLeft || t.isDirect():
+		case c == m.currentConversation() || c.lastOwnChange != e || c.hasLeft || c.isDirect():
 		case string(e.Data) == event.Undo:
-			m.showNote("You were added back to %s.", m.title(t.conv))
+			m.showNote("You were added back to %s.", m.title(c.conv))
 		case e.From != m.user:
 			cmd = m.announceAddition(e)
 		}
 	}
 	if e.ChangesRoom() {
-		t.hasMemberChanges = true // the server is asked, because a later change may apply
-		if t.info != nil {
-			about := *t.info
+		c.hasMemberChanges = true // the server is asked, because a later change may apply
+		if c.info != nil {
+			about := *c.info
 			switch e.Kind {
 			case event.KindRename:
 				about.Name = e.Text
 			case event.KindTopic:
 				about.Topic = e.Text
 			}
-			t.info = &about
+			c.info = &about
 		}
 	}
-	m.trim(t)
+	m.trim(c)
 	return cmd
 }
 
 // trim removes events if a conversation holds too many.
-func (m *model) trim(t *conversation) {
+func (m *model) trim(c *conversation) {
 	switch {
-	case t != m.currentConversation():
-		t.trim(maxClosed)
-	case t.scroll.follow:
-		t.trim(m.maxOpenEvents)
+	case c != m.currentConversation():
+		c.trim(maxClosed)
+	case c.scroll.follow:
+		c.trim(m.maxOpenEvents)
 	default: // keeps the visible events, wherever they are
-		t.trimAround(2 * m.maxOpenEvents)
+		c.trimAround(2 * m.maxOpenEvents)
 	}
 }
 
 // conversationOf returns the state of a conversation, and creates it if necessary.
 func (m *model) conversationOf(conv event.Conv) *conversation {
-	t := m.conversations[conv]
-	if t == nil {
-		t = newConversation(conv)
-		t.me = m.user
-		m.conversations[conv] = t
+	c := m.conversations[conv]
+	if c == nil {
+		c = newConversation(conv)
+		c.me = m.user
+		m.conversations[conv] = c
 		m.order = append(m.order, conv)
 	}
-	return t
+	return c
 }
 
 // updateConversation applies the server's description of a conversation.
@@ -425,40 +425,40 @@ func (m *model) openFirst() tea.Cmd {
 
 // title returns the name of a conversation: a user, the others in a group, or a room as #NAME.
 func (m *model) title(conv event.Conv) string {
-	t := m.conversations[conv]
+	c := m.conversations[conv]
 	switch {
-	case t == nil || t.info == nil:
+	case c == nil || c.info == nil:
 		return "#" + conv.String()[:8]
-	case conv.IsEncryptedDirect() && m.directPartner(t) != m.user:
+	case conv.IsEncryptedDirect() && m.directPartner(c) != m.user:
 		// Only the username is verified. The server can choose display names, and the conversation's name.
-		return cmp.Or(oneLine(m.directPartner(t)), "#"+conv.String()[:8])
-	case t.isGroup():
-		return m.groupTitle(t)
-	case m.directPartner(t) != "":
-		if other := m.directPartner(t); other != m.user {
+		return cmp.Or(oneLine(m.directPartner(c)), "#"+conv.String()[:8])
+	case c.isGroup():
+		return m.groupTitle(c)
+	case m.directPartner(c) != "":
+		if other := m.directPartner(c); other != m.user {
 			return m.name(other)
 		}
 		return m.name(m.user) + " (you)"
-	case oneLine(t.info.Name) != "":
-		return "#" + oneLine(t.info.Name)
+	case oneLine(c.info.Name) != "":
+		return "#" + oneLine(c.info.Name)
 	}
 	return "#" + conv.String()[:8]
 }
 
 // directPartner returns the other user of a one-to-one conversation, which may be this user, and otherwise "".
-func (m *model) directPartner(t *conversation) string {
-	if !t.isOneToOne() {
+func (m *model) directPartner(c *conversation) string {
+	if !c.isOneToOne() {
 		return ""
 	}
-	if t.conv.IsEncrypted() { // its ID proves who can read it
-		for _, x := range t.info.Members {
-			if event.EncryptedDirect(m.user, x.User) == t.conv {
+	if c.conv.IsEncrypted() { // its ID proves who can read it
+		for _, x := range c.info.Members {
+			if event.EncryptedDirect(m.user, x.User) == c.conv {
 				return x.User
 			}
 		}
 		return ""
 	}
-	for _, x := range t.info.Members {
+	for _, x := range c.info.Members {
 		if x.User != m.user {
 			return x.User
 		}

@@ -56,8 +56,8 @@ func (m *model) usersNamed(names, users []string) (found []string, err error) {
 
 // directPartners returns the other users of the direct conversations.
 func (m *model) directPartners() (users []string) {
-	for _, t := range m.conversations {
-		users = append(users, m.othersIn(t)...)
+	for _, c := range m.conversations {
+		users = append(users, m.othersIn(c)...)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(users)))
 }

@@ -19,30 +19,30 @@ type draft struct {
 // previous one.
 func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	m.panel = nil
-	if t := m.currentConversation(); t != nil {
-		t.draft = draft{m.input.Value(), m.target, m.savedDraft}
-		t.unreadFrom = nil
-		t.leaveView()
-		if t.window.isCut { // the latest events are not loaded
-			t.clear()
+	if c := m.currentConversation(); c != nil {
+		c.draft = draft{m.input.Value(), m.target, m.savedDraft}
+		c.unreadFrom = nil
+		c.leaveView()
+		if c.window.isCut { // the latest events are not loaded
+			c.clear()
 		}
-		t.trim(maxClosed)
+		c.trim(maxClosed)
 	}
-	t := m.conversationOf(conv)
+	c := m.conversationOf(conv)
 	if m.currentConversation() == nil { // unsent text belongs to the first conversation that is opened
-		t.draft.text = m.input.Value()
+		c.draft.text = m.input.Value()
 	}
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
-	t.scroll, t.unreadFrom = scroll{follow: true}, nil
-	t.reading.isListing, t.reading.hasFailed = false, false
-	if t.unread(m.user) > 0 {
-		t.unreadFrom = append(event.Cursor{}, t.read...)
-		t.scroll.seek = t.read.Count(t.head) < maxUnread // more would take long to load
+	c.scroll, c.unreadFrom = scroll{follow: true}, nil
+	c.reading.isListing, c.reading.hasFailed = false, false
+	if c.unread(m.user) > 0 {
+		c.unreadFrom = append(event.Cursor{}, c.read...)
+		c.scroll.seek = c.read.Count(c.head) < maxUnread // more would take long to load
 	}
-	t.version++
+	c.version++
 	m.recall.offset = 0
-	m.input.SetValue(t.draft.text)
-	m.target, m.savedDraft = t.draft.target, t.draft.previous
+	m.input.SetValue(c.draft.text)
+	m.target, m.savedDraft = c.draft.target, c.draft.previous
 	m.resize()
 	return tea.Batch(m.input.Focus(), m.fetchPeople())
 }
@@ -57,15 +57,15 @@ func (m *model) openAdjacent(by int) tea.Cmd {
 
 // choose moves the choice to another message. Without one, it chooses the lowest visible message.
 func (m *model) choose(by int) tea.Cmd {
-	t := m.currentConversation()
-	if t == nil || len(t.rows()) == 0 {
+	c := m.currentConversation()
+	if c == nil || len(c.rows()) == 0 {
 		return nil
 	}
-	rows, height := t.rows(), m.conversationHeight()
+	rows, height := c.rows(), m.conversationHeight()
 	at := slices.IndexFunc(rows, func(r *row) bool { return r.ID() == m.chosen }) + by
 	if m.chosen.IsZero() {
-		lines := m.lines(t)
-		bottom := min(t.scroll.top(lines, height)+height, len(lines)) - 1
+		lines := m.lines(c)
+		bottom := min(c.scroll.top(lines, height)+height, len(lines)) - 1
 		for bottom > 0 && lines[bottom].id.IsZero() {
 			bottom--
 		}
@@ -73,7 +73,7 @@ func (m *model) choose(by int) tea.Cmd {
 	}
 	m.chosen = rows[min(max(at, 0), len(rows)-1)].ID()
 	m.input.Blur()
-	t.scroll.reveal(m.lines(t), height, m.chosen, !t.window.isCut)
+	c.scroll.reveal(m.lines(c), height, m.chosen, !c.window.isCut)
 	return nil
 }
 
@@ -85,15 +85,15 @@ func (m *model) focusInput() tea.Cmd {
 }
 
 func (m *model) chosenRow() *row {
-	if t := m.currentConversation(); t != nil && !m.chosen.IsZero() {
-		return t.row(m.chosen)
+	if c := m.currentConversation(); c != nil && !m.chosen.IsZero() {
+		return c.row(m.chosen)
 	}
 	return nil
 }
 
 func (m *model) scrollBy(n int) {
-	if t := m.currentConversation(); t != nil {
-		lines, height := m.lines(t), m.conversationHeight()
-		t.scroll.setTop(lines, height, t.scroll.top(lines, height)+n, !t.window.isCut)
+	if c := m.currentConversation(); c != nil {
+		lines, height := m.lines(c), m.conversationHeight()
+		c.scroll.setTop(lines, height, c.scroll.top(lines, height)+n, !c.window.isCut)
 	}
 }

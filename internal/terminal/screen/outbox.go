@@ -23,34 +23,34 @@ func (m *model) post(kind, text string, ref event.ID) error {
 
 // postWith is post with local files.
 func (m *model) postWith(files attachments, kind, text string, ref event.ID) error {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return errNoConversation
 	}
 	text = emoji.Replace(text)
-	if err := cmp.Or(t.checkWritable(kind), m.tooLong(text)); err != nil {
+	if err := cmp.Or(c.checkWritable(kind), m.tooLong(text)); err != nil {
 		return err
 	}
 	o := &outgoing{
-		Send: wire.Send{Conv: t.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref},
+		Send: wire.Send{Conv: c.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref},
 		at:   time.Now(),
 	}
 	o.InThread = kind == event.KindMessage && !ref.IsZero() && m.target.inThread
 	if kind == event.KindMessage || kind == event.KindEdit {
-		o.Mentions, o.attachments = m.mentionsIn(t, text), files
+		o.Mentions, o.attachments = m.mentionsIn(c, text), files
 	}
-	if chate2e.NeedsSealing(t.conv, kind) {
+	if chate2e.NeedsSealing(c.conv, kind) {
 		var err error
-		if o.draft, err = t.draftOf(o); err != nil {
+		if o.draft, err = c.draftOf(o); err != nil {
 			return err
 		}
 	}
 	if err := m.send(o); err != nil {
 		return err
 	}
-	t.outgoing = append(t.outgoing, o)
-	t.version++
-	t.scroll = scroll{follow: true}
+	c.outgoing = append(c.outgoing, o)
+	c.version++
+	c.scroll = scroll{follow: true}
 	return nil
 }
 
@@ -75,30 +75,30 @@ func (m *model) send(o *outgoing) error {
 // handleOutcome handles the answer to a sent event.
 func (m *model) handleOutcome(o outcomeMsg) tea.Cmd {
 	m.ending.lastAnswerAt = time.Now()
-	t := m.conversations[o.conv]
-	if t == nil { // the room was deleted
+	c := m.conversations[o.conv]
+	if c == nil { // the room was deleted
 		return m.quitIfAnswered()
 	}
-	i := slices.IndexFunc(t.outgoing, func(x *outgoing) bool { return x.Key == o.key })
+	i := slices.IndexFunc(c.outgoing, func(x *outgoing) bool { return x.Key == o.key })
 	if i < 0 {
 		return m.quitIfAnswered() // the event was received before its answer
 	}
 	switch {
 	case o.err == nil:
-		t.outgoing[i].state = answered
+		c.outgoing[i].state = answered
 	case !errors.Is(o.err, client.ErrClosed): // otherwise the result of Run names it as unanswered
-		t.outgoing[i].state, t.outgoing[i].err = refused, o.err
+		c.outgoing[i].state, c.outgoing[i].err = refused, o.err
 		m.note = note{text: "Your message wasn't sent. Use /retry to resend it or /drop to discard it.", bad: true}
 	}
-	t.version++
+	c.version++
 	return m.quitIfAnswered()
 }
 
 // unanswered returns the number of sent events without an answer.
 func (m *model) unanswered() int {
 	n := 0
-	for _, t := range m.conversations {
-		for _, o := range t.outgoing {
+	for _, c := range m.conversations {
+		for _, o := range c.outgoing {
 			if o.state == unanswered {
 				n++
 			}
@@ -109,12 +109,12 @@ func (m *model) unanswered() int {
 
 // retry sends refused events again. Their keys stay the same, so that none is accepted twice.
 func (m *model) retry([]string) (tea.Cmd, error) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, errNoConversation
 	}
 	n := 0
-	for _, o := range t.outgoing {
+	for _, o := range c.outgoing {
 		if o.state != refused {
 			continue
 		}
@@ -124,20 +124,20 @@ func (m *model) retry([]string) (tea.Cmd, error) {
 		o.state, o.err = unanswered, nil
 		n++
 	}
-	t.version++
+	c.version++
 	m.showNote("Resending %s.", count(n, "message"))
 	return nil, nil
 }
 
 // drop discards refused events.
 func (m *model) drop([]string) (tea.Cmd, error) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, errNoConversation
 	}
-	before := len(t.outgoing)
-	t.outgoing = slices.DeleteFunc(t.outgoing, func(o *outgoing) bool { return o.state == refused })
-	t.version++
-	m.showNote("Discarded %s.", count(before-len(t.outgoing), "message"))
+	before := len(c.outgoing)
+	c.outgoing = slices.DeleteFunc(c.outgoing, func(o *outgoing) bool { return o.state == refused })
+	c.version++
+	m.showNote("Discarded %s.", count(before-len(c.outgoing), "message"))
 	return nil, nil
 }

@@ -87,8 +87,8 @@ func (m *model) learn(profiles ...wire.Profile) {
 			p.holders[name]++
 		}
 	}
-	for _, t := range m.conversations {
-		t.version++
+	for _, c := range m.conversations {
+		c.version++
 	}
 }
 
@@ -201,20 +201,20 @@ func (m *model) fetchProfiles() tea.Cmd {
 }
 
 func (m *model) fetchRoster() tea.Cmd {
-	t := m.currentConversation()
-	if t == nil || t.hasLeft || t.roster.isCurrent || t.roster.isFetching || t.isDirect() {
+	c := m.currentConversation()
+	if c == nil || c.hasLeft || c.roster.isCurrent || c.roster.isFetching || c.isDirect() {
 		return nil
 	}
-	t.roster.isCurrent, t.roster.isFetching = true, true
+	c.roster.isCurrent, c.roster.isFetching = true, true
 	return m.request(func(ctx context.Context) answerMsg {
-		page, err := m.client.Members(ctx, wire.Members{Conv: t.conv, Limit: wire.MaxPage})
+		page, err := m.client.Members(ctx, wire.Members{Conv: c.conv, Limit: wire.MaxPage})
 		return func(m *model) tea.Cmd {
-			t.roster.isFetching = false
+			c.roster.isFetching = false
 			if err != nil {
-				return retryLater(err, func() { t.roster.isCurrent = false })
+				return retryLater(err, func() { c.roster.isCurrent = false })
 			}
-			t.roster.users, t.roster.isComplete = usersOf(page.Members), !page.More
-			m.people.want(t.roster.users...)
+			c.roster.users, c.roster.isComplete = usersOf(page.Members), !page.More
+			m.people.want(c.roster.users...)
 			return nil
 		}
 	})
@@ -234,21 +234,21 @@ func retryLater(err error, again func()) tea.Cmd {
 }
 
 // members returns the known members of a conversation, and whether those are all.
-func (m *model) members(t *conversation) (users []string, areAll bool) {
-	if others := m.othersIn(t); len(others) > 0 {
+func (m *model) members(c *conversation) (users []string, areAll bool) {
+	if others := m.othersIn(c); len(others) > 0 {
 		return slices.Compact(append(others, m.user)), true
 	}
-	return t.roster.users, t.roster.isComplete
+	return c.roster.users, c.roster.isComplete
 }
 
 // knownMembers returns members of the open conversation, those who wrote last first, and whether those are all.
 func (m *model) knownMembers() (users []string, areAll bool) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, true
 	}
-	members, areAll := m.members(t)
-	for _, e := range slices.Backward(t.events) {
+	members, areAll := m.members(c)
+	for _, e := range slices.Backward(c.events) {
 		isMember := !areAll || slices.Contains(members, e.From)
 		if e.Kind == event.KindMessage && isMember && len(users) < wire.MaxPage && !slices.Contains(users, e.From) {
 			users = append(users, e.From)

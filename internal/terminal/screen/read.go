@@ -17,45 +17,45 @@ import (
 const settleTime = 300 * time.Millisecond
 
 // isWatching reports whether the user can see a conversation.
-func (m *model) isWatching(t *conversation) bool {
-	return t == m.currentConversation() && t.hasNewestPage && !t.scroll.seek && !m.hasLostFocus && m.panel == nil &&
+func (m *model) isWatching(c *conversation) bool {
+	return c == m.currentConversation() && c.hasNewestPage && !c.scroll.seek && !m.hasLostFocus && m.panel == nil &&
 		m.width >= leastWidth && m.height >= leastHeight
 }
 
 // noteArrival makes a message that arrives before the user's eyes wait for settleTime.
-func (m *model) noteArrival(t *conversation, e *event.Event) {
-	if u := t.reading.find(e.ID()); u != nil && m.isWatching(t) {
+func (m *model) noteArrival(c *conversation, e *event.Event) {
+	if u := c.reading.find(e.ID()); u != nil && m.isWatching(c) {
 		u.settlesAt = time.Now().Add(settleTime)
 	}
 }
 
 // markInView records which messages are on the screen, and moves the read mark as far as that allows.
 func (m *model) markInView() tea.Cmd {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil
 	}
-	t.leaveView()
-	if t.scroll.seek {
-		m.seekUnseen(t)
+	c.leaveView()
+	if c.scroll.seek {
+		m.seekUnseen(c)
 	}
-	if !m.isWatching(t) || len(t.reading.unread) == 0 {
+	if !m.isWatching(c) || len(c.reading.unread) == 0 {
 		return nil
 	}
 	covered := 0
-	if above, _ := m.missed(t); len(above) > 0 {
+	if above, _ := m.missed(c); len(above) > 0 {
 		covered = 1 // by the bar
 	}
-	first, last := m.visible(t, covered)
+	first, last := m.visible(c, covered)
 	var wait time.Duration
-	for _, u := range t.reading.unseen() {
-		t.noteDelay(u.id(), u.Stamp, t.reading.latest.Stamp)
-		if t.known[u.id()] && !u.Before(first) && !last.Before(u.Place) {
+	for _, u := range c.reading.unseen() {
+		c.noteDelay(u.id(), u.Stamp, c.reading.latest.Stamp)
+		if c.known[u.id()] && !u.Before(first) && !last.Before(u.Place) {
 			left := time.Until(u.settlesAt)
 			u.isUnseen, u.isInView, wait = left > 0, left > 0, max(wait, left)
 		}
 	}
-	m.setReadMark(t, t.nextMark())
+	m.setReadMark(c, c.nextMark())
 	if wait == 0 || m.isSettling {
 		return nil
 	}
@@ -69,17 +69,17 @@ func (m *model) markInView() tea.Cmd {
 }
 
 // leaveView records that none of a conversation's messages are on the screen.
-func (t *conversation) leaveView() {
-	for i := range t.reading.unread {
-		t.reading.unread[i].isInView = false
+func (c *conversation) leaveView() {
+	for i := range c.reading.unread {
+		c.reading.unread[i].isInView = false
 	}
 }
 
 // visible returns the places of the first and the last row on the screen, below a number of covered lines. Both are
 // zero if there is none.
-func (m *model) visible(t *conversation, covered int) (first, last event.Place) {
-	lines, height := m.lines(t), m.conversationHeight()
-	top := t.scroll.top(lines, height)
+func (m *model) visible(c *conversation, covered int) (first, last event.Place) {
+	lines, height := m.lines(c), m.conversationHeight()
+	top := c.scroll.top(lines, height)
 	shown := slices.Clone(lines[top:min(top+height, len(lines))])
 	if len(shown) == height {
 		shown = shown[covered:]
@@ -88,24 +88,24 @@ func (m *model) visible(t *conversation, covered int) (first, last event.Place) 
 	if len(shown) == 0 {
 		return first, last
 	}
-	return t.row(shown[0].id).Place(), t.row(shown[len(shown)-1].id).Place()
+	return c.row(shown[0].id).Place(), c.row(shown[len(shown)-1].id).Place()
 }
 
 // fetchUnread lists the unread events of the open conversation that its pages don't have.
 func (m *model) fetchUnread() tea.Cmd {
-	t := m.currentConversation()
-	if t == nil || t.hasLeft || !t.hasNewestPage || !m.online || !t.hasMoreToList() || t.reading.isListing {
+	c := m.currentConversation()
+	if c == nil || c.hasLeft || !c.hasNewestPage || !m.online || !c.hasMoreToList() || c.reading.isListing {
 		return nil
 	}
-	t.reading.isListing = true
-	f, head := wire.History{Conv: t.conv, After: t.reading.listed, Onward: true, Limit: wire.MaxPage}, t.head
+	c.reading.isListing = true
+	f, head := wire.History{Conv: c.conv, After: c.reading.listed, Onward: true, Limit: wire.MaxPage}, c.head
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(*model) tea.Cmd {
-			t.reading.hasFailed = err != nil
+			c.reading.hasFailed = err != nil
 			if err == nil {
-				t.reading.isListing = false
-				t.addUnreadPage(page.Events, page.More, head)
+				c.reading.isListing = false
+				c.addUnreadPage(page.Events, page.More, head)
 				return nil
 			}
 			if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
@@ -113,7 +113,7 @@ func (m *model) fetchUnread() tea.Cmd {
 			}
 			return tea.Tick(retryPage, func(time.Time) tea.Msg {
 				return answerMsg(func(*model) tea.Cmd {
-					t.reading.isListing = false // Update fetches again
+					c.reading.isListing = false // Update fetches again
 					return nil
 				})
 			})
@@ -124,19 +124,19 @@ func (m *model) fetchUnread() tea.Cmd {
 // unread returns the number of unread messages in all conversations.
 func (m *model) unread() int {
 	n := 0
-	for _, t := range m.conversations {
-		n += t.unread(m.user)
+	for _, c := range m.conversations {
+		n += c.unread(m.user)
 	}
 	return n
 }
 
 // setReadMark raises the read mark of a conversation, and sends it.
-func (m *model) setReadMark(t *conversation, upto event.Cursor) {
-	if t.read.Covers(upto) {
+func (m *model) setReadMark(c *conversation, upto event.Cursor) {
+	if c.read.Covers(upto) {
 		return
 	}
-	t.readUpTo(upto)
-	if !t.hasLeft {
-		_ = m.client.Mark(t.conv, t.read) // the next mark includes this one
+	c.readUpTo(upto)
+	if !c.hasLeft {
+		_ = m.client.Mark(c.conv, c.read) // the next mark includes this one
 	}
 }

@@ -61,47 +61,47 @@ func (r *reading) passed(at event.Place) {
 }
 
 // isListed reports whether all unread events are listed.
-func (t *conversation) isListed() bool { return t.reading.listed.Covers(t.head) }
+func (c *conversation) isListed() bool { return c.reading.listed.Covers(c.head) }
 
 // hasMoreToList reports whether there are unlisted events, and room for them. They may sort before the listed ones.
-func (t *conversation) hasMoreToList() bool {
-	return !t.isListed() && len(t.reading.unread) < maxUnread
+func (c *conversation) hasMoreToList() bool {
+	return !c.isListed() && len(c.reading.unread) < maxUnread
 }
 
 // noteReading updates the list with a received event. One that follows unlisted events is left to fetchUnread.
-func (t *conversation) noteReading(e *event.Event) {
-	r := &t.reading
+func (c *conversation) noteReading(e *event.Event) {
+	r := &c.reading
 	switch {
-	case e.Seq <= t.read.Get(e.Origin):
+	case e.Seq <= c.read.Get(e.Origin):
 		r.passed(e.Place())
 	case e.Seq == r.listed.Get(e.Origin)+1 && len(r.unread) < maxUnread:
-		t.listUnread(e)
+		c.listUnread(e)
 	}
-	t.noteRemoval(e)
+	c.noteRemoval(e)
 }
 
 // noteRemoval stops waiting for a message that e deletes, or that has turned out to be a duplicate.
-func (t *conversation) noteRemoval(e *event.Event) {
+func (c *conversation) noteRemoval(e *event.Event) {
 	id := e.ID()
 	if e.Kind == event.KindDelete {
 		id = e.Ref
 	} else if e.Kind != event.KindDup {
 		return
 	}
-	if u := t.reading.find(id); u != nil {
+	if u := c.reading.find(id); u != nil {
 		u.isUnseen = false
 	}
 }
 
 // listUnread lists the next unread event of an origin.
-func (t *conversation) listUnread(e *event.Event) {
-	r := &t.reading
+func (c *conversation) listUnread(e *event.Event) {
+	r := &c.reading
 	isCopy := func(x *event.Event) bool { // two regions have accepted the message
 		return x.Key == e.Key && x.From == e.From && x.Origin != e.Origin && x.Seq <= r.listed.Get(x.Origin)
 	}
-	isNews := e.CountsAsUnread() && e.From != t.me && e.HasContent() && !t.hasExpired(e)
-	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(t.events, isCopy)}
-	u.isMention = slices.Contains(e.Mentions, t.me) || slices.Contains(e.Mentions, event.MentionRoom) ||
+	isNews := e.CountsAsUnread() && e.From != c.me && e.HasContent() && !c.hasExpired(e)
+	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(c.events, isCopy)}
+	u.isMention = slices.Contains(e.Mentions, c.me) || slices.Contains(e.Mentions, event.MentionRoom) ||
 		(slices.Contains(e.Mentions, event.MentionActive) && time.Since(time.UnixMilli(e.Stamp.TS)) < time.Minute)
 	at := len(r.unread)
 	for at > 0 && u.Before(r.unread[at-1].Place) {
@@ -111,35 +111,35 @@ func (t *conversation) listUnread(e *event.Event) {
 }
 
 // addUnreadPage lists a page of the events after the listed ones. head is the head from before the request.
-func (t *conversation) addUnreadPage(events []*event.Event, more bool, head event.Cursor) {
+func (c *conversation) addUnreadPage(events []*event.Event, more bool, head event.Cursor) {
 	for _, e := range events {
-		if e.Seq > t.reading.listed.Get(e.Origin) {
-			t.listUnread(e)
+		if e.Seq > c.reading.listed.Get(e.Origin) {
+			c.listUnread(e)
 		}
-		t.noteRemoval(e)
+		c.noteRemoval(e)
 	}
 	if !more {
-		t.reading.listed = t.reading.listed.Max(head)
+		c.reading.listed = c.reading.listed.Max(head)
 	}
 }
 
 // readUpTo raises the read mark, which another device may have set.
-func (t *conversation) readUpTo(c event.Cursor) {
-	if t.read.Covers(c) {
+func (c *conversation) readUpTo(cursor event.Cursor) {
+	if c.read.Covers(cursor) {
 		return
 	}
-	r := &t.reading
-	t.read, r.listed = t.read.Max(c), r.listed.Max(c)
-	t.version++
+	r := &c.reading
+	c.read, r.listed = c.read.Max(cursor), r.listed.Max(cursor)
+	c.version++
 	r.unread = slices.DeleteFunc(r.unread, func(u unreadEvent) bool {
-		isRead := u.seq <= t.read.Get(u.Origin)
+		isRead := u.seq <= c.read.Get(u.Origin)
 		if isRead {
 			r.passed(u.Place)
 		}
 		return isRead
 	})
-	for _, e := range slices.Backward(t.events) {
-		if e.Seq <= t.read.Get(e.Origin) {
+	for _, e := range slices.Backward(c.events) {
+		if e.Seq <= c.read.Get(e.Origin) {
 			r.passed(e.Place())
 			break
 		}
@@ -148,9 +148,9 @@ func (t *conversation) readUpTo(c event.Cursor) {
 
 // nextMark returns how far the read mark may move. An unseen message holds back everything after it, or only its own
 // origin if it is late.
-func (t *conversation) nextMark() event.Cursor {
-	r, mark := &t.reading, t.read
-	if t.hasMoreToList() && !t.hasLeft { // passing unlisted messages would make them look late
+func (c *conversation) nextMark() event.Cursor {
+	r, mark := &c.reading, c.read
+	if c.hasMoreToList() && !c.hasLeft { // passing unlisted messages would make them look late
 		return mark
 	}
 	var held []string

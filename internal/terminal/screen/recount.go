@@ -21,39 +21,39 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 	}
 	var direct, rooms []*conversation
 	for _, conv := range m.order {
-		switch t := m.conversations[conv]; {
-		case !t.isCountCut || t.hasLeft:
-		case t.hasNewestPage || t.isListed(): // it doesn't use the server's count
-		case t.isDirect():
-			direct = append(direct, t)
+		switch c := m.conversations[conv]; {
+		case !c.isCountCut || c.hasLeft:
+		case c.hasNewestPage || c.isListed(): // it doesn't use the server's count
+		case c.isDirect():
+			direct = append(direct, c)
 		default:
-			rooms = append(rooms, t)
+			rooms = append(rooms, c)
 		}
 	}
 	due := slices.Concat(direct, rooms)
 	var cmds []tea.Cmd
-	for _, t := range due[:min(len(due), maxRecounts-m.recounts)] {
-		cmds = append(cmds, m.recount(t))
+	for _, c := range due[:min(len(due), maxRecounts-m.recounts)] {
+		cmds = append(cmds, m.recount(c))
 	}
 	return tea.Batch(cmds...)
 }
 
 // recount requests the unread count of a conversation.
-func (m *model) recount(t *conversation) tea.Cmd {
-	t.isCountCut = false
+func (m *model) recount(c *conversation) tea.Cmd {
+	c.isCountCut = false
 	m.recounts++
 	return m.request(func(ctx context.Context) answerMsg {
-		about, err := m.client.Info(ctx, t.conv)
+		about, err := m.client.Info(ctx, c.conv)
 		return func(m *model) tea.Cmd {
 			refusal, isRefused := errors.AsType[*wire.Error](err)
 			switch {
 			case isRefused && refusal.Retryable():
-				return recountLater(t, max(retryPage, time.Duration(refusal.RetryMS)*time.Millisecond))
+				return recountLater(c, max(retryPage, time.Duration(refusal.RetryMS)*time.Millisecond))
 			case err != nil && !isRefused:
-				return recountLater(t, retryPage)
-			case err == nil && !t.hasLeft:
-				t.describe(about)
-				t.isCountCut = false // asking again would not count further
+				return recountLater(c, retryPage)
+			case err == nil && !c.hasLeft:
+				c.describe(about)
+				c.isCountCut = false // asking again would not count further
 			}
 			m.recounts--
 			return nil
@@ -62,10 +62,10 @@ func (m *model) recount(t *conversation) tea.Cmd {
 }
 
 // recountLater ends a failed recount after a delay. Update then requests it again.
-func recountLater(t *conversation, delay time.Duration) tea.Cmd {
+func recountLater(c *conversation, delay time.Duration) tea.Cmd {
 	return tea.Tick(delay, func(time.Time) tea.Msg {
 		return answerMsg(func(m *model) tea.Cmd {
-			t.isCountCut = true
+			c.isCountCut = true
 			m.recounts--
 			return nil
 		})

@@ -39,72 +39,72 @@ func (m *model) request(f func(ctx context.Context) answerMsg) tea.Cmd {
 // fetchNearby fetches missing events close to the visible ones: the previous page, the next page, or the latest
 // events if the user goes to the end.
 func (m *model) fetchNearby() tea.Cmd {
-	t := m.currentConversation()
-	if t == nil || t.hasLeft || t.loading || !m.online {
+	c := m.currentConversation()
+	if c == nil || c.hasLeft || c.loading || !m.online {
 		return nil
 	}
-	if t.window.isCut && t.scroll.follow {
-		t.clear()
+	if c.window.isCut && c.scroll.follow {
+		c.clear()
 	}
-	if !t.hasNewestPage {
-		return m.fetchEarlier(t)
+	if !c.hasNewestPage {
+		return m.fetchEarlier(c)
 	}
-	lines, height := m.lines(t), m.conversationHeight()
-	top := t.scroll.top(lines, height)
+	lines, height := m.lines(c), m.conversationHeight()
+	top := c.scroll.top(lines, height)
 	switch {
-	case top < height && !t.hasFirstPage:
-		return m.fetchEarlier(t)
-	case t.window.isCut && top+2*height > len(lines):
-		return m.fetchLater(t)
+	case top < height && !c.hasFirstPage:
+		return m.fetchEarlier(c)
+	case c.window.isCut && top+2*height > len(lines):
+		return m.fetchLater(c)
 	}
 	return nil
 }
 
 // fetchEarlier fetches the newest page of a conversation, or the page before the loaded events.
-func (m *model) fetchEarlier(t *conversation) tea.Cmd {
-	before := t.oldest
-	return m.history(t, wire.History{Before: before}, func(page *wire.Page) {
-		if t.oldest == before { // otherwise the events that follow the page were removed
-			t.addEarlierPage(page.Events, page.More)
+func (m *model) fetchEarlier(c *conversation) tea.Cmd {
+	before := c.oldest
+	return m.history(c, wire.History{Before: before}, func(page *wire.Page) {
+		if c.oldest == before { // otherwise the events that follow the page were removed
+			c.addEarlierPage(page.Events, page.More)
 		}
 	})
 }
 
 // fetchLater fetches the page after the loaded events.
-func (m *model) fetchLater(t *conversation) tea.Cmd {
-	after := t.window.upto
-	return m.history(t, wire.History{After: after, Onward: true}, func(page *wire.Page) {
-		if t.window.isCut && t.window.upto.Equal(after) {
-			t.addLaterPage(page.Events, page.More)
+func (m *model) fetchLater(c *conversation) tea.Cmd {
+	after := c.window.upto
+	return m.history(c, wire.History{After: after, Onward: true}, func(page *wire.Page) {
+		if c.window.isCut && c.window.upto.Equal(after) {
+			c.addLaterPage(page.Events, page.More)
 		}
 	})
 }
 
 // history fetches a page of a conversation, one at a time.
-func (m *model) history(t *conversation, f wire.History, take func(*wire.Page)) tea.Cmd {
-	t.loading = true
-	f.Conv, f.Limit = t.conv, wire.DefaultPage
+func (m *model) history(c *conversation, f wire.History, take func(*wire.Page)) tea.Cmd {
+	c.loading = true
+	f.Conv, f.Limit = c.conv, wire.DefaultPage
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(m *model) tea.Cmd {
 			if err == nil {
-				t.loading = false
+				c.loading = false
 				take(page)
 				m.people.want(namedIn(page.Events...)...)
-				m.trim(t)
+				m.trim(c)
 				return nil
 			}
 			var refusal *wire.Error
 			if errors.As(err, &refusal) {
-				m.showFailure("load messages in "+m.title(t.conv), err)
+				m.showFailure("load messages in "+m.title(c.conv), err)
 				if !refusal.Retryable() {
-					t.loading, t.hasNewestPage, t.hasFirstPage = false, true, true
+					c.loading, c.hasNewestPage, c.hasFirstPage = false, true, true
 					return nil
 				}
 			}
 			return tea.Tick(retryPage, func(time.Time) tea.Msg {
 				return answerMsg(func(*model) tea.Cmd {
-					t.loading = false // Update fetches again
+					c.loading = false // Update fetches again
 					return nil
 				})
 			})
@@ -114,17 +114,17 @@ func (m *model) history(t *conversation, f wire.History, take func(*wire.Page)) 
 
 // fetchMemberCount requests the number of members of the open room after it has changed.
 func (m *model) fetchMemberCount() tea.Cmd {
-	t := m.currentConversation()
-	if t == nil || !t.hasMemberChanges || t.hasLeft || t.counting || !m.online {
+	c := m.currentConversation()
+	if c == nil || !c.hasMemberChanges || c.hasLeft || c.counting || !m.online {
 		return nil
 	}
-	t.hasMemberChanges, t.counting = false, true
+	c.hasMemberChanges, c.counting = false, true
 	return m.request(func(ctx context.Context) answerMsg {
-		about, err := m.client.Info(ctx, t.conv)
+		about, err := m.client.Info(ctx, c.conv)
 		return func(*model) tea.Cmd {
-			t.counting = false
+			c.counting = false
 			if err == nil { // otherwise the old number stays until the next change
-				t.info = about
+				c.info = about
 			}
 			return nil
 		}

@@ -39,39 +39,39 @@ func (m *model) setAnnouncement(words []string) (tea.Cmd, error) {
 
 // deleteRoom deletes the open room if words are its name, which confirms it.
 func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
-	t := m.currentConversation()
+	c := m.currentConversation()
 	switch {
-	case t == nil:
+	case c == nil:
 		return nil, errNoConversation
-	case t.isDirect():
+	case c.isDirect():
 		return nil, errNotARoom
 	}
-	title := m.title(t.conv)
+	title := m.title(c.conv)
 	if len(words) == 0 || !strings.EqualFold(roomName(words), roomName(strings.Fields(title))) {
 		return nil, userError("This permanently deletes all messages and files in " + title +
 			" for everyone. To confirm, enter /delete-room " + title)
 	}
 	return m.request(func(ctx context.Context) answerMsg {
-		err := m.client.DeleteRoom(ctx, t.conv)
+		err := m.client.DeleteRoom(ctx, c.conv)
 		return func(m *model) tea.Cmd {
 			if err != nil {
 				m.showFailure("delete the room", err)
 				return nil
 			}
-			return m.forgetRoom(t.conv, m.user)
+			return m.forgetRoom(c.conv, m.user)
 		}
 	}), nil
 }
 
 // noteDeletion records who has deleted the room. The room stays until the server says that it is gone, because a
 // replay may continue with the event that restored it.
-func (t *conversation) noteDeletion(e *event.Event) {
+func (c *conversation) noteDeletion(e *event.Event) {
 	switch {
 	case e.Kind != event.KindSetting:
 	case e.Text == event.SettingDeleted:
-		t.deletedBy = e.From
+		c.deletedBy = e.From
 	case e.Text == event.SettingRestored:
-		t.deletedBy = ""
+		c.deletedBy = ""
 	}
 }
 
@@ -103,12 +103,12 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 }
 
 // checkWritable returns why the room's settings don't let this user send an event of a kind, or nil.
-func (t *conversation) checkWritable(kind string) error {
+func (c *conversation) checkWritable(kind string) error {
 	switch {
-	case t.info == nil || kind == event.KindDelete:
-	case t.info.Archived:
+	case c.info == nil || kind == event.KindDelete:
+	case c.info.Archived:
 		return errArchived
-	case t.info.Announcement && t.info.Role != event.RoleOwner && kind != event.KindReaction:
+	case c.info.Announcement && c.info.Role != event.RoleOwner && kind != event.KindReaction:
 		return errAnnouncement
 	}
 	return nil

@@ -88,8 +88,8 @@ func (s *Screen) Run(ctx context.Context) error {
 func (m *model) result() error {
 	n := 0
 	for _, conv := range m.order {
-		t := m.conversations[conv]
-		for _, o := range t.outgoing {
+		c := m.conversations[conv]
+		for _, o := range c.outgoing {
 			if o.state == answered {
 				continue
 			}
@@ -102,7 +102,7 @@ func (m *model) result() error {
 			}
 			_, _ = fmt.Fprintf(m.cfg.Notes, "Not sent to %s: %s\n  %s\n", m.title(conv), o.summary(), reason)
 		}
-		d := &t.draft
+		d := &c.draft
 		if conv == m.open {
 			d = &draft{m.input.Value(), m.target, m.savedDraft}
 		}

@@ -20,8 +20,8 @@ func (r *row) hasFiles() bool { return r != nil && !r.deleted && len(r.Files) > 
 
 // saveLatest saves the files of the latest loaded message that has any, in the folder that the input names.
 func (m *model) saveLatest([]string) (tea.Cmd, error) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, errNoConversation
 	}
 	folder := m.arguments()
@@ -31,7 +31,7 @@ func (m *model) saveLatest([]string) (tea.Cmd, error) {
 	if info, err := os.Stat(expandHome(folder)); folder != "" && (err != nil || !info.IsDir()) {
 		return nil, userError(folder + " isn't a folder.")
 	}
-	for _, r := range slices.Backward(t.rows()) {
+	for _, r := range slices.Backward(c.rows()) {
 		if r.hasFiles() {
 			return nil, m.save(r, expandHome(folder))
 		}

@@ -47,13 +47,13 @@ type openedEvent struct {
 }
 
 // openNext decrypts, in order, loaded events that are new or may have become readable.
-func (m *model) openNext(t *conversation) tea.Cmd {
-	s, changes := &t.sealed, m.encryption.changes
+func (m *model) openNext(c *conversation) tea.Cmd {
+	s, changes := &c.sealed, m.encryption.changes
 	if s.isOpening {
 		return nil
 	}
 	var batch []*event.Event
-	for _, e := range slices.Concat(t.events, t.window.changes) {
+	for _, e := range slices.Concat(c.events, c.window.changes) {
 		o, ok := s.opened[e.ID()]
 		isDue := !ok || o.isStale || (o.at != changes && o.MayChange())
 		if len(batch) < openBatch && chate2e.NeedsOpening(e) && isDue {
@@ -68,7 +68,7 @@ func (m *model) openNext(t *conversation) tea.Cmd {
 		results := m.openAll(m.ctx, batch, changes)
 		return answerMsg(func(m *model) tea.Cmd {
 			s.isOpening = false
-			t.addOpened(results)
+			c.addOpened(results)
 			for _, o := range results {
 				m.people.want(namedIn(o.Event)...)
 			}
@@ -87,18 +87,18 @@ func (m *model) openAll(ctx context.Context, events []*event.Event, changes int)
 }
 
 // addOpened stores results of decryption, and drops those of events that are no longer loaded.
-func (t *conversation) addOpened(results map[event.ID]openedEvent) {
-	before := t.sealed.opened
-	t.sealed.opened = maps.Clone(results)
-	for _, e := range slices.Concat(t.events, t.window.changes) {
+func (c *conversation) addOpened(results map[event.ID]openedEvent) {
+	before := c.sealed.opened
+	c.sealed.opened = maps.Clone(results)
+	for _, e := range slices.Concat(c.events, c.window.changes) {
 		o, ok := before[e.ID()]
 		if _, isNew := results[e.ID()]; ok && !isNew {
 			target, isOpened := results[o.Event.Ref]
 			o.isStale = o.isStale || (isOpened && target.Err == nil && o.Err == nil && !wasRead(before, o))
-			t.sealed.opened[e.ID()] = o
+			c.sealed.opened[e.ID()] = o
 		}
 	}
-	t.version++
+	c.version++
 }
 
 // wasRead reports whether the message that o refers to is readable in opened.
@@ -215,12 +215,12 @@ func warnOncePerRun(rows []*row) {
 func joinRemarks(a, b string) string { return strings.TrimSpace(a + " " + b) }
 
 // draftOf returns what is to be encrypted of an outgoing event, without its new files.
-func (t *conversation) draftOf(o *outgoing) (*e2e.Draft, error) {
+func (c *conversation) draftOf(o *outgoing) (*e2e.Draft, error) {
 	d := &e2e.Draft{Conv: o.Conv, Key: o.Key, Kind: o.Kind, Text: o.Text, InThread: o.InThread, Mentions: o.Mentions}
 	if o.Ref.IsZero() {
 		return d, nil
 	}
-	r := t.row(o.Ref)
+	r := c.row(o.Ref)
 	if r == nil || r.unreadable != nil {
 		return nil, userError("That message isn't available anymore. Press Esc, and select it again.")
 	}
@@ -232,20 +232,20 @@ func (t *conversation) draftOf(o *outgoing) (*e2e.Draft, error) {
 }
 
 // sealNext encrypts and sends a conversation's first event that waits for that. One at a time keeps them in order.
-func (m *model) sealNext(t *conversation) tea.Cmd {
-	i := slices.IndexFunc(t.outgoing, func(o *outgoing) bool { return o.awaitsSeal })
-	if i < 0 || t.sealed.isSealing {
+func (m *model) sealNext(c *conversation) tea.Cmd {
+	i := slices.IndexFunc(c.outgoing, func(o *outgoing) bool { return o.awaitsSeal })
+	if i < 0 || c.sealed.isSealing {
 		return nil
 	}
-	o := t.outgoing[i]
+	o := c.outgoing[i]
 	draft := *o.draft
-	t.sealed.isSealing = true
+	c.sealed.isSealing = true
 	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
 		f, skipped, err := m.encryption.Seal(m.ctx, draft)
 		return answerMsg(func(m *model) tea.Cmd {
-			t.sealed.isSealing, o.awaitsSeal = false, false
+			c.sealed.isSealing, o.awaitsSeal = false, false
 			if len(skipped) > 0 {
-				t.sealed.checkedAt = 0
+				c.sealed.checkedAt = 0
 			}
 			if err == nil {
 				o.sealed = &f
@@ -260,11 +260,11 @@ func (m *model) sealNext(t *conversation) tea.Cmd {
 }
 
 // searchSealed searches the open conversation on this device, so that the server never sees the query.
-func (m *model) searchSealed(t *conversation, words []string) tea.Cmd {
+func (m *model) searchSealed(c *conversation, words []string) tea.Cmd {
 	m.showNote("Searching on this device…")
 	return m.request(func(ctx context.Context) answerMsg {
 		var events []*event.Event
-		next, more := wire.History{Conv: t.conv, Limit: wire.MaxPage}, true
+		next, more := wire.History{Conv: c.conv, Limit: wire.MaxPage}, true
 		for more && len(events) < maxSearched {
 			page, err := m.client.History(ctx, next)
 			if err != nil {
@@ -276,12 +276,12 @@ func (m *model) searchSealed(t *conversation, words []string) tea.Cmd {
 			}
 			events = slices.Concat(page.Events, events)
 		}
-		rows := decryptedRows(t.conv, events, m.openAll(ctx, events, 0))
+		rows := decryptedRows(c.conv, events, m.openAll(ctx, events, 0))
 		return func(m *model) tea.Cmd {
 			query := oneLine(strings.Join(words, " "))
-			p := &panel{kind: panelText, title: "Results in " + m.title(t.conv) + " for " + query}
+			p := &panel{kind: panelText, title: "Results in " + m.title(c.conv) + " for " + query}
 			for _, r := range slices.Backward(rows) {
-				if r.has(words) && !t.hasExpired(r.Event) {
+				if r.has(words) && !c.hasExpired(r.Event) {
 					latest := *r.Event
 					latest.Text, latest.Mentions = r.text, r.mentions
 					if r.remark != "" { // first, so that it is read before the text

@@ -29,22 +29,22 @@ func (m *model) listLine(e *event.Event, where string) string {
 
 // showPins shows the pinned messages, the latest pinned first.
 func (m *model) showPins([]string) (tea.Cmd, error) {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return nil, errNoConversation
 	}
 	return m.request(func(ctx context.Context) answerMsg {
-		page, err := m.client.Pins(ctx, wire.ListPins{Conv: t.conv, Limit: wire.MaxPage})
+		page, err := m.client.Pins(ctx, wire.ListPins{Conv: c.conv, Limit: wire.MaxPage})
 		if err != nil {
 			return errorAnswer(err)
 		}
-		if t.conv.IsEncrypted() {
-			page.Events = m.openSummaries(ctx, t.conv, page.Events)
+		if c.conv.IsEncrypted() {
+			page.Events = m.openSummaries(ctx, c.conv, page.Events)
 		}
 		profiles := m.fetchNamed(ctx, namedIn(page.Events...))
 		return func(m *model) tea.Cmd {
 			m.learn(profiles...)
-			m.panel = &panel{kind: panelText, title: "Pinned messages in " + m.title(t.conv)}
+			m.panel = &panel{kind: panelText, title: "Pinned messages in " + m.title(c.conv)}
 			for _, e := range page.Events {
 				m.panel.lines = append(m.panel.lines, m.listLine(e, ""))
 			}
@@ -58,8 +58,8 @@ func (m *model) showPins([]string) (tea.Cmd, error) {
 
 // search shows messages that match a query, the latest first.
 func (m *model) search(words []string) (tea.Cmd, error) {
-	if t := m.currentConversation(); t != nil && t.conv.IsEncrypted() {
-		return m.searchSealed(t, words), nil
+	if c := m.currentConversation(); c != nil && c.conv.IsEncrypted() {
+		return m.searchSealed(c, words), nil
 	}
 	query := strings.Join(words, " ")
 	return m.request(func(ctx context.Context) answerMsg {

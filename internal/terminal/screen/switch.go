@@ -40,12 +40,12 @@ func (m *model) listChoices(p *panel) {
 	name := strings.TrimSpace(p.filter)
 	partners := make(map[string]bool)
 	for _, conv := range m.order {
-		t := m.conversations[conv]
-		partner := m.directPartner(t)
-		if t.isDirect() && strings.HasPrefix(name, "#") {
+		c := m.conversations[conv]
+		partner := m.directPartner(c)
+		if c.isDirect() && strings.HasPrefix(name, "#") {
 			continue // a display name may start with # too
 		}
-		if strings.Contains(fold.Text(m.title(conv)+"\n@"+strings.Join(m.othersIn(t), "\n@")), fold.Text(name)) {
+		if strings.Contains(fold.Text(m.title(conv)+"\n@"+strings.Join(m.othersIn(c), "\n@")), fold.Text(name)) {
 			p.choices = append(p.choices, choice{conv: conv})
 			partners[partner] = partners[partner] || !conv.IsEncrypted() // the plain one is separate
 		}

@@ -73,9 +73,9 @@ func (m *model) stopTransfers(which func(*transfer) bool) {
 			return false
 		}
 		x.cancel()
-		if t := m.conversations[x.conv]; t != nil {
-			t.outgoing = slices.DeleteFunc(t.outgoing, func(o *outgoing) bool { return o == x.message })
-			t.version++
+		if c := m.conversations[x.conv]; c != nil {
+			c.outgoing = slices.DeleteFunc(c.outgoing, func(o *outgoing) bool { return o == x.message })
+			c.version++
 		}
 		return true
 	})

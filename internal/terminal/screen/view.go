@@ -57,8 +57,8 @@ func (m *model) View() tea.View {
 		Cursor:      cursor,
 		WindowTitle: "Parley",
 	}
-	if t := m.currentConversation(); t != nil {
-		v.WindowTitle = markedTitle(t.conv, m.title(t.conv)) + " - Parley"
+	if c := m.currentConversation(); c != nil {
+		v.WindowTitle = markedTitle(c.conv, m.title(c.conv)) + " - Parley"
 	}
 	if unread := m.unread(); unread > 0 {
 		v.WindowTitle = fmt.Sprintf("(%d) %s", unread, v.WindowTitle)
@@ -111,67 +111,67 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 
 // header returns the title of the conversation and the users who are online, or details of the chosen message.
 func (m *model) header(width int) string {
-	t := m.currentConversation()
-	if t == nil {
+	c := m.currentConversation()
+	if c == nil {
 		return " " + m.styles.strong.Render("Parley")
 	}
 	right := ""
 	switch r := m.chosenRow(); {
 	case r != nil:
 		right = m.handleOf(r.From) + event.RegionOf(r.Origin) + " " + m.localTime(r.saidAt).Format(time.TimeOnly)
-	case t.hasLeft:
+	case c.hasLeft:
 		right = "not a member"
-	case t.info != nil && t.info.Blocked:
+	case c.info != nil && c.info.Blocked:
 		right = "blocked"
-	case m.directPartner(t) != "":
-		partner := m.directPartner(t)
+	case m.directPartner(c) != "":
+		partner := m.directPartner(c)
 		right = strings.TrimSuffix(m.handleOf(partner)+m.presenceText(partner), " · ")
-	case t.info != nil:
-		right = count(t.info.MemberCount, "member")
+	case c.info != nil:
+		right = count(c.info.MemberCount, "member")
 	}
 	switch {
-	case t.info == nil:
-	case t.info.Archived:
+	case c.info == nil:
+	case c.info.Archived:
 		right = "archived · " + right
-	case t.info.Public:
+	case c.info.Public:
 		right = "public · " + right
 	}
-	if t.info != nil && t.info.Zone != "" {
-		right = "stored in " + t.info.Zone + " · " + right
+	if c.info != nil && c.info.Zone != "" {
+		right = "stored in " + c.info.Zone + " · " + right
 	}
-	if t.conv.IsEncrypted() {
+	if c.conv.IsEncrypted() {
 		right = strings.TrimSuffix("encrypted · "+right, " · ")
 	}
-	title := m.cells.clip(markedTitle(t.conv, m.title(t.conv)), width-1)
+	title := m.cells.clip(markedTitle(c.conv, m.title(c.conv)), width-1)
 	name := m.styles.strong.Render(title)
-	if t.info != nil && t.info.Topic != "" {
+	if c.info != nil && c.info.Topic != "" {
 		room := width - m.cells.StringWidth(title+right) - 6
-		name += m.styles.dim.Render("  " + m.cells.clip(oneLine(t.info.Topic), room))
+		name += m.styles.dim.Render("  " + m.cells.clip(oneLine(c.info.Topic), room))
 	}
 	return m.cells.ends(" "+name, m.styles.dim.Render(oneLine(right))+" ", width)
 }
 
 func (m *model) conversationView(width, height int) []string {
 	var out []string
-	if t := m.currentConversation(); t != nil {
-		lines := m.lines(t)
-		top := t.scroll.top(lines, height)
+	if c := m.currentConversation(); c != nil {
+		lines := m.lines(c)
+		top := c.scroll.top(lines, height)
 		for _, l := range lines[top:min(top+height, len(lines))] {
 			out = append(out, l.text)
 		}
 		if above := height - len(out); above > 0 { // events are aligned to the bottom
 			text := ""
 			switch {
-			case t.hasFirstPage && t.info != nil && t.info.ExpiredBefore > 0:
+			case c.hasFirstPage && c.info != nil && c.info.ExpiredBefore > 0:
 				text = " Older messages are deleted by a retention policy."
-			case t.hasFirstPage && !t.hasLeft:
+			case c.hasFirstPage && !c.hasLeft:
 				text = " This is the start of the conversation."
-			case t.loading && m.online:
+			case c.loading && m.online:
 				text = " Loading older messages…"
 			}
 			out = slices.Concat(make([]string, above-1), []string{m.styles.dim.Render(text)}, out)
 		}
-		if bar := m.missedBar(t, width); bar != "" {
+		if bar := m.missedBar(c, width); bar != "" {
 			out[0] = bar
 		}
 	} else if m.user != "" && (len(m.order) > 0 || !m.outage.Incomplete) {
@@ -216,7 +216,7 @@ func (m *model) hints(width int) []string {
 
 // outageText says what is unavailable while a part of the region is down.
 func (m *model) outageText() string {
-	if t := m.currentConversation(); t != nil && slices.Contains(m.outage.Convs, t.conv) {
+	if c := m.currentConversation(); c != nil && slices.Contains(m.outage.Convs, c.conv) {
 		return "This conversation is temporarily unavailable. Your messages will be sent when it's back."
 	}
 	return "Some conversations are temporarily unavailable."
@@ -225,7 +225,7 @@ func (m *model) outageText() string {
 // hint returns the keys of a panel, the reference of the input, the users who are typing, or the number of events
 // below.
 func (m *model) hint(width int) string {
-	t, text := m.currentConversation(), ""
+	c, text := m.currentConversation(), ""
 	switch {
 	case m.panel != nil:
 		if m.panel.kind != panelConfirm {
@@ -244,18 +244,18 @@ func (m *model) hint(width int) string {
 	case m.target.kind != "":
 		hint := m.styles.mark.Render(m.cells.clip(m.target.hint, width-17))
 		return m.cells.ends(" "+hint, m.styles.dim.Render("Esc to cancel "), width)
-	case t == nil:
+	case c == nil:
 	default:
-		who := t.typingUsers(time.Now())
-		switch n := m.unreadBelow(t); {
+		who := c.typingUsers(time.Now())
+		switch n := m.unreadBelow(c); {
 		case len(who) > 3:
 			text = "Several people are typing…"
 		case len(who) == 1:
 			text = m.name(who[0]) + " is typing…"
 		case len(who) > 1:
 			text = m.nameList(who) + " are typing…"
-		case t.scroll.follow:
-			if err := t.checkWritable(event.KindMessage); err != nil && !t.hasLeft {
+		case c.scroll.follow:
+			if err := c.checkWritable(event.KindMessage); err != nil && !c.hasLeft {
 				text = err.Error()
 			}
 		case n > 0:

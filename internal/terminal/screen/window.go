@@ -20,29 +20,29 @@ type eventWindow struct {
 
 // trimAround removes events beyond limit, at the end that is further from the visible ones. It removes an eighth
 // more, so that it does not run for each event.
-func (t *conversation) trimAround(limit int) {
-	if len(t.events) <= limit {
+func (c *conversation) trimAround(limit int) {
+	if len(c.events) <= limit {
 		return
 	}
-	at := slices.IndexFunc(t.events, func(e *event.Event) bool { return e.ID() == t.scroll.id })
+	at := slices.IndexFunc(c.events, func(e *event.Event) bool { return e.ID() == c.scroll.id })
 	keep := limit - limit/8
-	if at > len(t.events)/2 || !t.hasNewestPage {
-		t.trim(keep)
+	if at > len(c.events)/2 || !c.hasNewestPage {
+		c.trim(keep)
 		return
 	}
-	gone := t.events[keep:]
-	t.forget(gone)
-	t.events = slices.Clone(t.events[:keep])
-	if !t.window.isCut {
-		t.window = eventWindow{isCut: true, upto: t.delivered, limit: limit / 2}
+	gone := c.events[keep:]
+	c.forget(gone)
+	c.events = slices.Clone(c.events[:keep])
+	if !c.window.isCut {
+		c.window = eventWindow{isCut: true, upto: c.delivered, limit: limit / 2}
 	}
 	for _, e := range gone {
-		if e.Seq <= t.window.upto.Get(e.Origin) {
-			t.window.upto = t.window.upto.With(e.Origin, e.Seq-1)
+		if e.Seq <= c.window.upto.Get(e.Origin) {
+			c.window.upto = c.window.upto.With(e.Origin, e.Seq-1)
 		}
-		t.window.addChange(e)
+		c.window.addChange(e)
 	}
-	t.version++
+	c.version++
 }
 
 // addChange adds a change that upto does not cover.
@@ -60,12 +60,12 @@ func (s *eventWindow) addChange(e *event.Event) {
 }
 
 // skipBeyondWindow handles an event after the loaded ones. It reports whether the event is one.
-func (t *conversation) skipBeyondWindow(e *event.Event) bool {
-	s := &t.window
+func (c *conversation) skipBeyondWindow(e *event.Event) bool {
+	s := &c.window
 	if !s.isCut {
 		return false
 	}
-	if len(t.events) > 0 && event.Order(e, t.events[len(t.events)-1]) < 0 {
+	if len(c.events) > 0 && event.Order(e, c.events[len(c.events)-1]) < 0 {
 		// The event has arrived late, or is in an older page.
 		if e.Seq == s.upto.Get(e.Origin)+1 {
 			s.upto = s.upto.With(e.Origin, e.Seq)
@@ -77,26 +77,26 @@ func (t *conversation) skipBeyondWindow(e *event.Event) bool {
 }
 
 // addLaterPage adds the page of history after the loaded events.
-func (t *conversation) addLaterPage(events []*event.Event, more bool) {
-	upto := t.window.upto
-	t.window.isCut = false // these events are loaded
+func (c *conversation) addLaterPage(events []*event.Event, more bool) {
+	upto := c.window.upto
+	c.window.isCut = false // these events are loaded
 	for _, e := range events {
-		t.addEvent(e)
+		c.addEvent(e)
 		upto = upto.Max(event.Cursor(nil).With(e.Origin, e.Seq))
 	}
-	t.version++
-	if !more && upto.Covers(t.delivered) {
-		t.window = eventWindow{}
+	c.version++
+	if !more && upto.Covers(c.delivered) {
+		c.window = eventWindow{}
 		return
 	}
-	t.window.isCut, t.window.upto = true, upto
-	t.window.changes = slices.DeleteFunc(t.window.changes, func(e *event.Event) bool { return t.known[e.ID()] })
+	c.window.isCut, c.window.upto = true, upto
+	c.window.changes = slices.DeleteFunc(c.window.changes, func(e *event.Event) bool { return c.known[e.ID()] })
 }
 
 // clear removes all events, to start again from the latest.
-func (t *conversation) clear() {
-	t.forget(t.events)
-	t.events, t.window = nil, eventWindow{}
-	t.hasNewestPage, t.hasFirstPage, t.oldest = false, false, event.ID{}
-	t.version++
+func (c *conversation) clear() {
+	c.forget(c.events)
+	c.events, c.window = nil, eventWindow{}
+	c.hasNewestPage, c.hasFirstPage, c.oldest = false, false, event.ID{}
+	c.version++
 }
