@@ -52,12 +52,12 @@ func TLS(base Network, cfg TLSConfig) (*TLSNetwork, error) {
 	return n, nil
 }
 
-// UseCertificates replaces the certificates with those of another network. It affects new connections only.
+// UseCertificates replaces the certificates with another network's. It affects new connections only.
 func (n *TLSNetwork) UseCertificates(other *TLSNetwork) { n.current.Store(other.current.Load()) }
 
 // Validity returns how long other nodes accept this one: own is the validity of the first certificate to expire, the
-// node's or that of an authority. authority is that of the first authority to expire, which a short-lived certificate
-// of the node would hide. It is zero if it is unknown.
+// node's or an authority's. authority is the validity of the first authority to expire, which a short-lived node
+// certificate would hide. It is zero if it is unknown.
 func (n *TLSNetwork) Validity() (own, authority Validity) {
 	current := n.current.Load()
 	node := current.Certificates[0]

@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// readableText returns the text of a message or of its edit for display. That of a person is shown as typed. That of a
-// bot, whose name has a colon, was written for a renderer, so it loses its marks and escapes.
+// readableText returns the text of a message or of its edit for display. A person's text is shown as typed. A bot,
+// whose name has a colon, writes for a renderer, so its text loses its marks and escapes.
 func readableText(text string, e *event.Event) string {
 	if author := cmp.Or(e.Forwarded, e.From); strings.Contains(author, ":") {
 		return markdown.Readable(text, author)

@@ -7,7 +7,7 @@
 //     text, or is shown as deleted.
 //   - A sent message is shown at once, with a mark until it is answered. Without a connection it waits for the next
 //     one. Run names messages that were refused or not answered, and unsent text, on Config.Notes, and returns
-//     ErrNotSent. Those of a deleted room are dropped with it.
+//     ErrNotSent. A deleted room's unsent messages are dropped with it.
 //   - The visible part of a conversation does not move when events are added above or below it.
 //   - A message is marked read only after it was on the screen, was dismissed, or was skipped with End. A late one,
 //     which sorts before an event that was read, can't be skipped. A bar counts the unseen messages above the screen.

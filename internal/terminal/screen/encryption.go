@@ -23,7 +23,7 @@ const (
 	errAsked = userError("Nothing has changed yet.")
 )
 
-// withoutLocks keeps the name of a plain conversation from passing for that of an encrypted one.
+// withoutLocks keeps a name from making a plain conversation look encrypted.
 var withoutLocks = strings.NewReplacer(lock, "", "🔐", "", "🔏", "")
 
 // encryptionAPI has the methods of chate2e.Session that the screen uses.
@@ -39,7 +39,7 @@ type encryptionAPI interface {
 	Download(context.Context, event.Conv, e2e.File) (io.ReadCloser, error)
 }
 
-// encryption is the state of end-to-end encryption, apart from that of each conversation.
+// encryption is the state of end-to-end encryption that all conversations share.
 type encryption struct {
 	encryptionAPI
 	isOffered bool   // by the server

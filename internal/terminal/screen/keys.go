@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// key handles a key: first global keys, and then those of the active part of the screen.
+// key handles a key. Unless it is a global key, it goes to the active part of the screen.
 func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	m.lastKeyAt = time.Now()
 	name := k.String()

@@ -51,7 +51,7 @@ func (p *people) want(users ...string) {
 	}
 }
 
-// hasProfile reports whether a name can be that of a user, unlike event.Administrator or event.MentionRoom.
+// hasProfile reports whether a name can belong to a user, unlike event.Administrator or event.MentionRoom.
 func hasProfile(name string) bool { return event.CheckUser(name) == nil && name[0] != '@' }
 
 // namedIn returns the users whose names are shown with events.

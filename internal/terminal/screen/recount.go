@@ -14,7 +14,7 @@ import (
 // maxRecounts is how many unread counts are requested at a time.
 const maxRecounts = 4
 
-// fetchUnreadCounts requests the unread counts that a list has cut short, first those of direct conversations.
+// fetchUnreadCounts requests the unread counts that a list has cut short, starting with direct conversations.
 func (m *model) fetchUnreadCounts() tea.Cmd {
 	if !m.online {
 		return nil

@@ -143,7 +143,7 @@ func rowsOf(events []*event.Event) []*row {
 }
 
 // timesOf returns when events in order were written. If a wrong clock has stamped an event far in the future, its
-// time is at most that of the event that begins the next epoch.
+// time is capped at the time of the next epoch's first event.
 func timesOf(events []*event.Event) []int64 {
 	times, latest := make([]int64, len(events)), int64(math.MaxInt64)
 	for i, e := range slices.Backward(events) {

@@ -86,7 +86,7 @@ func (m *model) openAll(ctx context.Context, events []*event.Event, changes int)
 	return results
 }
 
-// addOpened stores results of decryption, and drops those of events that are no longer loaded.
+// addOpened stores results of decryption, and drops the results for events that are no longer loaded.
 func (c *conversation) addOpened(results map[event.ID]openedEvent) {
 	before := c.sealed.opened
 	c.sealed.opened = maps.Clone(results)

@@ -51,7 +51,7 @@ func (m *model) arguments() string {
 }
 
 // splitUpload returns the paths that the arguments of /upload begin with, and the text after them. The first may be a
-// pattern. Several must all be absolute, as those of dropped files are, so that no word is taken for a file.
+// pattern. Several must all be absolute, like the paths of dropped files, so that no word is taken for a file.
 func splitUpload(args string) (paths []string, text string) {
 	if exists(expandHome(args)) { // spaces and quotes in a lone path need no protection
 		return []string{expandHome(args)}, ""

@@ -29,7 +29,7 @@ const (
 	echoTimeout = 5 * time.Minute
 )
 
-// backlog follows the queue of a connection. It is for one goroutine, besides those of its echoes.
+// backlog follows the queue of a connection. Only one goroutine may use it. Its echoes run on their own.
 type backlog struct {
 	client *grpc.ClientConn
 	conn   *monitoredConn

@@ -37,7 +37,7 @@ var heartbeatService = grpc.ServiceDesc{
 	},
 }
 
-// answerEcho sends a message, which takes its turn among those of other calls. A bare status would overtake them.
+// answerEcho sends a message, which takes its turn among other calls' messages. A bare status would overtake them.
 func answerEcho(_ any, stream grpc.ServerStream) error { return stream.SendMsg(emptyMessage{}) }
 
 // echo makes one round trip, and reports whether the server has answered. Earlier versions answer with a refusal.
