@@ -144,8 +144,8 @@ type Gossip struct {
 // Enabled reports whether the region may have other nodes.
 func (g Gossip) Enabled() bool { return g.Listen != "" }
 
-// Log has the settings of the region's log, and those of the messages on standard error. Voters and Shards apply only
-// to the bootstrap of the log.
+// Log has the settings for the region's commit log and for logging to standard error. Voters and Shards apply only
+// to the bootstrap of the commit log.
 type Log struct {
 	Voters []string `yaml:"voters"` // nodes of this region
 	Shards int      `yaml:"shards"` // the same in all regions

@@ -11,7 +11,7 @@ import (
 // ExportTarget receives the region's events.
 type ExportTarget struct {
 	Name string `yaml:"name"` // the log stores the target's position under this name
-	// URL is that of RabbitMQ, Kafka or a webhook. Kafka can have several brokers: kafkas://user@a:9093,b:9093.
+	// URL is the address of RabbitMQ, Kafka or a webhook. Kafka can have several brokers: kafkas://user@a:9093,b:9093.
 	URL        string `yaml:"url"`
 	Queue      string `yaml:"queue"`    // of RabbitMQ
 	Batch      bool   `yaml:"batch"`    // the messages in the queue are arrays of events
@@ -19,7 +19,7 @@ type ExportTarget struct {
 	Topic      string `yaml:"topic"`    // of Kafka
 	SASL       string `yaml:"sasl"`     // Kafka's mechanism; "" means the strongest that the brokers offer
 	SecretFile string `yaml:"secret_file"`
-	CAFile     string `yaml:"ca_file"`  // certificates that may sign the target's, instead of those of the system
+	CAFile     string `yaml:"ca_file"`  // certificates that may sign the target's, instead of the system roots
 	Insecure   bool   `yaml:"insecure"` // allows a target on another machine without TLS
 	Zone       string `yaml:"zone"`     // the zone or region in which the target stores events
 }

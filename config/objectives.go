@@ -22,7 +22,7 @@ func SLO() []byte { return []byte(slo) }
 type Objectives struct {
 	File string // the file with the objectives, or slo.yaml for the built-in ones
 	List []Objective
-	// OneWay has the one-way delays between regions. A missing one equals that of the opposite direction.
+	// OneWay has the one-way delays between regions. A missing delay defaults to the delay in the opposite direction.
 	OneWay map[string]map[string]time.Duration
 	// DefaultOneWay is the delay of the pairs that OneWay lacks. If it is 0, limits that need one don't apply to them.
 	DefaultOneWay time.Duration

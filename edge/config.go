@@ -162,7 +162,8 @@ type Config struct {
 	Rules
 	// NoSearch means that the region does not index messages.
 	NoSearch bool
-	// ElectionTime is how long a change of leaders may take. 0 means that of a log with the default election timeout.
+	// ElectionTime is how long a change of leaders may take. 0 means the time for a log with the default election
+	// timeout.
 	ElectionTime time.Duration
 	// IsLeaderless reports whether a shard has no leader for any node, while this node reaches the rest of its region.
 	// The node then keeps its clients, and serves them the other shards. It may be nil.

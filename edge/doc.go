@@ -58,6 +58,6 @@
 //
 // Server.mu guards the sets of connections and sessions, and whether the server is draining. It is the first lock: a
 // goroutine that holds it may call the packages above, and no callback from them takes it under a lock of theirs. Among
-// those, the locks of hub come before those of sendqueue and limits. Only locks that concern a single client are
-// held during I/O: see packages connection and api.
+// those packages, hub's locks come before the locks in sendqueue and limits. Only locks that concern a single client
+// are held during I/O: see packages connection and api.
 package edge

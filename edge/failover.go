@@ -42,7 +42,7 @@ func (s *Server) followFailovers() {
 }
 
 // applyFailovers applies a change of the lost regions. previous and lost map each lost region to the one that serves
-// its users: see homes.Failovers.Lost. If this region no longer serves its own users, or those of another region, their
+// its users: see homes.Failovers.Lost. If this region no longer serves its own users, or another region's users, their
 // clients reconnect, spread over time.
 func (s *Server) applyFailovers(previous, lost map[string]string) {
 	s.cfg.Presence.SetLost(lost)

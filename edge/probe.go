@@ -44,7 +44,7 @@ func ProbeToken(secret []byte) string {
 	return probeTokenPrefix + hex.EncodeToString(mac.Sum(nil))
 }
 
-// isProbe reports whether a hello claims to be that of a probe.
+// isProbe reports whether a hello claims to come from a probe.
 func isProbe(conn connection.Conn, hello *wire.Hello) bool {
 	_, isSocket := conn.(*connection.Socket)
 	return isSocket && strings.HasPrefix(hello.Token, probeTokenPrefix)
@@ -79,7 +79,8 @@ func (s *Server) serveProbe(conn connection.Conn, entry entryPoint, h clientHell
 // errEchoed ends serveProbe's loop.
 var errEchoed = errors.New("probe echoed")
 
-// welcomeProbe sends the welcome. Its home is that of new users, which tells the prober if the region is vacated.
+// welcomeProbe sends the welcome. It names the home region for new users, which tells the prober if the region is
+// vacated.
 func (s *Server) welcomeProbe(ctx context.Context, conn connection.Conn, entry entryPoint, h clientHello) error {
 	if err := s.checkCutOff(); err != nil {
 		return err

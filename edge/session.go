@@ -207,7 +207,7 @@ func (s *Server) closeSession(sess *session) {
 	sess.Status.Close()
 }
 
-// Sessions returns the number of sessions: those of users whose home is this region, wherever they are connected.
+// Sessions returns the number of sessions for users whose home is this region, wherever they are connected.
 func (s *Server) Sessions() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

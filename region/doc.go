@@ -56,7 +56,7 @@
 //
 // # Left to others
 //
-// Package commitlog orders and stores events. Package link replicates those of other regions, and implements
+// Package commitlog orders and stores events. Package link replicates other regions' events, and implements
 // OtherRegions.
 //
 // # Ownership

@@ -75,8 +75,8 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 	return c
 }
 
-// resolveUserFlag completes a command that has --user. If the node takes the name for that of a user in another case,
-// the command says so, and continues with that user.
+// resolveUserFlag completes a command that has --user. If the node matches the name to a username that differs only in
+// case, the command says so, and continues with that user.
 func resolveUserFlag(c *cobra.Command, api *admin.Client) {
 	flag := c.Flags().Lookup("user")
 	if flag == nil {

@@ -99,7 +99,7 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 	return c
 }
 
-// restartArgs returns the arguments of a node's next process: its own, without those of a recovery.
+// restartArgs returns the arguments of a node's next process: its own, without the recovery flags.
 func restartArgs(file string, verbose, clockSteps bool) []string {
 	args := []string{"serve", "--config", file}
 	if verbose {

@@ -12,7 +12,7 @@ import (
 // minSecret is the minimum size of a secret for HS256: the size of its hash.
 const minSecret = 32
 
-// Role says what kind of client holds a key's tokens. The zero value is that of ordinary users.
+// Role says what kind of client holds a key's tokens. The zero value is the role for ordinary users.
 type Role string
 
 const (

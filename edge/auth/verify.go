@@ -166,7 +166,7 @@ func (v *Verifier) roleOf(token *jwt.Token) Role {
 }
 
 // Identify returns the identity in the claims of another issuer's token. The caller has checked its signature, issuer
-// and audience. The claim that userClaim names has the user's name. All other checks are those of Verify.
+// and audience. The claim that userClaim names has the user's name. All other checks are the same as in Verify.
 func (v *Verifier) Identify(claims map[string]any, userClaim string) (Identity, error) {
 	times := jwt.NewValidator(jwt.WithExpirationRequired(), jwt.WithLeeway(v.leeway), jwt.WithTimeFunc(v.now))
 	if err := times.Validate(jwt.MapClaims(claims)); err != nil {

@@ -34,7 +34,7 @@ type Client struct {
 	user               string         // this user, as the server knows them
 	tasks              []*catchUpTask // waiting tasks
 	taskRequests       int            // number of unanswered requests of tasks
-	hasConnectedBefore bool           // an earlier connection had a welcome, perhaps that of an earlier client
+	hasConnectedBefore bool           // an earlier connection had a welcome, perhaps in an earlier client
 	isListed           bool           // all conversations are listed on this connection
 	isIncomplete       bool           // this connection lacks the conversations of a part of the region
 
@@ -55,7 +55,7 @@ type Client struct {
 	patience time.Duration            // how long a probe may take: see minPatience
 	// answeredAt is when the latest request ended or advanced, or the first welcome arrived: see LastProgress.
 	answeredAt time.Time
-	// recordHandlers are those of OnRecordsChanged.
+	// recordHandlers are the callbacks registered with OnRecordsChanged.
 	recordHandlers map[uint64]func(*wire.RecordsChanged)
 	// Only the goroutine of run changes convs, and delivered, isStartKnown and hasLeft of each conversation. It holds
 	// mu for that, and reads them without.

@@ -16,7 +16,7 @@ func (c *Client) Records(ctx context.Context, f wire.GetRecords) (*wire.Records,
 	return replyAs[*wire.Records](c.roundTrip(ctx, &f))
 }
 
-// AddRecords adds signed records to this user's set, or to that of an encrypted conversation. It is idempotent.
+// AddRecords adds signed records to this user's set, or to an encrypted conversation's set. It is idempotent.
 func (c *Client) AddRecords(ctx context.Context, f wire.AddRecords) error {
 	f.ID = c.newID()
 	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &f))

@@ -18,7 +18,7 @@ const (
 	minCheckDelay, maxCheckDelay = 10 * time.Second, 5 * time.Minute
 )
 
-// endpointList selects the next URL to connect to: the configured ones, and if none of them answers, those of the
+// endpointList selects the next URL to connect to: the configured ones, and if none of them answers, the URLs of the
 // regions that a server has named. All are WebSocket URLs. It is safe for concurrent use.
 type endpointList struct {
 	configured []string
@@ -38,7 +38,7 @@ func newEndpointList(own []string) *endpointList {
 	return &endpointList{configured: own, wait: minCheckDelay}
 }
 
-// current returns the URL to connect to, and whether it is that of another region.
+// current returns the URL to connect to, and whether it belongs to another region.
 func (l *endpointList) current() (url string, isRoaming bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -95,7 +95,7 @@ func (l *endpointList) skipNode() {
 	}
 }
 
-// moveTo selects a URL for the next connection, because it is nearer: a configured one, or that of another region.
+// moveTo selects a URL for the next connection, because it is nearer: a configured URL, or another region's.
 func (l *endpointList) moveTo(url string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

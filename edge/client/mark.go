@@ -11,8 +11,9 @@ import (
 )
 
 // Mark sets how far this user has read a conversation. The client sends the mark at once or with the next connection,
-// and repeats it until the server has it. Handlers.Notice receives read marks as *wire.MarkNotice: those of this user
-// from all devices, and those of others in conversations that are not large. The initial ones are in wire.Conversation.
+// and repeats it until the server has it. Handlers.Notice receives read marks as *wire.MarkNotice: this user's marks
+// from all devices, and other users' marks in conversations that are not large. The initial ones are in
+// wire.Conversation.
 func (c *Client) Mark(conv event.Conv, upto event.Cursor) error {
 	return c.mark(wire.Mark{Conv: conv, Upto: upto})
 }

@@ -16,7 +16,7 @@ var mention = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])@([A-Za-z0-9._:@-]{1,64
 // mentions a user and @room all members, except in code and links. Punctuation after a name is no part of it. Only the
 // first event.MaxMentions count.
 //
-// @here and @channel mean @room. The names need not be those of members: the server corrects their case, and ignores
+// @here and @channel mean @room. The names need not belong to members: the server corrects their case, and ignores
 // others. A server or log of an earlier version ignores the field.
 func Mentions(text string) (users []string) { return mentions(text, event.MentionRoom) }
 

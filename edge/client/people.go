@@ -20,7 +20,7 @@ func (c *Client) Profiles(ctx context.Context, users ...string) ([]wire.Profile,
 	return profilesOf(c.roundTrip(ctx, &wire.GetProfiles{ID: c.newID(), Users: users}))
 }
 
-// Find returns users with words in their names that begin like those of text. limit 0 means wire.MaxFound.
+// Find returns users whose names have words that start with the words in text. limit 0 means wire.MaxFound.
 // To learn whether users may be missing, use FindProfiles.
 func (c *Client) Find(ctx context.Context, text string, limit int) ([]wire.Profile, error) {
 	return profilesOf(c.roundTrip(ctx, &wire.Find{ID: c.newID(), Text: text, Limit: limit}))

@@ -28,8 +28,8 @@ const minPause = 10 * time.Millisecond
 type request struct {
 	id  uint64 // repeated in the answer; 0 if there is none
 	msg []byte
-	// conv is set for messages. Those of one conversation are sent one after the other, so that they stay in order if
-	// one is refused or lost.
+	// conv is set for messages. Messages in the same conversation are sent one after the other, so that they stay in
+	// order if one is refused or lost.
 	conv      event.Conv
 	markConv  event.Conv // the conversation of a read mark; a later mark replaces it
 	notBefore time.Time  // not sent earlier

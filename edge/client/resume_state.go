@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// ResumeState is what a client has delivered. With it, a later client gets all events since, also those of
+// ResumeState is what a client has delivered. With it, a later client gets all events since, including events in
 // conversations that began meanwhile. Save it as JSON, in which form the JavaScript client accepts it too. The zero
 // value starts at the present.
 type ResumeState struct {

@@ -41,7 +41,7 @@ const sameDistance = 10 * time.Millisecond
 const reportTimeout = 5 * time.Second
 
 // roam fetches the list of regions, and ends the connection if findNearer finds a better one. It checks this once on a
-// connection to one of the configured URLs, and repeatedly on others. url is that of the connection.
+// connection to one of the configured URLs, and repeatedly on others. url is the connection's URL.
 func (l *connection) roam(url string, welcome *wire.Welcome) {
 	c, better := l.c, welcome.Better
 	web := &http.Client{Timeout: handshakeTimeout, Transport: httpTransport(&c.cfg)}

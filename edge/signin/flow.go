@@ -46,7 +46,7 @@ func (h *Handler) begin(w http.ResponseWriter, r *http.Request) {
 		oauth2.S256ChallengeOption(f.Verifier)), http.StatusFound)
 }
 
-// callbackURL returns the address to which the issuer sends the browser back. Its host is that of the browser's
+// callbackURL returns the address to which the issuer sends the browser back. The host comes from the browser's
 // request.
 func (h *Handler) callbackURL(r *http.Request) string {
 	scheme := "http"

@@ -19,7 +19,7 @@ const maxKeySet = 1 << 20
 // algorithms are the accepted signature algorithms of the issuer's tokens.
 var algorithms = []jose.SignatureAlgorithm{jose.RS256, jose.ES256, jose.EdDSA}
 
-// readKeys reads the issuer's keys (JWKS). It leaves out those of unknown types.
+// readKeys reads the issuer's keys (JWKS). It skips keys of unknown types.
 func (i *Issuer) readKeys(ctx context.Context, url string) ([]jose.JSONWebKey, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

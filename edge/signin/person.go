@@ -141,7 +141,7 @@ func (i *Issuer) subjectIn(m *metadata, claims claimSet) string {
 	return idTokenSubject(claims)
 }
 
-// isEntraID reports whether the claims of a token are those of Entra ID, whose URL differs between tenants and clouds.
+// isEntraID reports whether a token's claims come from Entra ID, whose URL differs between tenants and clouds.
 func (m *metadata) isEntraID(claims claimSet) bool { return m.isPairwise && claims.text("oid") != "" }
 
 // idTokenSubject returns the sub that the person's ID tokens and the userinfo endpoint have. In Okta's access tokens,

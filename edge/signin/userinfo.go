@@ -77,7 +77,7 @@ func (t overloadAsError) RoundTrip(r *http.Request) (*http.Response, error) {
 	return answer, err
 }
 
-// withUserInfo returns the claims of a token, completed by those of the userinfo endpoint. The token takes precedence.
+// withUserInfo returns a token's claims, merged with the claims from the userinfo endpoint. The token takes precedence.
 // email_verified always comes from a source that has the resulting address.
 func withUserInfo(token, info claimSet) claimSet {
 	all := claimSet{}

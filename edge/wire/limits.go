@@ -1,6 +1,6 @@
 package wire
 
-// Limits that apply to several features. Package event defines those of names, text and data.
+// Limits that apply to several features. Package event defines the limits on names, text and data.
 const (
 	// FrameBytes is the default size limit of a client's message.
 	FrameBytes = 256 << 10

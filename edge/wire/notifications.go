@@ -19,8 +19,8 @@ const (
 	LevelAll      = "all"
 	LevelMentions = "mentions"
 	LevelNone     = "none"
-	// LevelDefault removes the chosen level. A conversation without a level has that of all conversations. If the user
-	// has chosen none for these either, it is LevelAll in direct conversations and LevelMentions in rooms.
+	// LevelDefault removes the chosen level. A conversation without a level uses the level set for all conversations.
+	// If the user has chosen none for these either, it is LevelAll in direct conversations and LevelMentions in rooms.
 	LevelDefault = "default"
 )
 

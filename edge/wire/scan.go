@@ -15,7 +15,7 @@ import (
 // field is a field of a JSON object: its name, without quotes and escapes, and the JSON of its value.
 type field struct{ name, value []byte }
 
-// readObject returns the fields of the JSON object in msg. Its errors are those of DecodeClient.
+// readObject returns the fields of the JSON object in msg. It returns the same errors as DecodeClient.
 func readObject(msg []byte) ([]field, error) {
 	if !utf8.Valid(msg) {
 		return nil, ErrNotUTF8

@@ -33,7 +33,7 @@ const (
 	KindElection     = "election"
 )
 
-// Uptime is the kind of measurement whose events are the seconds of a region's record. Those of downtime are bad.
+// Uptime is the kind of measurement whose events are the seconds of a region's record. Seconds of downtime are bad.
 // Reports derive it from heartbeats and incidents, so it is never stored.
 const Uptime = "uptime"
 

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// userID is the user and group that the program runs as: that of "nonroot" in many images.
+	// userID is the user and group that the program runs as: the ID of "nonroot" in many images.
 	userID = 65532
 	// dataDir is the one folder, besides /tmp, that this user may write to.
 	dataDir = "/data"

@@ -39,7 +39,7 @@ type Person struct {
 	Subject string
 	// Name is a valid user name. It selects their account at the first sign-in.
 	Name string
-	// IsCaseSensitive means that names which differ from Name only in case are those of other people.
+	// IsCaseSensitive means that names which differ from Name only in case belong to other people.
 	IsCaseSensitive bool
 	// Doubt is why the issuer could not confirm that Name is theirs, or nil. With a doubt, they must not claim an
 	// account.
@@ -62,8 +62,8 @@ type Bindings struct {
 	remote Remote // nil if the region never has links
 }
 
-// Select returns the bindings that q selects, as this region knows them. With an error, it returns those of the
-// shards that have answered.
+// Select returns the bindings that q selects, as this region knows them. On error, it still returns the bindings from
+// the shards that have answered.
 func (bs *Bindings) Select(ctx context.Context, q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
 	read := func(ctx context.Context, sh shard.Shard) ([]*logpb.Binding, error) { return sh.Bindings(ctx, q) }
 	found, err := fanout.Partial(ctx, shard.Timeout, bs.shards, read)
@@ -152,8 +152,8 @@ func (bs *Bindings) searchAccount(ctx context.Context, p Person) (Account, error
 	return Account{User: b.GetUser(), Claim: claim}, nil
 }
 
-// checkName returns an error that wraps ErrNameTaken if a built-in account has a user's name, or else that of
-// signup.Agreement.CheckUser.
+// checkName returns an error that wraps ErrNameTaken if a built-in account has a user's name. Otherwise it returns the
+// result of signup.Agreement.CheckUser.
 func (bs *Bindings) checkName(ctx context.Context, user string) error {
 	x, err := bs.shards.OfUser(user).Revocation(ctx, &logpb.Revocation{User: user})
 	if x.GetClaimed() {
@@ -202,8 +202,8 @@ func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.
 	return matches[0], nil
 }
 
-// askOthers returns the bindings that q selects in the other regions. With an error, it returns those of the regions
-// that have answered.
+// askOthers returns the bindings that q selects in the other regions. On error, it still returns the bindings from the
+// regions that have answered.
 func (bs *Bindings) askOthers(ctx context.Context, q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
 	if bs.remote == nil {
 		return nil, nil

@@ -33,7 +33,7 @@ func (d *Directory) BlockedBy(ctx context.Context, user string) (blocked []strin
 	return slices.Compact(blocked), isComplete, nil
 }
 
-// BlocksAmong returns those of some blocks that are in force. It asks only the shards that would store them. This
+// BlocksAmong returns the candidate blocks that are in force. It asks only the shards that would store them. This
 // region has a user's blocks if it is their home or its standby.
 func (d *Directory) BlocksAmong(ctx context.Context, candidates []state.Block) (map[state.Block]bool, error) {
 	byShard := make(map[int][]state.Block)

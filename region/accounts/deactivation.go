@@ -88,8 +88,8 @@ func (a *Accounts) copyAccount(ctx context.Context, user string, account *logpb.
 // shardFunc sends a request to one shard.
 type shardFunc = func(context.Context, shard.Shard) error
 
-// inOtherShards calls write for all shards but that of a name, in parallel, so that a shard without a leader does not
-// hold up the others. It returns the first error.
+// inOtherShards calls write for every shard except the one that owns name, in parallel, so that a shard without a
+// leader does not hold up the others. It returns the first error.
 func (a *Accounts) inOtherShards(ctx context.Context, name string, write shardFunc) error {
 	return fanout.Do(ctx, shard.Timeout, a.shards.NotOfUser(name), write)
 }

@@ -29,7 +29,7 @@ type Device struct {
 
 // SignIn describes a sign-in whose credential the caller has verified.
 type SignIn struct {
-	// Name, Address and Expires are those of the new Device.
+	// Name, Address and Expires describe the new Device.
 	Name, Address string
 	Expires       time.Time
 	// Passkey is the one that was used, with its new SignCount, or nil.
@@ -39,7 +39,7 @@ type SignIn struct {
 	Approver string
 }
 
-// IsDeviceID reports whether a token ID is that of a Device. Only such tokens are valid for a built-in account.
+// IsDeviceID reports whether a token ID identifies a Device. Only such tokens are valid for a built-in account.
 func IsDeviceID(tokenID string) bool { return state.IsDeviceID(tokenID) }
 
 func (d Device) revocation() *logpb.Revocation {

@@ -47,7 +47,7 @@ type Eraser struct {
 	uploads   Uploads // nil without file storage
 }
 
-// SetUploads sets the uploads from which Erase removes those of a user. It must be called before the first Erase.
+// SetUploads sets where Erase removes a user's uploads from. It must be called before the first Erase.
 func (er *Eraser) SetUploads(u Uploads) { er.uploads = u }
 
 // Erase deletes the content of a user and of their bots in all regions: messages, those that others have forwarded from

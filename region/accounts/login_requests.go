@@ -131,7 +131,7 @@ func (ls *Logins) waitReconciled(ctx context.Context, sh shard.Shard, isIrrevers
 	return nil
 }
 
-// waitRestored waits until a shard has the logins in the region's database. A log that began empty is usually that of
+// waitRestored waits until a shard has the logins in the region's database. A log that began empty usually belongs to
 // a new region, so there only irreversible requests wait.
 func waitRestored(ctx context.Context, sh shard.Shard, isIrreversible bool) error {
 	return retry.Until(ctx, func() (bool, error) {

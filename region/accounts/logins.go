@@ -52,7 +52,7 @@ type Login struct {
 	Created time.Time
 	// PasswordHash is "" if the user has no password.
 	PasswordHash string
-	// Email is the confirmed address, and PendingEmail that of an open ConfirmEmail link. Both may be "".
+	// Email is the confirmed address, and PendingEmail is the address for an open ConfirmEmail link. Both may be "".
 	Email, PendingEmail string
 	// Passkeys has the oldest first.
 	Passkeys []Passkey
@@ -150,8 +150,8 @@ func (ls *Logins) FindByEmail(ctx context.Context, address string) (all []*Login
 	return all, err
 }
 
-// find returns the records with a term, sorted by user. With an error, it returns those of the shards that have
-// answered. It calls onFound for each shard that has some.
+// find returns the records with a term, sorted by user. On error, it still returns the records from the shards that
+// have answered. It calls onFound for each shard that has some.
 func (ls *Logins) find(ctx context.Context, term string, onFound func()) ([]*logpb.Login, error) {
 	read := func(ctx context.Context, sh shard.Shard) ([]*logpb.Login, error) {
 		found, err := sh.Logins(ctx, &logpb.LoginsQuery{Term: term})

@@ -12,8 +12,8 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// MatchUsers returns those of some users whom a typed username may mean, sorted: the one with exactly that name, or
-// else all whose names differ only in case. It is the rule for all commands and routes, which differ in whom they
+// MatchUsers returns the entries in users that a typed username may refer to, sorted: the one with exactly that name,
+// or else all whose names differ only in case. It is the rule for all commands and routes, which differ in whom they
 // consider: ResolveUser everybody, and a user's request only those whom the directory shows to that user.
 func MatchUsers(name string, users []string) []string {
 	if slices.Contains(users, name) {

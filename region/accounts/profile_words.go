@@ -34,7 +34,7 @@ func unfoldedWords(text string) []string {
 	return slices.Compact(words)
 }
 
-// ProfileWords returns the words by which a user is found: those of the name and of the user name. In scripts without
+// ProfileWords returns the words in a user's display name and username, by which the user is found. In scripts without
 // spaces between words, a word may begin at each character.
 func ProfileWords(name, user string) []string {
 	words := nameWords(name + " " + user)

@@ -28,7 +28,7 @@ type Report struct {
 	Users         int       `json:"users"`
 	Conversations int       `json:"conversations"`
 	Messages      int       `json:"messages"`
-	// InDatabase counts those of the messages whose content only the database has.
+	// InDatabase counts the messages whose content only the database has.
 	InDatabase  int         `json:"messages_in_database"`
 	NewestEvent time.Time   `json:"newest_event,omitzero"`
 	Files       FilesReport `json:"files"`

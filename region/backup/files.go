@@ -116,8 +116,8 @@ func readList(ctx context.Context, pool files.Bucket, name string) ([]string, er
 }
 
 // RestoreFiles copies the files of a backup that a bucket lacks, and returns their number. address is the name that
-// Find has returned for the target. A backup without files, such as that of an earlier version, restores none. If the
-// copying of its files was interrupted, those of earlier backups are restored too.
+// Find has returned for the target. A backup without files, such as one written by an earlier version, restores none.
+// If the copying of its files was interrupted, the files from earlier backups are restored too.
 func RestoreFiles(
 	ctx context.Context, target Target, region, address string, to files.Bucket, keys *keyring.Keyring,
 ) (int, error) {

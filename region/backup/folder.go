@@ -28,7 +28,7 @@ func (f Folder) List(_ context.Context, region string) ([]StoredBackup, error) {
 		return nil, err
 	}
 	var all []StoredBackup
-	for _, e := range entries { // in the order of their names, which is that of the times
+	for _, e := range entries { // sorted by name, and therefore by time
 		name, unfinished := strings.CutSuffix(e.Name(), commitlog.UnfinishedSuffix)
 		start, ok := parseName(name, region)
 		if !ok || !e.IsDir() {

@@ -58,7 +58,7 @@ func belongsTo(log, of commitlog.LogID, began time.Time) bool {
 	return of == log || (of.BootstrappedAt < log.BootstrappedAt && began.UnixMilli() < log.BootstrappedAt)
 }
 
-// joinAncestors joins the series of each log with that of its ancestor, if the ancestor's backups all began before the
+// joinAncestors joins each log's series with its ancestor's series, if the ancestor's backups all began before the
 // log was founded, and before the log's own. all has one series for each origin.
 func joinAncestors(all []Series) (joined []Series) {
 	slices.SortStableFunc(all, func(a, b Series) int { return cmp.Compare(a.Log.BootstrappedAt, b.Log.BootstrappedAt) })

@@ -96,8 +96,8 @@ func (s *Schedule) Reencrypt(ctx context.Context, primary keyring.ID, report fun
 	return failure
 }
 
-// splitByLog returns the complete backups of this log, and those of other or unknown ones. A backup that is being
-// written has the primary key, or fails.
+// splitByLog returns this log's complete backups, and the complete backups of other or unknown logs. A backup that is
+// being written has the primary key, or fails.
 func (s *Schedule) splitByLog(ctx context.Context) (own, unrelated []StoredBackup, err error) {
 	log, err := s.cfg.Log(ctx)
 	if err != nil {

@@ -187,7 +187,7 @@ func (s *Schedule) write(ctx context.Context, log commitlog.LogID, start time.Ti
 	return stored, err
 }
 
-// removeOld removes those of some complete backups that are older than Config.Keep at now.
+// removeOld removes any of the given complete backups that are older than Config.Keep at now.
 func (s *Schedule) removeOld(ctx context.Context, all []StoredBackup, now time.Time) {
 	for _, b := range all {
 		if now.Sub(b.Began) < s.cfg.Keep {

@@ -113,7 +113,7 @@ func (s Source) inspect(backup fs.FS, shard int, read func(state.Reader) error) 
 	return state.Inspect(c, dir, s.Region, read)
 }
 
-// Series is the complete backups of one log. In an AmbiguousError, it includes those of the log's ancestors.
+// Series is the complete backups of one log. In an AmbiguousError, it includes the backups of the log's ancestors.
 type Series struct {
 	Log     commitlog.LogID // zero for backups whose log can't be determined
 	Err     error           // why not, for the last of them

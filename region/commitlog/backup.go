@@ -195,7 +195,7 @@ func PublishBackup(unfinished, dir string) error {
 	return syncDir(filepath.Dir(dir))
 }
 
-// IsBackup reports whether files are those of a complete backup.
+// IsBackup reports whether files make up a complete backup.
 func IsBackup(files fs.FS) (bool, error) {
 	f, err := files.Open(BackupFile)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -30,7 +30,7 @@
 //     85% are.
 //   - tail.go caches the latest 4,096 rows of a shard, up to 8 MiB. Feeds that are further behind read from disk.
 //     A follower keeps 256, and those that its search index has yet to read.
-//   - votes.go has the rules that elections need beyond those of the Raft library.
+//   - votes.go has the rules that elections need beyond what the Raft library enforces.
 //   - snapshots.go copies a shard to another voter, and sparse.go lets a voter hold only some shards.
 //
 // # Left to others
@@ -47,9 +47,9 @@
 // # Ownership
 //
 // A Log owns its folder. Each shard has goroutines that watch the leadership and the voters, one that writes the
-// leader's entries, and those of Raft. The caller of Append proposes its command, and Raft's goroutine that applies the
-// entry returns the result. Each Leader has a goroutine that fails its remaining requests when it ends. Close ends
-// them all.
+// leader's entries, and Raft's own goroutines. The caller of Append proposes its command, and Raft's goroutine that
+// applies the entry returns the result. Each Leader has a goroutine that fails its remaining requests when it ends.
+// Close ends them all.
 //
 // Lock order: proposals.answering, proposals.mu, commitTick.mu. None is held during I/O.
 package commitlog

@@ -54,7 +54,7 @@ type Config struct {
 	// ObserveTick is called whenever a busy node proposes the commands that it has held for a batch. It must not block.
 	// It may be nil.
 	ObserveTick func()
-	// Load returns the load on the processors since its last call, from 0 to 1; nil means that of the machine.
+	// Load returns the CPU load since its last call, from 0 to 1; nil means the machine's load.
 	Load func() float64
 	// ObserveWrite receives the time that this voter's disk took to write entries. It must not block. It may be nil.
 	ObserveWrite func(time.Duration)

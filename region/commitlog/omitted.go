@@ -50,9 +50,9 @@ func (e *OmittedVotersError) Error() string {
 }
 
 // checkOmitted returns an *OmittedVotersError unless each voter that may have shards is lost or owns one of the logs,
-// which are relative to this voter's directory. It goes by the newest placement table among those that are saved with
-// the logs and that of the backup, which may be nil. A backup doesn't know the voters that were added since, so
-// Config.Pool counts too if no log has a table.
+// which are relative to this voter's directory. It uses the newest of the placement tables saved with the logs and the
+// backup's table, which may be nil. A backup doesn't know the voters that were added since, so Config.Pool counts too
+// if no log has a table.
 func (cfg Config) checkOmitted(logs []string, ofBackup *logpb.Placement) error {
 	newest, needed := ofBackup, slices.Clone(cfg.Pool)
 	accounted := append([]string{cfg.Node}, cfg.LostVoters...)

@@ -25,7 +25,7 @@ const recoveryFile = "recovery"
 // recovery is the content of recoveryFile.
 type recovery struct {
 	Terms    []uint64 // for each shard, a term above all those in which the former voters may have written
-	Restored bool     // the shards in restoreFolder are to replace those of the log
+	Restored bool     // the shards in restoreFolder are to replace the log's shards
 	Complete bool     // the states have applied all entries of the logs, which are not needed any more
 	// Sources has the directory of each shard's best copy, relative to the log's. It is empty if all shards come from
 	// the same place.

@@ -7,8 +7,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Replica reads this voter's own copy of a shard, whichever voter leads it. The copy may be older than that of the
-// leader.
+// Replica reads this voter's own copy of a shard, whichever voter leads it. The copy may lag behind the leader's.
 type Replica struct{ s *Shard }
 
 // Replica returns this voter's copy of the shard.

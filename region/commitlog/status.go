@@ -11,7 +11,7 @@ import (
 type Status struct {
 	Leader    string // "" if there is none
 	Voters    []string
-	NonVoters []string // those of Voters that are catching up
+	NonVoters []string // the nodes in Voters that are catching up
 	Applied   uint64   // this voter's state includes all entries up to this one
 	HasVote   bool     // false while the leader adds this voter again, after it has lost its log
 	Last      Position

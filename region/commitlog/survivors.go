@@ -227,7 +227,7 @@ func checkMovable(from, to string) error {
 	return os.Remove(to)
 }
 
-// inspect fills in a candidate from its files, and checks that they are those of a shard.
+// inspect fills in a candidate from its files, and checks that they belong to a shard.
 func (cfg Config) inspect(c *candidate, number int) (err error) {
 	dir := filepath.Join(cfg.Dir, c.dir)
 	if err := makeDir(filepath.Join(dir, "raft")); err != nil {

@@ -57,8 +57,8 @@ func (t *votingTransport) RequestVote(
 	return t.Transport.RequestVote(id, to, &sent, r)
 }
 
-// RequestPreVote implements raft.WithPreVote. A pre-vote needs an ID, so a refused request is repeated with those of
-// the other voters. Pre-votes change no state.
+// RequestPreVote implements raft.WithPreVote. A pre-vote needs an ID, so a refused request is repeated with the other
+// voters' IDs. Pre-votes change no state.
 func (t *votingTransport) RequestPreVote(
 	id raft.ServerID, to raft.ServerAddress, q *raft.RequestPreVoteRequest, r *raft.RequestPreVoteResponse,
 ) error {

@@ -4,7 +4,7 @@ package event
 const pinnedVersion = 8
 
 // PinnedRoom returns the identifier of a new room that is pinned to a zone. If key is "", it is random. Otherwise the
-// same arguments always return the same identifier, which differs from that of KeyedRoom.
+// same arguments always return the same identifier, which differs from the one that KeyedRoom returns.
 func PinnedRoom(creator, key, zone string) Conv {
 	c := NewRoom()
 	if key != "" {
@@ -19,7 +19,7 @@ func (c Conv) IsPinned() bool {
 	return c.version() == pinnedVersion || c.version() == encryptedPinnedVersion
 }
 
-// CheckZone returns an error if s is not a valid name of a zone. The rules are those of regions.
+// CheckZone returns an error if s is not a valid zone name. The rules are the same as for region names.
 func CheckZone(s string) error {
 	if CheckRegion(s) != nil {
 		return invalid("zone %q: want %s", clip(s), regionFormat)

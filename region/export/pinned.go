@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// withoutPinned returns events without those of pinned rooms that the target may not hold.
+// withoutPinned filters out the events from pinned rooms that the target may not hold.
 func (r *reader) withoutPinned(ctx context.Context, events []*event.Event) (permitted []*event.Event, err error) {
 	for _, e := range events {
 		zone, err := r.region.Zones.ZoneOf(ctx, e.Conv)

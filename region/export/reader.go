@@ -239,7 +239,7 @@ func (r *reader) sendRows(ctx context.Context, rows []*state.Row) error {
 	return r.sendEvents(ctx, events)
 }
 
-// sendEvents sends those of events that this region has accepted, and that the target may hold.
+// sendEvents sends only the events that this region has accepted, and that the target may hold.
 func (r *reader) sendEvents(ctx context.Context, events []*event.Event) error {
 	events = slices.DeleteFunc(slices.Clone(events), func(e *event.Event) bool {
 		return event.RegionOf(e.Origin) != r.region.Name()

@@ -26,7 +26,7 @@ type Target struct {
 	Topic    string // of Kafka
 	SASL     string // Kafka's mechanism, or "" for the strongest that the brokers offer
 	Secret   string // the user's password, or the key that signs the requests of a webhook
-	CA       string // certificates in PEM that may sign the target's, or "" for those of the system
+	CA       string // certificates in PEM that may sign the target's, or "" for the system roots
 	// Place says where the target is. It gets no events of pinned rooms that it may not hold.
 	Place storage.Place
 }
@@ -69,7 +69,7 @@ const (
 
 // sender is a connection to a target. One goroutine uses it.
 type sender interface {
-	// send returns nil once the target has confirmed all messages. Those of a conversation are sent in their order,
+	// send returns nil once the target has confirmed all messages. A conversation's messages are sent in order,
 	// each after the confirmation of the one before. After any error but a statusError, the sender must be closed.
 	send(ctx context.Context, messages []*message) error
 	close()

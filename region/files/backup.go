@@ -22,7 +22,7 @@ import (
 
 // A backup of files has the layout of a bucket, with only the kept files and their descriptions.
 
-// Sink receives a backup of files. Its methods are those of Bucket, and are called concurrently.
+// Sink receives a backup of files. Its methods match Bucket's, and are called concurrently.
 type Sink interface {
 	Put(ctx context.Context, name string, content io.Reader, size int64) error
 	List(ctx context.Context, prefix string) iter.Seq2[Stored, error]
@@ -239,8 +239,8 @@ func CheckRestore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring,
 	return err
 }
 
-// eachMissing calls visit in parallel for those of some files that a bucket lacks, and returns their number
-// without those whose key is lost.
+// eachMissing calls visit in parallel for each of the given files that a bucket lacks, and returns their number,
+// excluding files whose key is lost.
 func eachMissing(
 	ctx context.Context, in Bucket, ids []string, visit func(context.Context, string) error,
 ) (n int, err error) {

@@ -159,7 +159,7 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 		}
 	}
 	if err != nil {
-		// Also if no log answers: the copy may be that of a deleted file, and a later request fetches it again.
+		// Also if no log answers: the copy may belong to a deleted file, and a later request fetches it again.
 		// A sweep finds what remains.
 		return event.File{}, errors.Join(err, f.removeFrom(context.WithoutCancel(ctx), copyDir, x.id))
 	}

@@ -40,7 +40,8 @@ func (f *Files) giveUp(ctx context.Context, x *findings, keepers []string) error
 	return errors.Join(failure, f.bucketError(err))
 }
 
-// whileLeaving calls remove while a file is marked as leaving. It returns the error of remove, and that of the mark.
+// whileLeaving calls remove while a file is marked as leaving. It returns remove's error, and any error from setting or
+// clearing the mark.
 func whileLeaving(ctx context.Context, b Bucket, id string, remove func() error) (failure, err error) {
 	mark := leavingDir + id + "." + rand.Text() // several nodes may try
 	defer func() {

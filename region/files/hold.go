@@ -37,7 +37,7 @@ func (f *Files) BeginForward(ctx context.Context, files []event.File) error {
 	return nil
 }
 
-// forwarding returns those of some files that have the mark of a forward. It removes marks that no longer count.
+// forwarding returns the files in ids that are marked as being forwarded. It removes marks that no longer count.
 func (f *Files) forwarding(ctx context.Context, ids []string) (marked []string, _ error) {
 	if len(ids) == 0 {
 		return nil, nil

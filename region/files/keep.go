@@ -32,7 +32,7 @@ const (
 // means that they have only ever had one region.
 type homes struct{ home, next string }
 
-// has reports whether a region is one of those of the user who has uploaded a file.
+// has reports whether a region is the home or the next home of a file's uploader.
 func (h homes) has(name, file string) bool {
 	return name == h.home || name == h.next || (h == homes{} && name == HomeOf(file))
 }

@@ -33,7 +33,7 @@ const (
 
 // survey is how the regions have answered a Locate request.
 type survey struct {
-	// replies is by region. Regions without file storage, and those of an earlier version, are in neither map.
+	// replies is by region. Regions without file storage, and regions running an earlier version, are in neither map.
 	replies map[string]*filespb.LocateReply
 	// failures has the regions that did not answer, or could not read their bucket.
 	failures map[string]error
@@ -279,7 +279,7 @@ func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*fi
 	return reply, nil
 }
 
-// holdings returns those of some files that are whole in the bucket. One with unreadable content doesn't count as kept,
+// holdings returns the files in ids that are whole in the bucket. One with unreadable content doesn't count as kept,
 // so no other region gives it up, and a keeper fetches it again.
 func (f *Files) holdings(ctx context.Context, ids []string) ([]*filespb.Holding, error) {
 	found := make([]*filespb.Holding, len(ids))

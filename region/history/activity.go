@@ -88,7 +88,7 @@ func mergeActivity(pages []*logpb.ActivityPage, limit int) *logpb.ActivityPage {
 	return merged
 }
 
-// activityEvent identifies an event among those of all conversations.
+// activityEvent identifies an event across all conversations.
 type activityEvent struct {
 	conv event.Conv
 	id   event.ID

@@ -44,7 +44,7 @@ func threadsOf(
 	return views, err
 }
 
-// addOlderReplies completes the summary of a thread with that of a region that has its beginning.
+// addOlderReplies completes a thread's summary with the summary from a region that has the start of the thread.
 func addOlderReplies(v, older *logpb.ThreadView) {
 	v.First, v.LastReply = cmp.Or(v.GetFirst(), older.GetFirst()), cmp.Or(v.GetLastReply(), older.GetLastReply())
 	v.Replies = max(v.GetReplies(), older.GetReplies())

@@ -171,7 +171,7 @@ type watchedRegion struct {
 	askedAt    time.Time // when the latest check began
 	isSilent   bool      // it has not answered that check
 	// remoteRows and localRows are the last rows of both regions' logs at the first answer of the lost region, by
-	// shard. Each region must have read those of the other one before the users return. Nil while the region does not
+	// shard. Each region must have read the other region's rows before the users return. Nil while the region does not
 	// answer.
 	remoteRows, localRows []uint64
 }

@@ -18,7 +18,7 @@ import (
 // regions ask the standby for its decisions. So regions differ only while they cannot reach the standby.
 //
 // The lost region may only be cut off, and continue to serve clients that reach it. Both regions then write events
-// under their own origins. These are exchanged when the link is back, like those of any two regions.
+// under their own origins. These are exchanged when the link is back, as between any two regions.
 
 const (
 	// failoverInterval is how often a standby checks the regions whose users it may have to serve, and how often a node

@@ -31,7 +31,7 @@ func (h *Homes) SetNewUsersHome(ctx context.Context, home string) (isSet bool, e
 	return true, nil
 }
 
-// NewUsersHome returns the home of users who are registered with this region: its own name, or that of another region.
+// NewUsersHome returns the home of users who are registered with this region: this region's name, or another's.
 func (h *Homes) NewUsersHome(ctx context.Context) (string, error) {
 	b, err := h.shards[0].Bootstrap(ctx)
 	return cmp.Or(b.GetNewUsersHome(), h.name), err

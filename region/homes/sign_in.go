@@ -19,7 +19,7 @@ import (
 // ErrAway is a shard.ErrUnavailable: some regions have been unreachable for longer than a short interruption.
 var ErrAway = fmt.Errorf("%w: some regions are unreachable", shard.ErrUnavailable)
 
-// ErrAdministratorName refuses a new user whose changes to rooms would look like those of an administrator.
+// ErrAdministratorName refuses a new user whose changes to rooms would look like an administrator's.
 var ErrAdministratorName = fmt.Errorf("the username %s is reserved: want another one", event.Administrator)
 
 // Homes finds and assigns the home regions of users.

@@ -30,7 +30,7 @@ type health struct {
 type healthKey struct{}
 
 // ReportProgress tells the runner that a long attempt has completed a step. That counts as a success unless the attempt
-// fails later. It does nothing if ctx is not that of an attempt.
+// fails later. It does nothing if ctx doesn't belong to an attempt.
 func ReportProgress(ctx context.Context) {
 	if h, ok := ctx.Value(healthKey{}).(*health); ok {
 		h.mu.Lock()

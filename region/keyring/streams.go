@@ -48,8 +48,8 @@ func (k *Keyring) EncryptReader(id ID, src io.Reader, name string) (io.Reader, e
 	return age.EncryptReader(src, wrapper{keyring: k, id: id, name: name})
 }
 
-// DecryptReader is the inverse of EncryptReader. Its errors, and those of the reader, are a MissingKeyError, ErrCorrupt
-// or those of src. A stream that ends early is corrupt.
+// DecryptReader is the inverse of EncryptReader. Both it and the reader that it returns can fail with a
+// MissingKeyError, ErrCorrupt or an error from src. A stream that ends early is corrupt.
 func (k *Keyring) DecryptReader(src io.Reader, name string) (io.Reader, error) {
 	d := &decryption{keyring: k}
 	plain, err := age.Decrypt(readFunc(func(p []byte) (int, error) {
@@ -103,7 +103,7 @@ func (w wrapper) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 	return w.keyring.decrypt(stanzas[0].Body, w.associatedData())
 }
 
-// associatedData differs from that of a value with the same name.
+// associatedData distinguishes a stream from a value with the same name.
 func (w wrapper) associatedData() string { return "stream\x00" + w.name }
 
 // decryption tells a failure of the storage from damaged data, which age reports alike.

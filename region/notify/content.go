@@ -56,9 +56,9 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 	return c
 }
 
-// hidesContentOf reports whether the notifications of a conversation have no names and texts. Those of a pinned room
-// never have any: push services, mail servers and the webhook may store them outside its zone. Nor do those of an
-// encrypted conversation.
+// hidesContentOf reports whether a conversation's notifications omit names and text. They always do for a pinned room:
+// push services, mail servers and the webhook may store them outside its zone. The same goes for an encrypted
+// conversation.
 func (w *worker) hidesContentOf(chat *state.View) bool {
 	return w.cfg.HidesContent || chat.ID.IsPinned() || chat.ID.IsEncrypted()
 }

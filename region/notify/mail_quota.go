@@ -31,7 +31,7 @@ type Compose func() (subject, text string, err error)
 // WriteMail counts an e-mail, and then composes it. The caller must close it. It requires SendsMail.
 //
 // It returns a Refusal with the code Conflict if the user or the address has had too many e-mails today. Each purpose
-// has its own count, so requests for one cannot use up another. That of verification codes is "".
+// has its own count, so requests for one cannot use up another. The purpose for verification codes is "".
 func (n *Notifier) WriteMail(ctx context.Context, purpose, user, address string, compose Compose) (*Letter, error) {
 	l := &Letter{n: n, purpose: purpose, user: user, address: address, occasion: rand.Text()}
 	var err error

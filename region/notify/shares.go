@@ -32,8 +32,8 @@ func (w *worker) startFor(o *outcome, later *logpb.Notice, task func()) {
 	})
 }
 
-// newDueFilter returns a function that accepts the notices that one step can start. It skips those of users whose share
-// is taken, so that they can't fill the step.
+// newDueFilter returns a function that accepts the notices that one step can start. It skips notices for users whose
+// share is taken, so that they can't fill the step.
 func (w *worker) newDueFilter() func(user string, conv []byte) bool {
 	accepted := make(map[string]int) // by owner
 	return func(user string, conv []byte) bool {

@@ -74,7 +74,7 @@ type readMark struct {
 
 // waitingConversation has the messages of a conversation of which some users may have to be notified.
 type waitingConversation struct {
-	messages []arrival // the oldest first; those of one Delay are one element
+	messages []arrival // the oldest first; messages within one Delay share an element
 	checkAt  time.Time // when to decide next; zero while that is not planned
 	isBusy   bool      // notifications are being sent
 }

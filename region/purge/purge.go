@@ -160,8 +160,8 @@ func isClosed(shard *commitlog.Shard) bool {
 	}
 }
 
-// load keeps the parts of the shards that remain, and adds those of new ones. A missing or damaged record only causes
-// another purge.
+// load keeps the parts of the shards that remain, and adds parts for new shards. A missing or damaged record only
+// causes another purge.
 func (p *Purger) load(shards []*commitlog.Shard) {
 	parts := slices.DeleteFunc(slices.Clone(p.parts), func(x *part) bool { return !slices.Contains(shards, x.shard) })
 	for _, shard := range shards {

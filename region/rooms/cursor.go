@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
-// cursor is the end of a page. A position has its room's name, so that of a pinned room must stay in its zone.
+// cursor is the end of a page. A position has its room's name, so a pinned room's position must stay in its zone.
 type cursor struct {
 	position []byte // of the last room
 	zone     string // of that room; "" if it is not pinned

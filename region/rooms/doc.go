@@ -1,8 +1,8 @@
 // Package rooms lists the rooms of all regions, and changes rooms for those who are not members: users who join a
 // public room, new users, and administrators. It also makes the deletion of rooms final, and finishes it.
 //
-// No region has all rooms. Each shard sorts those of which its region has a member, and a page merges the pages of all
-// shards of all regions. A change goes to a region that lists the room, preferably this one.
+// No region has all rooms. Each shard sorts the rooms in which its region has a member, and a page merges the pages of
+// all shards of all regions. A change goes to a region that lists the room, preferably this one.
 //
 // # Guarantees
 //

@@ -6,7 +6,7 @@ import (
 )
 
 // arabicPrefixes are the article, and the conjunctions and prepositions that Arabic attaches to a word, with the number
-// of letters that must remain. They are those of Lucene's light stemmer. Its وال is two of them.
+// of letters that must remain. They come from Lucene's light stemmer. Its وال is two of them.
 var arabicPrefixes = []struct {
 	text    string
 	minRest int

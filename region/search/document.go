@@ -43,7 +43,7 @@ const (
 	flagLink
 )
 
-// documentOf returns the document of a message with a text, which may be that of an edit. It returns nil for a message
+// documentOf returns the document of a message with a text, which may come from an edit. It returns nil for a message
 // without text and files.
 func documentOf(e *event.Event, text string) *document {
 	if text == "" && len(e.Files) == 0 {

@@ -133,7 +133,7 @@ func (x *indexSet) indexerOf(shard *commitlog.Shard) *indexer {
 	return nil
 }
 
-// folderOf returns the folder with the indexes, beside those of the shards. The log may move these aside.
+// folderOf returns the folder with the indexes, next to the shards' folders. The log may move these aside.
 func folderOf(shard *commitlog.Shard) string {
 	return filepath.Join(filepath.Dir(shard.Dir()), folderName)
 }

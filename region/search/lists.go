@@ -18,7 +18,7 @@ type list interface {
 	// seek moves to the first message of a conversation at a place or after it. It returns that one's place, which is
 	// valid until the next call, or nil if there is none.
 	seek(conv event.Conv, from []byte) ([]byte, error)
-	// addWords adds the words of the list to those of the present message, see addPlaces.
+	// addWords adds the list's words to the current message's words; see addPlaces.
 	addWords(words []string) ([]string, error)
 	// size returns the number of messages. It is math.MaxInt if that is not known.
 	size() int

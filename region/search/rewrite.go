@@ -17,7 +17,7 @@ type Searcher struct {
 }
 
 // Rewrite returns a query that means the same to every node, whatever its version: it has usernames, times instead of
-// days, and straight quotes. Invalid parts stay, for Check to report. The only errors are those of Resolve.
+// days, and straight quotes. Invalid parts stay, for Check to report. The only errors come from Resolve.
 func Rewrite(text string, by Searcher) (string, error) {
 	var out []string
 	for _, p := range partsOf(text) {
@@ -43,7 +43,7 @@ func (s Searcher) rewrite(p part) ([]part, error) {
 		return []part{p}, err
 	case "in":
 		name := strings.TrimPrefix(p.text, "@")
-		if user, _ := s.Resolve(name); user != "" && user != name { // an ambiguous name may be that of a room
+		if user, _ := s.Resolve(name); user != "" && user != name { // an ambiguous name may refer to a room
 			return []part{p, {operator: "in", text: event.Direct(s.User, user).String()}}, nil
 		}
 	case "before", "after", "on":

@@ -25,8 +25,8 @@ var accountQuery = register(query[string, *logpb.Account]{
 	decodeReply:   field((*reply).GetAccount),
 })
 
-// Revocation returns the revocation for the user or the token ID in x, or nil. That of a deactivated user covers all
-// tokens.
+// Revocation returns the revocation for the user or the token ID in x, or nil. A deactivated user's revocation covers
+// all tokens.
 func (s Shard) Revocation(ctx context.Context, x *logpb.Revocation) (*logpb.Revocation, error) {
 	return revocationQuery.ask(ctx, s, x)
 }

@@ -12,7 +12,7 @@ func (s Shard) BlocksBy(ctx context.Context, user string) ([]state.Block, error)
 	return blocksQuery.ask(ctx, s, &querypb.BlocksQuery{By: user})
 }
 
-// BlocksAmong returns those of some blocks that are in force in this shard.
+// BlocksAmong returns the candidate blocks that are in force in this shard.
 func (s Shard) BlocksAmong(ctx context.Context, candidates []state.Block) ([]state.Block, error) {
 	return blocksQuery.ask(ctx, s, &querypb.BlocksQuery{Among: fromBlocks(candidates)})
 }

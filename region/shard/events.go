@@ -126,7 +126,7 @@ var pageQuery = register(query[pageArgs, Page]{
 	memberOf: func(q pageArgs) event.Conv { return q.conv },
 })
 
-// Messages returns those of the messages ids that the shard has, and the latest edit of each. It fails if the
+// Messages returns the messages in ids that the shard has, and the latest edit of each. It fails if the
 // requesting user is not a member. If user is "", that is not checked.
 func (s Shard) Messages(ctx context.Context, conv event.Conv, ids []event.ID, user string) ([]*event.Event, error) {
 	return messagesQuery.ask(ctx, s, messagesArgs{conv, ids, user})

@@ -34,8 +34,8 @@ type placement struct {
 }
 
 // CheckPlacement returns a warning for each way in which a database may store rows of a zone's regions outside that
-// zone. It checks the given zones, and those of the pinned rooms in the database. On CockroachDB, it also checks where
-// the replicas are now. It may return warnings together with an error.
+// zone. It checks the given zones, and the zones of the pinned rooms in the database. On CockroachDB, it also checks
+// where the replicas are now. It may return warnings together with an error.
 func CheckPlacement(ctx context.Context, url string, zones []Zone) (warnings []string, err error) {
 	conn, err := connect(ctx, url)
 	if err != nil {

@@ -308,7 +308,7 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 
 // checkPlace returns an error if the shard has pinned rooms that the database may not hold. It is called between
 // reading the log and writing what was read. The rows then wait in the log, as for a database that is unavailable:
-// skipping only those of pinned rooms would lose their content when the log trims it.
+// skipping only the pinned rooms' rows would lose their content when the log trims it.
 func (w *writer) checkPlace(ctx context.Context) error {
 	return w.shard.CheckStorage(ctx, w.s.cfg.Place())
 }

@@ -13,7 +13,7 @@
 //   - A revoke or a removal keeps only the devices and members that its plan, Devices or Members has shown. Sending
 //     vouches for nobody: whoever came in through a removed member or a replaced key is pending until Admit.
 //   - A device keeps every identity that it has had, and gives its history only to a root key that the user confirms.
-//   - A device never forgets a record. It uploads those of its user and its rooms again if the server loses them.
+//   - A device never forgets a record. It uploads its user's and its rooms' records again if the server loses them.
 //   - Sealing a draft with the same key again returns the same ciphertext for a week, also after a restart.
 //
 // # Structure

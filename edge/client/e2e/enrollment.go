@@ -199,8 +199,8 @@ func (d *Device) request(device *keyPair) *record {
 	return device.record(typeRequest, d.ts(), record{Recipient: device.recipient(), Name: d.name})
 }
 
-// adopt makes keys those of this device, and keeps the identity of its former ones, if any. It keeps the new identity
-// too, in case another process replaces the keys at the same time.
+// adopt installs keys as this device's key pair, and keeps the identity of its former keys, if any. It keeps the new
+// identity too, in case another process replaces the keys at the same time.
 func (d *Device) adopt(keys, former *keyPair) error {
 	defer d.notice(&wire.RecordsChanged{User: d.user})
 	b := batch{Identities: []storedIdentity{keys.storedIdentity()}}
@@ -249,7 +249,7 @@ func (d *Device) enroll(s *self) (*record, error) {
 // restores keys that only lost devices had.
 //
 // A code from before a reset approves nothing, but unlocks the messages of its time. Unless the device is ready
-// afterward, Recover then fails with CodeFormerRecoveryCode. If the code is that of the current key, but this device
+// afterward, Recover then fails with CodeFormerRecoveryCode. If the code belongs to the current key, but this device
 // has moved on from that key or set up another at the same time, it fails with CodeKeyChanged: see AcceptKey.
 func (d *Device) Recover(ctx context.Context, recoveryCode string) error {
 	s, err := d.look(ctx, always)

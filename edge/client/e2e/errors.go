@@ -35,7 +35,7 @@ const (
 	CodeFormerRecoveryCode    = "former_recovery_code"    // it has unlocked older messages, but approves no device
 	CodeSetFull               = "set_full"                // the server takes no more of the user's records
 	CodeWrongVerificationCode = "wrong_verification_code" // no waiting device has it
-	CodeNoSuchDevice          = "no_such_device"          // the ID isn't that of another device of this user
+	CodeNoSuchDevice          = "no_such_device"          // the ID matches none of this user's other devices
 	CodeTooLarge              = "too_large"               // the message is too long
 	CodeConflict              = "conflict"                // the draft's key was used with other content
 	CodeDamagedFile           = "damaged_file"            // a file doesn't match its key
@@ -122,7 +122,7 @@ type Error struct {
 	// up beside the accepted one. Show it to a person with its Warning, but don't act on it.
 	Message *Message
 
-	sentence string // replaces that of the code
+	sentence string // replaces the code's default sentence
 }
 
 // Error returns sentences for a chat user, which say what happened and what to do.

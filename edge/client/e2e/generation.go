@@ -46,7 +46,7 @@ func (k keyring) without(other keyring) keyring {
 }
 
 // unwrap returns k with all identities that it leads to. Each identity opens its own generation, which has earlier
-// ones. The openers, which are those of a device or the recovery code, are tried on the other generations.
+// ones. The openers, which come from a device or the recovery code, are tried on the other generations.
 func (k keyring) unwrap(generations []*record, openers ...identity) keyring {
 	found := map[string]identity{}
 	for _, id := range k {
@@ -136,7 +136,7 @@ func (a account) held(openers ...identity) keyring {
 	return a.recorded(keyring(nil).unwrap(from.generations((*root).shareable), from.openers(openers...)...))
 }
 
-// recorded returns the identities that belong to a generation, the newest first and those of revoked devices last. A
+// recorded returns the identities that belong to a generation, the newest first and revoked devices' identities last. A
 // stolen device can wrap any number of others.
 func (a account) recorded(k keyring) (ordered keyring) {
 	rest := map[string]identity{}

@@ -43,8 +43,8 @@ func (d *Device) CreateDirect(ctx context.Context, user string) (*wire.Conversat
 	return d.create(ctx, f, event.EncryptedDirect(d.user, user))
 }
 
-// CreateRoom creates an encrypted room, and admits those of f.Members who have keys. They must be exact usernames. The
-// room's name isn't encrypted. f.Key must be empty, because the key is derived from the creator's signed record.
+// CreateRoom creates an encrypted room, and admits the users in f.Members who have keys. They must be exact usernames.
+// The room's name isn't encrypted. f.Key must be empty, because the key is derived from the creator's signed record.
 func (d *Device) CreateRoom(ctx context.Context, f wire.Create) (*wire.Conversation, error) {
 	if f.Key != "" {
 		return nil, fmt.Errorf("e2e: Key: %q: want none for an encrypted room", f.Key)

@@ -15,7 +15,7 @@ import (
 type Message struct {
 	// Event is a copy of the event, with the content that its sender has signed. Its ID and stamp are the server's.
 	Event *event.Event
-	// Files are those of Event.Files, with their keys.
+	// Files are the attachments in Event.Files, with their keys.
 	Files []File
 	// IsEncrypted is false for an event that had nothing to decrypt, such as a join, a deleted message, or any event of
 	// a plain conversation. Nobody has signed it, and the other fields are zero.

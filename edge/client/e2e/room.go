@@ -15,7 +15,7 @@ type room struct {
 	with func(...*record) *room
 }
 
-// evaluateRoom evaluates the records of one room, which are sorted by ID. accounts has those of their signers.
+// evaluateRoom evaluates the records of one room, which are sorted by ID. accounts has their signers' accounts.
 func evaluateRoom(records []*record, accounts map[string]account) *room {
 	roots := map[principal]*root{}
 	rootOf := func(r *record) *root {

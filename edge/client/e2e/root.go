@@ -22,12 +22,13 @@ type root struct {
 	retired map[string]bool
 	// undisputed returns the evaluation without the revokes that only a revoked or invalid device vouches for.
 	undisputed func() *root
-	// generations are those of known devices, the highest first. best is the one that senders use, or nil.
+	// generations are the generation records from known devices, the highest first. best is the one that senders use,
+	// or nil.
 	generations []*record
 	best        *record
 }
 
-// receipt is an ID that a device has announced as that of an addition.
+// receipt is a device's claim that an ID belongs to an addition.
 type receipt struct{ device, id string }
 
 func evaluateRoot(key *record, records []*record, isAccepted bool) *root {

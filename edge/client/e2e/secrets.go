@@ -59,7 +59,7 @@ func decrypt[I age.Identity](ciphertext []byte, identities ...I) ([]byte, error)
 	return io.ReadAll(plain)
 }
 
-// keyPair is a signing key and an age identity: those of a device, or a root key and the recovery identity.
+// keyPair is a signing key and an age identity: either a device's keys, or a root key and the recovery identity.
 type keyPair struct {
 	signer
 	identity identity

@@ -14,7 +14,7 @@ import (
 
 // set is a device's copy of a set of records. It is immutable.
 type set struct {
-	files   map[string]bool    // those of the store that it includes
+	files   map[string]bool    // the stored files that this copy includes
 	byJWS   map[string]*record // so that no signature is checked twice
 	records []*record          // sorted by ID
 	// Only a user's set has these.

@@ -27,7 +27,7 @@ const (
 )
 
 // downloads bounds the files that are open for clients. A signed URL names no user, so each address has a quarter of
-// the places. Many users can have one address, such as that of a CDN: stalled downloads therefore yield to waiting
+// the places. Many users can share an address, for example behind a CDN: stalled downloads therefore yield to waiting
 // ones.
 type downloads struct {
 	places *share.Pool

@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// frameFields are those of a frame from a client, as JSON.
+// frameFields are the fields of a client's frame, as JSON.
 type frameFields map[string]json.RawMessage
 
 func (f frameFields) set(name string, value any) {

@@ -23,7 +23,7 @@ import (
 type Files struct {
 	*files.Files
 
-	// URL is that of a CDN that passes requests on to this region, or "".
+	// URL is the address of a CDN that passes requests on to this region, or "".
 	URL string
 	// Downloads is how many files may be open for clients at once. 0 means 1,024.
 	Downloads int

@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 )
 
-// FrameRoute is an HTTP request that becomes a frame. Its response is that of the frame, and has no content for ok.
+// FrameRoute is an HTTP request that becomes a frame. It responds with the frame's reply, or with no content for ok.
 //
 // The frame's fields come from Constants, the wildcards of the path, the query and the body. If several have the same
 // field, the first of these counts.

@@ -40,8 +40,8 @@ type Route struct {
 
 	token        func(*http.Request) string // nil for bearerToken
 	checksOrigin bool                       // only web pages of the allowed origins may send it
-	// belongsToStream means that the request needs a connection beside that of its stream, so its address may have
-	// twice as many. Otherwise the streams of an address at its limit could send nothing.
+	// belongsToStream means that the request needs a connection in addition to the one that its stream uses, so its
+	// address may have twice as many. Otherwise the streams of an address at its limit could send nothing.
 	belongsToStream bool
 }
 

@@ -52,7 +52,7 @@ type Caller struct {
 	User string
 	// Holder names them to other nodes: a person by the user name and role, and a bot by a hash of its token.
 	Holder string
-	// IsUnchecked means that the token is that of a bot which only its home region knows so far.
+	// IsUnchecked means that the token belongs to a bot that only its home region knows so far.
 	IsUnchecked bool
 	// Admit returns an error if they may not send a request now. Otherwise it charges the request to their rate limits.
 	Admit func(route string, p policy.Policy) *wire.Error

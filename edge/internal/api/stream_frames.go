@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 )
 
-// Streams has the event streams of a node by session. The zero value is that of a node without peers.
+// Streams has the event streams of a node by session. The zero value works for a node without peers.
 type Streams struct {
 	// Forward passes frames to Send on another node of the region, and returns its result. It may be nil.
 	Forward func(ctx context.Context, node, session, holder string, frames [][]byte) bool

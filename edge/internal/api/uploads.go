@@ -76,7 +76,7 @@ type uploader struct {
 	user, home string
 
 	connection *http.ResponseController
-	request    context.Context // ends with the connection, which that of package tusd outlives
+	request    context.Context // ends with the connection, unlike tusd's context
 }
 
 type uploaderKey struct{}

@@ -15,7 +15,7 @@ const maxCheckpoints = 256
 // checkpoints has the checkpoints that a client has yet to reach. They are numbered from 1. The zero value is empty.
 type checkpoints struct {
 	mu      sync.Mutex
-	passed  uint64   // the number before that of pending[0]
+	passed  uint64   // the number of the checkpoint before pending[0]
 	pending []func() // the arguments of add
 }
 

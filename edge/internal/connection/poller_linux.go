@@ -119,7 +119,7 @@ func (p *poller) dispatch(e unix.EpollEvent) {
 	}
 	s.signal()
 	if e.Events&(unix.EPOLLRDHUP|unix.EPOLLHUP|unix.EPOLLERR) != 0 {
-		s.signal() // the end of the stream takes a read of its own, after that of the data
+		s.signal() // the end of the stream takes a read of its own, after the data is read
 	}
 }
 

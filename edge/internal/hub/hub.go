@@ -55,7 +55,7 @@ type user struct {
 	name     string
 	sessions []*Subscriber
 
-	// mu lets requests check a membership without Hub.mu, behind which those of a large room would queue up by the
+	// mu lets requests check a membership without Hub.mu, behind which requests for a large room would queue up by the
 	// thousand. Changes of conversations need both locks, and reads either.
 	mu            sync.Mutex
 	conversations map[event.Conv]*localConversation

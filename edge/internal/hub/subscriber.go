@@ -117,7 +117,7 @@ type Greeting struct {
 	Cursors []wire.ConvCursor
 	// IsPartial means that the client supports outage frames.
 	IsPartial bool
-	// ListeningMS is that of the hello.
+	// ListeningMS is copied from the hello.
 	ListeningMS int64
 	// Rank is the place of each conversation in the user's list. Replays follow this order, short ones first.
 	Rank map[event.Conv]int

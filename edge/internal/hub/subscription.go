@@ -7,10 +7,10 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A shard sends a node only the rows that the node's clients need: those of its subscription. The shard adds users and
-// conversations to the subscription, when it sends the rows and answers from which the hub learns of them. The hub
-// records in Hub.unsubscriptions the users and conversations that it has removed. After the next batch, it unsubscribes
-// from those that were not added again.
+// A shard sends a node only the rows that the node's clients need: the rows that match its subscription. The shard adds
+// users and conversations to the subscription, when it sends the rows and answers from which the hub learns of them.
+// The hub records in Hub.unsubscriptions the users and conversations that it has removed. After the next batch, it
+// unsubscribes from those that were not added again.
 
 // subscription returns the users with sessions on this node, and their conversations in a shard.
 func (h *Hub) subscription(shard int) commitlog.Subscription {

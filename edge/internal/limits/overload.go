@@ -48,8 +48,8 @@ type Overload struct {
 
 // loadLevel turns delays into the share of requests to refuse.
 type loadLevel struct {
-	// level is the refused share of each priority, in thousandths, added up: 1500 refuses all requests of policy.Status
-	// and half of those of policy.Reads.
+	// level is the refused share of each priority, in thousandths, added up: 1500 refuses all policy.Status requests
+	// and half of the policy.Reads requests.
 	level              atomic.Int32
 	hasRefusedMessages atomic.Bool // since the previous call of observe
 

@@ -115,7 +115,7 @@ func (l *roomLoads) hasLoad() bool {
 
 // update is called regularly, with the time since the previous call, and decides which rooms are busy: those with at
 // least half the load of the room that the average delivery belongs to. If the load is spread thinly, none is. During
-// an overload a room remains busy, because its load falls only for being refused. limit is that of Overload.Adjust.
+// an overload a room remains busy, because its load falls only for being refused. limit is as in Overload.Adjust.
 func (l *roomLoads) update(elapsed, limit time.Duration, isOverloaded bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,6 +1,6 @@
 // Package login is the HTTP side of built-in accounts: registration, sign-in, recovery and an account's settings.
 //
-// A session is a token whose ID is that of a device in the account. Browsers keep it in package signin's cookie.
+// A session is a token whose ID identifies a device in the account. Browsers keep it in package signin's cookie.
 //
 // # Guarantees
 //

@@ -12,7 +12,7 @@ import (
 // This file estimates as zxcvbn does, with its word lists. Its own matchers would index those at the start of every
 // process, in 10 MB.
 
-// The guesses for the parts of a password. A word takes its rank in a list, but at least those of a pattern.
+// The guesses for the parts of a password. A word takes its rank in a list, but at least patternGuesses.
 const characterGuesses, patternGuesses, dateGuesses = 10, 100, 36500
 
 // tracks have the characters that follow each other in the alphabet or on a keyboard.

@@ -39,7 +39,7 @@ type Node interface {
 	Accounts() *Config
 	// RegionURL returns the public URL of a region, or "".
 	RegionURL(name string) string
-	// IsConfiguredOrigin reports whether an origin is that of a region, or in edge.origins.
+	// IsConfiguredOrigin reports whether an origin belongs to a region or is listed in edge.origins.
 	IsConfiguredOrigin(origin string) bool
 	// Sealer returns the Sealer of auth.keys, even if built-in accounts are off.
 	Sealer() (signin.Sealer, error)

@@ -30,7 +30,7 @@ type outbox struct {
 	log     *slog.Logger
 	waiting atomic.Int32   // in due, being sent, or between attempts
 	due     chan *envelope // has room for all that wait
-	// latest has the last letter on each topic that waits. Its link has replaced those of the others. Run owns it.
+	// latest has the last pending letter on each topic. Its link has replaced the earlier links. Run owns it.
 	latest map[string]*notify.Letter
 }
 

@@ -139,7 +139,7 @@ func (h *Handler) signInWithPasskey(c *call) (any, error) {
 }
 
 // A browser that has presented an account's current password gets a cookie, which outlasts the session. Its attempts
-// then count apart from those of strangers, who thus cannot lock its user out.
+// then count separately, so strangers cannot lock its user out.
 const (
 	browserCookie = "__Host-parley-browser"
 	browserLife   = 365 * 24 * time.Hour

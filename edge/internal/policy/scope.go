@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Scope is what the token of a bot permits. A nil scope is that of a person, and permits everything.
+// Scope is what the token of a bot permits. A nil scope stands for a person, and permits everything.
 type Scope struct {
 	Convs       []event.Conv // none for no limit
 	Access      string       // wire.AccessRead, wire.AccessWrite, or "" for both

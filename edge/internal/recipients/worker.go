@@ -82,7 +82,7 @@ func (h *handler) readSubscription(body io.Reader) (*logpb.PushSubscription, *wi
 	return &logpb.PushSubscription{Endpoint: x.Endpoint, P256Dh: x.P256DH, Auth: x.Auth}, nil
 }
 
-// listRead responds with those of the messages in the query that the user has read.
+// listRead responds with the messages in the query that the user has read.
 func (h *handler) listRead(w http.ResponseWriter, r *http.Request) {
 	q := &querypb.RecipientRequest{}
 	for i, name := range r.URL.Query()["message"] {

@@ -133,7 +133,7 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 		if err := s.Region.Directory.SetProfile(ctx, profile); err != nil {
 			return created, err
 		}
-		if err := leaveRooms(ctx, s, user, nil); err != nil { // those of a void bot, or from an undo
+		if err := leaveRooms(ctx, s, user, nil); err != nil { // rooms left over from a void bot or an undo
 			return created, err
 		}
 	}
@@ -255,8 +255,8 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 	return &wire.OK{Re: id}, nil
 }
 
-// leaveRooms makes a bot leave its conversations. It also leaves those of its scope that it has been removed from,
-// because that removal may be undone.
+// leaveRooms makes a bot leave its conversations. It also leaves the conversations in its scope that it has been
+// removed from, because that removal may be undone.
 func leaveRooms(ctx context.Context, s *Session, user string, scope []event.Conv) error {
 	convs := slices.Clone(scope)
 	for _, shard := range s.Region.Shards() {

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/files"
 )
 
-// The route of this frame responds with a signed URL, so package api declares it with those of uploads and downloads.
+// The route of this frame responds with a signed URL, so package api declares it with the upload and download routes.
 var fileFrames = []declaration{
 	declare(openFile, parallel, readPolicy.WithParticipants()),
 }

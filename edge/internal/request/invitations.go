@@ -104,8 +104,8 @@ func invite(ctx context.Context, s *Session, f *wire.Invite) (wire.ServerFrame, 
 	return response, nil
 }
 
-// wireInvitation describes an invitation of a region. The URL begins with that of this region or, if this region has
-// none, with that of another one.
+// wireInvitation describes an invitation of a region. The link begins with this region's URL or, if this region has
+// none, with another region's.
 func (n *Node) wireInvitation(regionName string, x *logpb.Invitation) *wire.Invitation {
 	token := invitationToken{cmp.Or(x.GetMadeIn(), regionName), event.Conv(x.GetConv()), x.GetSecret()}.String()
 	url := ""

@@ -17,7 +17,7 @@ type ordering struct {
 	lastWatch  chan struct{} // closed when the latest request with afterChanges has ended
 }
 
-// turn is the place of a request among those of its session. The zero value waits for none.
+// turn is a request's place in its session's request order. The zero value waits for none.
 type turn struct {
 	afterChange, afterWatch chan struct{}
 	done                    chan struct{} // nil if no request waits for this one

@@ -18,7 +18,7 @@ import (
 )
 
 // With a send hook, each message waits for its verdict on its own goroutine, so the session keeps reading frames. The
-// hook is asked about several messages at once, but those of a conversation go on to the commit log in their order.
+// hook is asked about several messages at once, but each conversation's messages go on to the commit log in order.
 
 const (
 	// maxHookedPerSession and maxHookedPerNode bound the messages that wait. Further ones are refused as overload, and

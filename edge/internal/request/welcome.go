@@ -12,7 +12,7 @@ import (
 )
 
 // Welcome responds to the hello of a session with a Subscriber, and starts its events. It adds the latest of the user's
-// conversations to frame. There may be thousands, so it sorts them before it calls the hub. onResumed is that of
+// conversations to frame. There may be thousands, so it sorts them before it calls the hub. onResumed is as in
 // hub.Greeting. Welcome returns false if the session has ended.
 func (s *Session) Welcome(
 	frame *wire.Welcome, views []*state.View, hello *wire.Hello, onResumed func(clientWait time.Duration),

@@ -91,7 +91,7 @@ func (q *Queue) PushSettings(m *Message) {
 	}
 }
 
-// PushPresence queues a user's status for the pacer of statuses, so that those of many users share a write. If the
+// PushPresence queues a user's status for the pacer of statuses, so that many users' statuses share a write. If the
 // queue is full, the status waits until it is empty.
 func (q *Queue) PushPresence(u *presence.Update) {
 	m, isEncoded := u.Encoded.(*Message)

@@ -43,7 +43,7 @@ type Recipient struct {
 	User    string
 	Scope   *policy.Scope // nil for a person
 	Log     *slog.Logger
-	// ID is that of the session, as in its welcome.
+	// ID is the session's ID, as in its welcome.
 	ID string
 	// WantsCalls means that the client has asked for signals.
 	WantsCalls bool

@@ -38,7 +38,7 @@ func NewReceipt(conv event.Conv, read map[string]event.Cursor) *Receipt {
 	return r
 }
 
-// IsOnlyFrom reports whether the receipt has no other mark than that of a user.
+// IsOnlyFrom reports whether the receipt's only mark is from the given user.
 func (r *Receipt) IsOnlyFrom(user string) bool { return len(r.marks) == 1 && r.marks[0].From == user }
 
 // messages returns the frames for a client. mergesMarks means that the client accepts one frame for all marks.

@@ -13,9 +13,9 @@ import (
 // CacheIdle is how long an unused token stays in the cache. The client of a stream pings more often.
 const CacheIdle = 2 * time.Minute
 
-// cache has the valid tokens of recent HTTP requests. Like those of sessions, they are in the Registry, which
+// cache has the valid tokens of recent HTTP requests. Like session tokens, they are in the Registry, which
 // applies revocations as they arrive. So the frames for a stream need no query of the log, and pass while a shard has
-// no leader. The zero value is empty. Its lock is taken before that of the registry.
+// no leader. The zero value is empty. Its lock is taken before the registry's lock.
 type cache struct {
 	mu  sync.Mutex
 	all map[[sha256.Size]byte]*cachedToken // by the hash of the token

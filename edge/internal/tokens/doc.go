@@ -1,14 +1,14 @@
 // Package tokens decides whose token a client has presented, and for how long it stays valid.
 //
-// A Verifier checks the three kinds of tokens: those signed with a configured key, those of the OpenID provider, and
-// those of bots. A Registry has the tokens of all connected clients, and closes a connection when its last token
-// expires or is revoked.
+// A Verifier checks the three kinds of tokens: tokens signed with a configured key, the OpenID provider's tokens, and
+// bot tokens. A Registry has the tokens of all connected clients, and closes a connection when its last token expires
+// or is revoked.
 //
 // # Guarantees
 //
 //   - No revocation is missed. A token is registered before the commit log is queried, so a revocation is either in the
 //     response or arrives later and finds the token.
-//   - A cached token is revoked as soon as that of a session.
+//   - A cached token is revoked as promptly as a session's token.
 //
 // # Left to others
 //

@@ -72,7 +72,7 @@ func (a *auditedResponse) Write(p []byte) (int, error) {
 // Unwrap is for http.ResponseController.
 func (a *auditedResponse) Unwrap() http.ResponseWriter { return a.ResponseWriter }
 
-// result returns the text of the response; for a response with several stages, that of the last one. It leaves out
+// result returns the text of the response, or of its last stage if it has several. It leaves out
 // files and confidential responses.
 func (a *auditedResponse) result() string {
 	h := a.Header()

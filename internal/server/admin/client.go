@@ -22,7 +22,7 @@ type Client struct {
 	URL  string       // of the node's admin listener
 	HTTP *http.Client // nil for one that connects directly
 
-	// IsExact keeps the node from taking a username for that of a user in another case.
+	// IsExact keeps the node from matching a username to a user whose name differs only in case.
 	IsExact bool
 	// OnResolved is called with that user if the node does so. It may be nil.
 	OnResolved func(user string)

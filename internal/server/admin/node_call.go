@@ -55,7 +55,7 @@ func RegisterNodeService(server grpc.ServiceRegistrar, p Process) *NodeService {
 	return s
 }
 
-// SetBackend sets the backend of the starting node, and later that of the started one.
+// SetBackend sets the node's backend: once while the node is starting, and again when it has started.
 func (s *NodeService) SetBackend(b *Backend, connect func(node string) (grpc.ClientConnInterface, error)) {
 	s.current.Store(&nodeBackend{b, connect})
 }

@@ -68,7 +68,7 @@ func (b *Backend) moveCandidates(ctx context.Context, req RehomeRequest) (MoveCa
 	return b.candidatesOfUser(ctx, req.User, req.To)
 }
 
-// candidatesOfRegion returns all users of this region, except those of parley probe.
+// candidatesOfRegion returns all users of this region, except the users that parley probe signs in as.
 func (b *Backend) candidatesOfRegion(ctx context.Context, req RehomeRequest) (c MoveCandidates, err error) {
 	if req.From != b.RegionName {
 		return c, fmt.Errorf("from: this node is in %s: use a node in %q", b.RegionName, req.From)

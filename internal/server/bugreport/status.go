@@ -91,7 +91,7 @@ var phrases = []string{
 	"stopped or partitioned", "stopped or unreachable", "hung", "overloaded", "no node is responding", "no response",
 	"gossip key differs", "clock", "disk", "older version", "earlier version", "does not support this command",
 	"commit log", "database", "duplicate node", "too large", "too slow",
-	// Those of the operating system and of libraries.
+	// From the operating system and libraries.
 	"timed out", "timeout", "deadline exceeded", "canceled", "interrupt", "connection refused", "connection reset",
 	"no route to host", "no such host", "broken pipe", "EOF", "TLS handshake", "certificate", "expired",
 	"unknown authority", "authentication failed", "permission denied", "Access Denied", "no space left on device",

@@ -17,11 +17,11 @@ type BackupCheck struct {
 	Address string // as in Recovery.Backup
 	// Config has the keys and the credentials, and may be nil. Its data_dir and its file storage aren't touched.
 	Config  *config.Config
-	Region  string // replaces that of Config
+	Region  string // overrides the region in Config
 	TempDir string // as in backup.Source
 }
 
-// Run reads the backup as a recovery would. Its results are those of backup.Source.Check.
+// Run reads the backup as a recovery would. It returns the same results as backup.Source.Check.
 func (b BackupCheck) Run(ctx context.Context) (*backup.Report, error) {
 	c, loaded := cmp.Or(b.Config, &config.Config{}), &configFiles{}
 	if err := loaded.readEncryptionKeys(c.Encryption); err != nil {

@@ -23,7 +23,7 @@ func Errorf(code, format string, args ...any) error {
 	return &Error{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
-// Of classifies the error of a command. Those of no known kind are about the request.
+// Of classifies the error of a command. Errors of an unknown kind are attributed to the request.
 func Of(err error) *Error {
 	p := &Error{Code: wire.CodeBadRequest, Message: err.Error()}
 	var known *Error

@@ -95,7 +95,7 @@ func parseRegions(args, urls []string) ([]regionArgument, error) {
 
 func exampleURL(region string) string { return region + "=https://" + region + ".example.net" }
 
-// hostName matches a DNS name. Its last label begins with a letter, unlike that of a mistyped IP address.
+// hostName matches a DNS name. Its last label begins with a letter, which rules out a mistyped IP address.
 var hostName = regexp.MustCompile(`^([a-z0-9][a-z0-9_-]{0,62}\.)*[a-z][a-z0-9_-]{0,62}\.?$`)
 
 // parseAddress parses HOST or HOST:PORT.

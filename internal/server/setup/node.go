@@ -95,7 +95,7 @@ func (n *Node) ports() []int {
 }
 
 // listen returns the address of a listener. A node on its own machine listens on all interfaces, because its address
-// may be that of a NAT gateway.
+// may belong to a NAT gateway.
 func (n *Node) listen(port int) string {
 	if n.IsLocal() {
 		return hostPort(n.Host, port)

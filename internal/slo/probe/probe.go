@@ -22,7 +22,7 @@ import (
 // UserPrefix starts the names of probe users.
 const UserPrefix = "parley-probe."
 
-// IsUser reports whether a name is that of a probe user.
+// IsUser reports whether a name belongs to a probe user.
 func IsUser(name string) bool { return strings.HasPrefix(name, UserPrefix) }
 
 // Prober keeps a probe user connected to each region.

@@ -93,7 +93,7 @@ func unreachable(period slo.Incident, witnesses []string, records []slo.Incident
 
 // countAvailability returns the availability of the regions, and counts their seconds for the objectives.
 func (b *Builder) countAvailability(regions []string, incidents []Incident) []RegionAvailability {
-	maps.DeleteFunc(b.counts, func(at objectiveKey, _ *objectiveCount) bool { // those of an earlier report
+	maps.DeleteFunc(b.counts, func(at objectiveKey, _ *objectiveCount) bool { // counts from an earlier report
 		return slices.ContainsFunc(b.cfg.Objectives.List, func(o config.Objective) bool {
 			return o.Name == at.objective && o.Measure == config.Availability
 		})

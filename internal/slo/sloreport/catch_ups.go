@@ -16,7 +16,7 @@ type CatchUps struct {
 	LongestMS float64 `json:"longest_ms"`
 }
 
-// catchUps returns those of each region that has any.
+// catchUps returns the catch-up statistics for each region that has any.
 func (b *Builder) catchUps(regions []string) []CatchUps {
 	all := []CatchUps{}
 	for _, name := range regions {

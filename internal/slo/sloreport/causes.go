@@ -45,7 +45,7 @@ const (
 	SlowRequests   = "slow_requests"
 	Downtime       = "downtime" // in seconds
 	LongWaits      = "long_waits"
-	// ReportedWaits include those of a lone user, so they spend no budget.
+	// ReportedWaits include waits that only one user reported, so they spend no budget.
 	// Only an incident without other effects has them.
 	ReportedWaits = "reported_waits"
 )
@@ -148,7 +148,7 @@ func (b *Builder) causes(r *Report) []Cause {
 	return topCauses(causes, maxCauses)
 }
 
-// topCauses returns the first n causes. If they lack that of the worst objective, it replaces the last one.
+// topCauses returns the first n causes. If the worst objective's main cause isn't among them, it replaces the last one.
 func topCauses(all []Cause, n int) []Cause {
 	top := slices.Clone(all[:min(n, len(all))])
 	if i := indexOfWorst(all); i >= n {

@@ -16,7 +16,7 @@ import (
 // tail is the share of events that can move a p99.
 const tail = .01
 
-// believedWaits returns a region's waits in the whole period, with those of each interval as its spans. Waits that no
+// believedWaits returns a region's waits in the whole period, with each interval's waits as its spans. Waits that no
 // other user has confirmed count only in intervals in which the region was down.
 func (b *Builder) believedWaits(region string, incidents []Incident) *total {
 	all := newTotal()

@@ -13,7 +13,7 @@ import (
 // linkStates describes the kinds of incidents that can affect most links of a region at once.
 var linkStates = map[string]string{slo.KindLinkDown: "down", slo.KindLinkSlow: "slow", slo.KindLinkFlapping: "flapping"}
 
-// isLinkGroup reports whether the incident stands for those of most of its region's links.
+// isLinkGroup reports whether the incident stands for incidents on most of its region's links.
 func (i Incident) isLinkGroup() bool { return i.Peer == "" && linkStates[i.Kind] != "" }
 
 // groupLinks merges the records of links that failed together, if they are most of the links of one region.

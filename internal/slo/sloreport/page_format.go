@@ -19,7 +19,7 @@ func formatAvailability(share float64) string {
 	return strconv.FormatFloat(math.Floor(100*share*scale+1e-7)/scale, 'f', -1, 64) + "%"
 }
 
-// formatSeconds formats a duration like that of an incident.
+// formatSeconds formats a duration the same way as an incident's duration.
 func formatSeconds(seconds float64) string {
 	end := time.Time{}.Add(time.Duration(seconds * float64(time.Second)))
 	return strings.TrimSuffix(formatDuration(Incident{End: &end}), " 00\u00a0min")

@@ -110,7 +110,7 @@ func (p page) fullBudgetText() string {
 }
 
 // HasSpentBudget reports whether an objective that can be judged has bad events. A report can have causes without any,
-// such as those of long waits.
+// such as the causes of long waits.
 func (p page) HasSpentBudget() bool {
 	return slices.ContainsFunc(p.Objectives, func(o Result) bool { return o.Bad > 0 && !o.TooFew })
 }

@@ -10,7 +10,7 @@ import (
 // highRelayShare is the share of relayed messages from which a report suggests moving users.
 const highRelayShare = .1
 
-// Relays contains the acknowledged messages of the clients that were connected to a region, and those of them that it
+// Relays contains the acknowledged messages of the clients that were connected to a region, and the subset that it
 // has relayed to their senders' home regions. Edits, deletions, reactions and requests to the HTTP API count too. The
 // added delay is the link's recent round trip, including any detour. A region has no data if its clients sent nothing,
 // if it did not respond, or if all its nodes run an earlier release, which doesn't count messages.
@@ -36,7 +36,7 @@ func relayedOf(region string, t *total) Relayed {
 	return r
 }
 
-// relays returns those of each region. A single region has none.
+// relays returns the relay statistics for each region. A single region has none.
 func (b *Builder) relays(regions []string) []Relays {
 	all := []Relays{}
 	if len(regions) < 2 {

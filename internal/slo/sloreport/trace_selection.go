@@ -38,8 +38,8 @@ func tracesOf(exemplars []*logpb.Exemplar) []Trace {
 	return traces
 }
 
-// addExemplars keeps the slowest exemplar of each pair of regions, and those of minutes with late messages. It must be
-// called after the aggregates of the minute are added.
+// addExemplars keeps the slowest exemplar of each pair of regions, and the exemplars from minutes with late messages.
+// It must be called after the aggregates of the minute are added.
 func (b *Builder) addExemplars(minute time.Time, exemplars []*logpb.Exemplar) {
 	if b.slowestOfPair == nil {
 		b.slowestOfPair = make(map[Pair]*logpb.Exemplar)
@@ -83,7 +83,7 @@ func (b *Builder) addTraces(r *Report) {
 }
 
 // exemplarsOf returns the slowest exemplars for each cause. An exemplar belongs to the first cause whose incident it
-// met, or else to that of its slowest stage.
+// met, or else to the cause for its slowest stage.
 func (b *Builder) exemplarsOf(causes []Cause) [][]*logpb.Exemplar {
 	all := make([][]*logpb.Exemplar, len(causes))
 	for at, minute := range b.slow {

@@ -59,7 +59,7 @@ func beginsWithNodeFault(g probeGap, region string, records []slo.Incident) bool
 }
 
 // probeGaps returns the periods in which no region's probes reached a region, in order. A failed probe stands for the
-// time until the next one, and those of one minute are taken to be consecutive.
+// time until the next one, and failures within one minute are assumed to be consecutive.
 func (b *Builder) probeGaps(region string) (gaps []probeGap) {
 	minutes := b.probeMinutes(region)
 	for n, m := range minutes {

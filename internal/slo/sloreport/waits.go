@@ -55,7 +55,7 @@ func (w *waitCounts) in(region string, interval int, isReported bool) *total {
 	return newTotal()
 }
 
-// add adds an aggregate of an interval. It ignores those of other kinds than waits.
+// add adds an aggregate of an interval. It ignores aggregates that don't measure waits.
 func (w *waitCounts) add(c slo.Aggregate, interval int) error {
 	node, isReported := slo.ParseReportedWait(c.What)
 	if (!isReported && c.What != slo.Wait) || c.Times.IsEmpty() {

@@ -21,7 +21,7 @@ type burnCondition struct {
 	longPeriod, shortPeriod time.Duration
 }
 
-// The values are those of Google's SRE workbook for a budget of 30 days.
+// The values come from Google's SRE workbook for a budget of 30 days.
 var (
 	fast = []burnCondition{{.02, time.Hour, baseWindow}, {.05, 6 * time.Hour, 30 * time.Minute}}
 	slow = []burnCondition{{.10, 24 * time.Hour, 2 * time.Hour}, {.10, 72 * time.Hour, 6 * time.Hour}}

@@ -94,8 +94,8 @@ func (w *writer) slowRate(limit time.Duration, which ...string) string {
 		w.rate("from, region", deliverySeconds+"_bucket", append(which, le(limit))...)
 }
 
-// slowRateByNode is like slowRate, but leaves out the nodes that lack the limit's bucket, such as those of an earlier
-// release. All their events would count as slow.
+// slowRateByNode is like slowRate, but leaves out the nodes that lack the limit's bucket, such as nodes running an
+// earlier release. All their events would count as slow.
 func (w *writer) slowRateByNode(limit time.Duration) string {
 	return fmt.Sprintf("sum by (from, region) (rate(%[1]s_count[%[2]s]) - "+
 		"sum without (le) (rate(%[1]s_bucket{%[3]s}[%[2]s])))", deliverySeconds, w.time(baseWindow), le(limit))

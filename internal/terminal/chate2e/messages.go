@@ -26,11 +26,11 @@ const (
 type Opened struct {
 	// Event has the content that its sender has signed, or none if Err is set.
 	Event *event.Event
-	// Files are those of Event, with their keys.
+	// Files are Event's attachments, with their keys.
 	Files []e2e.File
 	// Remark has sentences that qualify a readable message, or is "".
 	Remark string
-	// Warning is that of [e2e.Message]. Remark includes it.
+	// Warning is copied from [e2e.Message]. Remark includes it.
 	Warning string
 	// Err says why the event can't be read, and what to do.
 	Err error

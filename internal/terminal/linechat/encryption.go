@@ -19,7 +19,7 @@ import (
 // EncryptionCommand is what the user enters in a shell before a command of package chate2e.
 const EncryptionCommand = "parley chat encryption"
 
-// handleEvent prints an event. Those of encrypted conversations are queued, because a handler must not wait for keys.
+// handleEvent prints an event. Events in encrypted conversations are queued, because a handler must not wait for keys.
 func (c *Chat) handleEvent(e *event.Event) {
 	if !e.Conv.IsEncrypted() {
 		c.printEvent(e)

@@ -13,8 +13,8 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 )
 
-// lastID is the id of the frame that chat --json sends after those of its input. Neither the input nor the client
-// uses it.
+// lastID is the id of the frame that chat --json sends after the frames from its input. Neither the input nor the
+// client uses it.
 const lastID = client.FirstID
 
 // sendFrame sends a frame of the input, and records its id until it is answered.

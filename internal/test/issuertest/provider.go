@@ -92,7 +92,7 @@ func (p *Provider) Rotate(t testing.TB, method jwt.SigningMethod) {
 }
 
 // Token returns a token that the provider's present key has signed, for an hour. Changes to its claims may remove some
-// with nil. By default its sub is that of the user in preferred_username.
+// with nil. By default its sub identifies the user in preferred_username.
 func (p *Provider) Token(t testing.TB, changes map[string]any) string {
 	t.Helper()
 	now := time.Now()

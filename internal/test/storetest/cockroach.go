@@ -33,7 +33,7 @@ var temporaryName = regexp.MustCompile(`^parley_test_(\d{19})_\d+$`)
 var databaseCount atomic.Int64
 
 // Cockroach returns the URL of a new, empty database in the cluster that COCKROACH_URL names, and drops it after the
-// test. The first of its Regions is that of the URL's node. Without -cockroach, it skips the test.
+// test. The first of its Regions is the region of the node at that URL. Without -cockroach, it skips the test.
 func Cockroach(t *testing.T) string {
 	t.Helper()
 	if !*onCockroach {

@@ -33,7 +33,7 @@ func makeTarget(target string, log io.Writer) error {
 func (c checkAll) resultsFile() string          { return filepath.Join(c.dir, "results.json") }
 func (c checkAll) logFile(target string) string { return filepath.Join(c.dir, target+".log") }
 
-// start discards the logs and results of the targets, and makes them all. It keeps those of other targets.
+// start discards the logs and results of the targets, and makes them all. Other targets keep their logs and results.
 func (c checkAll) start(targets []string) error {
 	results, err := c.load()
 	if err != nil {

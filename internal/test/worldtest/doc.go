@@ -1,4 +1,4 @@
-// Package worldtest runs several regions inside one test. Their nodes are those of parley serve, with all their
+// Package worldtest runs several regions inside one test. They run the same nodes as parley serve, with all their
 // background work. Users reach them with the Go client, and operators with the client of the admin API.
 //
 // The network is in memory, so Run can use virtual time: a test that waits a minute for a failover takes a fraction of

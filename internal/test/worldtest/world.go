@@ -61,7 +61,7 @@ type World struct {
 	WAN *wan.WAN
 	// HTTP reaches the client and admin listeners of all nodes.
 	HTTP *http.Client
-	// Key signs the tokens of ordinary users, and ParticipantKey those of an app's customers.
+	// Key signs tokens for ordinary users, and ParticipantKey signs tokens for an app's customers.
 	Key, ParticipantKey auth.Key
 
 	t       testing.TB
@@ -189,7 +189,7 @@ func (w *World) Cut(a, b string) { require.NoError(w.t, w.WAN.Cut(a, b)) }
 // Isolate cuts a region off from all others.
 func (w *World) Isolate(region string) { require.NoError(w.t, w.WAN.Isolate(region)) }
 
-// Split cuts some nodes off from all other nodes, including those of their own region. Unlike Cut, it breaks
+// Split cuts some nodes off from all other nodes, including nodes in their own region. Unlike Cut, it breaks
 // connections at once. Clients and operators still reach both sides. All nodes must keep running until Heal.
 func (w *World) Split(side ...*Node) {
 	for _, n := range w.nodes() {

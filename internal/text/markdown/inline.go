@@ -41,7 +41,7 @@ type scanner struct {
 	open   map[string]opener // the latest of each kind
 }
 
-// inline returns the nodes of a paragraph, or without links those of a link's text.
+// inline returns the nodes of a paragraph, or of a link's text if hasLinks is false.
 func (p parser) inline(text string, hasLinks bool) []node {
 	s := scanner{parser: p, text: text, before: ' ', open: make(map[string]opener)}
 	for s.at < len(text) {

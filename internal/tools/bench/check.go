@@ -8,8 +8,8 @@ import (
 // seed makes the hashes of all receivers comparable.
 var seed = maphash.MakeSeed()
 
-// receiver checks the messages that one member of a room receives. Those of one sender must arrive once and in their
-// order, and those of one region in the same order at all members. It is owned by the goroutine that reads.
+// receiver checks the messages that one member of a room receives. Each sender's messages must arrive once and in
+// order, and each region's messages in the same order at all members. It is owned by the goroutine that reads.
 type receiver struct {
 	last  []int    // the latest number from each member, or -1
 	order []uint64 // by region of the sender: a hash over all numbers in the order of arrival

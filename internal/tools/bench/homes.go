@@ -23,10 +23,10 @@ type Homes struct {
 	Rooms
 }
 
-// HomesResult says where the users of Homes have ended up. The latencies are those of acknowledgments.
+// HomesResult says where the users of Homes have ended up. The latencies measure the time to acknowledgment.
 type HomesResult struct {
 	AtHome  int       `json:"at_home"` // users whose home is the region that they connect to, at the end
-	Moved   int       `json:"moved"`   // those of them whose home has changed
+	Moved   int       `json:"moved"`   // users in AtHome whose home has changed
 	Relayed Quantiles `json:"relayed"` // of messages that were due while their sender's home was another region
 	After   Quantiles `json:"after"`   // of those that were due after their sender had moved
 	Stayed  Quantiles `json:"stayed"`  // of those from users who started at home

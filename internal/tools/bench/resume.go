@@ -15,7 +15,7 @@ import (
 // Resumes is a load of clients whose connections break while the first member of each room writes. They reconnect with
 // their cursors and receive the missed messages.
 type Resumes struct {
-	Rooms              // its Rate is that of the messages
+	Rooms              // its Rate is the message rate
 	ResumeRate float64 // broken connections per second
 }
 
@@ -97,7 +97,7 @@ func (r *resuming) CreateRoom(ctx context.Context, members []Conn) (string, erro
 	return name, err
 }
 
-// breakAll breaks connections in turn, except those of the first members.
+// breakAll breaks connections in turn, skipping each room's first member.
 func (r *resuming) breakAll(ctx context.Context, begin time.Time) error {
 	var (
 		o        = r.options

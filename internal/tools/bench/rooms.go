@@ -39,7 +39,7 @@ type Rooms struct {
 	// Number of members of each room that write; 0 means all.
 	senders      int
 	whileSending func(ctx context.Context, begin time.Time) error // runs while messages are sent; may be nil
-	// The latencies for Progress; nil for those of messages.
+	// The latencies for Progress; nil means message latencies.
 	latest func() Quantiles
 }
 

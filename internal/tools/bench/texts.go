@@ -17,8 +17,8 @@ const (
 	vocabulary, proseBytes = 20_000, 4 << 20
 )
 
-// prose is the same in each run: invented words, as long and as frequent as those of a language (Zipf's law). So texts
-// cost what real ones do to compress and to index. It needs no escapes in JSON.
+// prose is the same in each run: invented words, as long and as frequent as words in a natural language (Zipf's law).
+// So texts cost what real ones do to compress and to index. It needs no escapes in JSON.
 var prose = sync.OnceValue(func() []byte {
 	const consonants, vowels = "bcdfghklmnprstvw", "aeiou"
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // not a secret
@@ -44,7 +44,7 @@ func appendText(b []byte, i, size int) []byte {
 	return append(fmt.Appendf(b, "%0*d ", numberDigits, i), wordsOf(i, size)...)
 }
 
-// messageNumber returns the number in a text. It returns an error unless the text is that of one of n messages of this
+// messageNumber returns the number in a text. It returns an error unless the text matches one of n messages of this
 // size.
 func messageNumber(text []byte, n, size int) (int, error) {
 	if len(text) == size && text[numberDigits] == ' ' {

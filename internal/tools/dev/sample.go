@@ -21,8 +21,8 @@ type sampleLine struct {
 	name string
 }
 
-// sampleLines returns the sample conversation. Each user's lines make sense without those of later users, who exist
-// only with enough regions.
+// sampleLines returns the sample conversation. Each user's lines make sense without the lines from later users, who
+// exist only with enough regions.
 func (d *Deployment) sampleLines() []sampleLine {
 	const alice, bob, carol = 0, 1, 2
 	region := func(i int) string { return d.Regions[i%len(d.Regions)].Name }

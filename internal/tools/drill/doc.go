@@ -4,7 +4,7 @@
 // # Promises that are checked
 //
 //   - Each acknowledged message arrives at all members, and stays in the history of all regions.
-//   - No message arrives twice, and those of one sender stay in their order.
+//   - No message arrives twice, and each sender's messages stay in order.
 //   - All regions return the same history.
 //   - Each acknowledged file opens in all regions. Blocks, invitations and their revocations stay in force.
 //   - While the link between two regions is cut, messages arrive through a third, if there is one.

@@ -62,7 +62,7 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 	}
 }
 
-// checkHistory checks that the history of a room has each acknowledged message once, and those of each sender in their
+// checkHistory checks that the history of a room has each acknowledged message once, and each sender's messages in
 // order.
 func (c *conversation) checkHistory(number int, room event.Conv, history []string) {
 	c.mu.Lock()

@@ -28,7 +28,7 @@ func EnterSandbox(cfg Config) error {
 	if err != nil || !needSandbox(kinds) || isSandboxed() {
 		return err
 	}
-	runtime.LockOSThread() // namespaces belong to a thread, and exec keeps those of its caller
+	runtime.LockOSThread() // namespaces belong to a thread, and exec keeps the calling thread's namespaces
 	if err := unix.Unshare(namespaces); err != nil {
 		return fmt.Errorf("create namespaces: %w", err)
 	}

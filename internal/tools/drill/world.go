@@ -181,7 +181,7 @@ func (w *world) startDatabases(ctx context.Context) error {
 	return starting.Wait()
 }
 
-// linksOf opens addresses through which the nodes of a region reach those of the others.
+// linksOf opens addresses through which a region's nodes reach the nodes in other regions.
 func (w *world) linksOf(from *region) (map[string][]string, error) {
 	links := make(map[string][]string)
 	for _, to := range w.regions {
@@ -310,7 +310,7 @@ func (n *node) config(r *region, links map[string][]string) []byte {
 		localnode.LogSettings(settings)["replicas"] = len(r.nodes)
 	}
 	if r.database != nil {
-		// The shortest, so that the histories at the end are those of the databases.
+		// The shortest retention, so that the final histories come from the databases.
 		localnode.LogSettings(settings)["keep"] = "1m"
 		settings["store"] = map[string]any{"url": r.databaseURL}
 	}

@@ -46,7 +46,7 @@ func (x index) Title() string {
 // page is the data of a page of events.
 type page struct {
 	Title, Topic   string
-	User           string // the page has only the events of this user and their bots; "" for those of all
+	User           string // the page has only the events of this user and their bots; "" for everyone's events
 	IsEncrypted    bool
 	Number         int
 	Previous, Next string // paths, or ""
@@ -153,7 +153,7 @@ func markImported(lines []*line) {
 	}
 }
 
-// readable returns the text of a bot without its escapes. That of a person stays as it was typed.
+// readable returns a bot's text without its escapes. A person's text stays as it was typed.
 func readable(text, author string) string {
 	if !state.IsBot(author) {
 		return text

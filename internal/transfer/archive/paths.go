@@ -22,9 +22,9 @@ func directoryOf(c Conversation) string {
 	return "conversations/" + safeName(strings.TrimSuffix(c.Title(), " "+c.ID), maxStem) + "-" + c.ID
 }
 
-// inertExtensions are those of pictures, recordings, documents without macros and plain archives. Desktops and browsers
-// choose a program by the extension, and none of these runs its file, whatever the content. The extensions that do are
-// too many to list.
+// inertExtensions are the extensions for images, recordings, documents without macros and plain archives. Desktops and
+// browsers choose a program by the extension, and none of these runs its file, whatever the content. The extensions
+// that do are too many to list.
 var inertExtensions = strings.Fields(`
 	apng avif bmp gif heic heif jpeg jpg png tif tiff webp
 	aac flac m4a mp3 oga ogg opus wav
@@ -32,7 +32,7 @@ var inertExtensions = strings.Fields(`
 	docx json pdf pptx txt xlsx
 	7z bz2 gz tar tgz xz zip`)
 
-// extensionOf returns an inert extension for a media type. The fallback is that of text, because without a known
+// extensionOf returns an inert extension for a media type. The fallback is "txt", because without a known
 // extension, Linux desktops and some browsers go by the content.
 func extensionOf(mediaType string) string {
 	if _, subtype, _ := strings.Cut(mediaType, "/"); slices.Contains(inertExtensions, subtype) {
@@ -70,7 +70,7 @@ func safeName(name string, size int) string {
 	return "unnamed"
 }
 
-// link returns the URL of a path, relative to the top of the archive. For a page of events, it is that of the HTML.
+// link returns the URL of a path, relative to the top of the archive. For a page of events, it links to the HTML file.
 func link(to string) string {
 	if strings.HasPrefix(to, "conversations/") {
 		to = strings.TrimSuffix(to, ".json") + ".html"

@@ -71,7 +71,7 @@ type User struct {
 	DisplayName string `json:"display_name,omitempty"`
 	Email       string `json:"email,omitempty"`
 
-	Exists        bool `json:"exists,omitempty"`      // Name is that of the same person here
+	Exists        bool `json:"exists,omitempty"`      // Name belongs to the same person here
 	HasAccount    bool `json:"has_account,omitempty"` // they claim a built-in account with a link
 	IsDeactivated bool `json:"deactivated,omitempty"`
 }
@@ -129,7 +129,7 @@ func (im *Importer) findImportedUser(ctx context.Context, u User) (found FoundUs
 	return found, err
 }
 
-// AddUsers creates the users who don't exist yet in a region, and returns the home of each. That of a bot is "".
+// AddUsers creates the users who don't exist yet in a region, and returns the home of each. A bot's home is "".
 func (s *Session) AddUsers(ctx context.Context, region string, users []User) (homes []string, _ error) {
 	return takeForAll(ctx, s, addUsersStep, region, users)
 }

@@ -143,7 +143,7 @@ func (r *run) labelOf(c *conversation) string {
 	return cmp.Or(cleanName(strings.Join(slices.Compact(names), ", "), event.MaxName), c.ID)
 }
 
-// roomName returns the name of a destination, which differs from those of the public rooms here if it is public.
+// roomName returns a destination's name. A public destination gets a name that no other public room here has.
 func (r *run) roomName(c *conversation, d *destination) string {
 	const longestSuffix = len(" (Slack history 1000)")
 	label := cleanName(r.labelOf(c), event.MaxName-longestSuffix)

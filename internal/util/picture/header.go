@@ -44,7 +44,7 @@ func displaySize(head []byte, rest io.Reader) image.Point {
 	return size
 }
 
-// orientation returns the Exif orientation of a JPEG or PNG, 1 to 8. Like Chromium, it ignores that of a WebP.
+// orientation returns the Exif orientation of a JPEG or PNG, 1 to 8. Like Chromium, it ignores WebP orientation.
 func orientation(data []byte) int {
 	head := data[:min(len(data), headBytes)]
 	for marker, segment := range jpegSegments(head) {

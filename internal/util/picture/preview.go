@@ -15,7 +15,7 @@ import (
 const previewSide = 40
 
 // Preview returns a tiny JPEG of a picture, or nil if that doesn't fit into a message. Its error wraps ErrOverBudget,
-// is that of ctx, or means that the picture is damaged.
+// comes from ctx, or means that the picture is damaged.
 func Preview(ctx context.Context, data []byte) ([]byte, error) {
 	picture, err := decodeWithinBudget(ctx, data)
 	if err != nil {

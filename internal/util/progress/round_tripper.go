@@ -14,8 +14,8 @@ import (
 // upload makes progress only once it gets further than the earlier attempts, or succeeds.
 type RoundTripper struct {
 	Base http.RoundTripper
-	// Timeout is how long a request may wait for the server. Waits for the caller, who supplies the request's body and
-	// reads that of the response, don't count.
+	// Timeout is how long a request may wait for the server. Waits for the caller, who supplies the request body and
+	// reads the response body, don't count.
 	Timeout time.Duration
 }
 

@@ -40,8 +40,8 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Until calls isDone with increasing delays until it returns true. If ctx is done first, Until returns the last error
-// of isDone together with that of ctx.
+// Until calls isDone with increasing delays until it returns true. If ctx is done first, Until returns isDone's last
+// error together with the context's error.
 func Until(ctx context.Context, isDone func() (bool, error)) error {
 	for delays := New(20*time.Millisecond, time.Second); ; {
 		done, err := isDone()

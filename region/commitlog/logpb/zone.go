@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Allows reports whether a region may store a room with this zone. A nil Zone is that of a conversation that is not
+// Allows reports whether a region may store a room with this zone. A nil Zone stands for a conversation that is not
 // pinned, and allows all regions.
 func (x *Zone) Allows(region string) bool { return x == nil || slices.Contains(x.GetRegions(), region) }
 

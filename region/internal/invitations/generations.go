@@ -23,7 +23,7 @@ func (in *Invitations) Own(ctx context.Context, conv event.Conv) ([]*logpb.Invit
 	return in.withdrawPast(ctx, conv, all...)
 }
 
-// withdrawPast withdraws those of a room's invitations whose generation has ended, and returns the others. An
+// withdrawPast withdraws any of a room's invitations whose generation has ended, and returns the others. An
 // invitation may be nil. It reads each creator's generation once.
 func (in *Invitations) withdrawPast(
 	ctx context.Context, conv event.Conv, all ...*logpb.Invitation,

@@ -217,7 +217,7 @@ func (p purge) dropObsoleteFiles(ctx context.Context) error {
 	}
 }
 
-// obsoleteAmong returns those of some files that still exist and are manifests or tables that are not in use.
+// obsoleteAmong returns the named files that still exist and are manifests or tables that are not in use.
 func (p purge) obsoleteAmong(names []string) (obsolete []string, err error) {
 	levels, err := p.db.SSTables()
 	if err != nil {

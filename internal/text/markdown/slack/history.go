@@ -30,7 +30,8 @@ type Exported struct {
 	Text                string
 	Blocks, Attachments json.RawMessage // may be nil
 	Notes               []string        // lines in Slack's markup to add at the end
-	// IsByBot selects the Markdown of bots. That of people has no escapes, so their text reads as if they had typed it.
+	// IsByBot selects the Markdown dialect for bots. The dialect for people has no escapes, so their text reads as if
+	// they had typed it.
 	IsByBot bool
 	// Relink rewrites the links in the Markdown, before that is split. It may be nil.
 	Relink func(markdown string) string

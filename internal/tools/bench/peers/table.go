@@ -7,7 +7,7 @@ import (
 	"text/tabwriter"
 )
 
-// table has the figures of all systems, and their ratios to those of Parley with as many nodes.
+// table has the figures of all systems, and their ratios to Parley's figures for the same number of nodes.
 type table struct{ w *tabwriter.Writer }
 
 func newTable(out io.Writer) table {

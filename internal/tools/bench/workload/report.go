@@ -38,7 +38,7 @@ type ServerUsage struct {
 	// Both are missing if the nodes share a process.
 	BusiestCPUSeconds float64 `json:"busiest_cpu_seconds,omitempty"`
 	BusiestDiskBytes  int64   `json:"busiest_disk_bytes,omitempty"`
-	// The cost of a region without clients, and what a message adds to that of all regions. Both need Config.Idle.
+	// The cost of a region without clients, and what a message adds to the cost of all regions. Both need Config.Idle.
 	IdleCoresPerRegion  float64 `json:"idle_cores_per_region,omitempty"`
 	CPUMicrosPerMessage float64 `json:"cpu_us_per_message,omitempty"`
 }

@@ -10,7 +10,7 @@
 //   - If changes would void each other in a circle, the author with the highest rank wins, and then whoever has had
 //     that rank the longest.
 //
-// The first two rules are those of p2panda's "strong removal". The last takes its order from Matrix's state
+// The first two rules come from p2panda's "strong removal". The last takes its order from Matrix's state
 // resolution, so that a circle leaves someone in charge. Stamps only order changes of which one has seen the other,
 // and break ties.
 //

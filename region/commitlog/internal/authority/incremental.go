@@ -50,7 +50,8 @@ func (l *Ledger) Add(d *logpb.Decision) (isAdded bool) {
 	return true
 }
 
-// inputsOf returns the rights whose changes can affect the verdict on c: those that it needs, and those of its causes.
+// inputsOf returns the rights whose changes can affect the verdict on c: the rights that it needs, and the rights taken
+// by the restrictions that it inherits.
 func (l *Ledger) inputsOf(c *Change) []Right {
 	inputs := slices.Clip(c.needs)
 	for _, x := range c.Of.GetBasis().GetInherited() {

@@ -42,7 +42,7 @@ type Ledger struct {
 	// says so. Set it likewise.
 	SkipsSpareGrants bool
 
-	changes []*Change           // without those of undos
+	changes []*Change           // excludes changes made by undos
 	byRight map[Right][]*Change // likewise, by place
 	last    map[Right]*Change   // by place, undos included
 	size    int                 // the number of decisions
@@ -76,7 +76,7 @@ func insertByPlace(changes []*Change, c *Change) []*Change {
 	return slices.Insert(changes, firstAfter(changes, c), c)
 }
 
-// firstAfter returns the index of the first of some sorted changes whose place is after that of c.
+// firstAfter returns the index of the first change whose place is after c's. changes must be sorted.
 func firstAfter(changes []*Change, c *Change) int {
 	return sort.Search(len(changes), func(i int) bool { return c.place.Before(changes[i].place) })
 }
@@ -87,7 +87,7 @@ func (l *Ledger) CountChanges() int { return len(l.changes) }
 // Len returns the number of decisions.
 func (l *Ledger) Len() int { return l.size }
 
-// PlaceOf returns the place of a decision, which is after those of the decisions that it has seen.
+// PlaceOf returns a decision's place, which sorts after every decision that it has seen.
 func PlaceOf(d *logpb.Decision) event.Place {
 	return event.Place{Stamp: logpb.ToStamp(d.GetTs(), d.GetN()), Origin: d.GetOrigin()}
 }

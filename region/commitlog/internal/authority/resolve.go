@@ -61,7 +61,7 @@ func (l *Ledger) judgeAll(open []*Change) []*Change {
 	return open
 }
 
-// relate returns how another decision stands to that of c. A command's own events don't affect each other: an owner
+// relate returns how another decision relates to c's decision. A command's own events don't affect each other: an owner
 // who leaves still passes the room on.
 func (l *Ledger) relate(c *Change, other *logpb.Decision) Relation {
 	switch {
