@@ -168,6 +168,23 @@ func TestDetourOfACongestedNodeOutlastsAShortSilence(t *testing.T) {
 	})
 }
 
+// A standby takes over only if its check began after ReroutedAt.
+func TestSilenceOnADetourSaysNothingAboutTheRegion(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		w := startDetourWorld(t, us, eu, ap)
+		require.NoError(t, w.Cut(us, eu))
+		w.reaches(ap, 5*time.Second)
+
+		w.nodes[us].allPeers()[ap].conn.pace.NoteCongestion()
+		w.ResetAll()
+		require.NoError(t, w.Cut(us, ap))
+		time.Sleep(unsettledPatience - 2*time.Second) // virtual time
+		require.Equal(t, ap, w.nodes[us].Via(eu))
+		require.Zero(t, time.Since(w.nodes[us].Info(eu).ReroutedAt), "the direct link remains to be tried")
+		w.reaches("", 8*time.Second)
+	})
+}
+
 // The fastest detour is through sa. Then it fails too, and finally no region reaches both ends.
 func TestDetourIsReplacedWhenBrokenAndHasOneHop(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {

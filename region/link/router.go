@@ -113,12 +113,12 @@ func (r *router) setAddresses(addresses []string) {
 	r.direct.relayAddresses.setAddresses(addresses)
 }
 
-// reroutedAt returns when the current route began. While that route is silent and a detour remains to be tried, it
-// returns the current time.
+// reroutedAt returns when the current route began. While that route is silent and another path remains to be tried,
+// it returns the current time. The direct link is always tried after a detour.
 func (r *router) reroutedAt() time.Time {
 	route := r.route()
 	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience && !r.pace.IsQuiet()
-	if isSilent && !r.tried.hasAll(r.links.detoursTo(r.to)) {
+	if isSilent && (route.via != "" || !r.tried.hasAll(r.links.detoursTo(r.to))) {
 		return time.Now()
 	}
 	return route.since

@@ -36,8 +36,8 @@ type Info struct {
 	Zones       []string          // its zones.Zones.Holdings
 	AnsweredAt  time.Time         // the time of its latest answer; before that, when the link began
 	RoundTrip   time.Duration     // over the direct link; 0 if unknown
-	// ReroutedAt is when the path to it last changed, or the present time while a detour remains to be tried. A request
-	// that began earlier and got no answer says nothing about the region.
+	// ReroutedAt is when the path to it last changed, or the present time while another path remains to be tried. A
+	// request that began earlier and got no answer says nothing about the region.
 	ReroutedAt time.Time
 	// Reachable has the regions that it reaches, each with the lost regions whose users are served there.
 	Reachable map[string][]string
