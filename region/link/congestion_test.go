@@ -40,30 +40,46 @@ func TestARequestWaitsBehindTLSRecordsOfAnySize(t *testing.T) {
 	}
 }
 
-func TestStatusBlamesLatePositionsOnCongestionOnlyUnderLoad(t *testing.T) {
-	clocktest.Bubble(t, func(t *testing.T) {
-		w := newDetourWorld(t, us, eu)
-		w.start(us, 0)
-		w.start(eu, 0, func(_ transport.Identity, _ string, request any) error {
-			if q, _ := request.(*linkpb.GreetRequest); q.GetLastRows() {
-				<-t.Context().Done()
-			}
-			return nil
+func TestStatusExplainsALateResponse(t *testing.T) {
+	const forever = time.Hour
+	for name, c := range map[string]struct {
+		greetsFor                   time.Duration // how long greetings are answered; the positions never are
+		isLoaded, dropsLargePackets bool
+		want                        string
+	}{
+		"no leader":             {greetsFor: forever, want: noRemoteLeader},
+		"no leader under load":  {greetsFor: forever, isLoaded: true, want: noRemoteLeader},
+		"silence":               {want: noAnswer},
+		"behind a backlog":      {isLoaded: true, want: errLagUnknown.Error()},
+		"as a backlog begins":   {greetsFor: 100 * time.Millisecond, isLoaded: true, want: errLagUnknown.Error()},
+		"behind a large packet": {isLoaded: true, dropsLargePackets: true, want: noAnswer},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clocktest.Bubble(t, func(t *testing.T) {
+				askAt := time.Now().Add(10 * time.Second)
+				w := newDetourWorld(t, us, eu)
+				w.start(us, 0)
+				w.start(eu, 0, func(_ transport.Identity, _ string, request any) error {
+					q, isGreeting := request.(*linkpb.GreetRequest)
+					if isGreeting && (q.GetLastRows() || time.Since(askAt) > c.greetsFor) {
+						<-t.Context().Done()
+					}
+					return nil
+				})
+				time.Sleep(time.Until(askAt)) // virtual time
+				conn := w.nodes[us].allPeers()[eu].conn
+				conn.direct.dropsLargePackets.Store(c.dropsLargePackets)
+				if c.isLoaded {
+					conn.pace.NoteLoad()
+				}
+
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				s := w.nodes[us].Statuses(ctx)[0]
+				require.EqualError(t, s.Err, c.want)
+				require.Equal(t, c.want == errLagUnknown.Error(), s.IsCongested)
+				require.Equal(t, s.IsCongested, conn.pace.isCongested(), "what routing is told")
+			})
 		})
-		w.settle()
-		status := func() Status {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-			defer cancel()
-			return w.nodes[us].Statuses(ctx)[0]
-		}
-		require.EqualError(t, status().Err, noRemoteLeader)
-
-		w.nodes[us].allPeers()[eu].conn.pace.NoteLoad()
-		require.True(t, status().IsCongested)
-
-		time.Sleep(lagMemory) // virtual time
-		s := status()
-		require.EqualError(t, s.Err, noRemoteLeader)
-		require.False(t, s.IsCongested)
-	})
+	}
 }

@@ -83,14 +83,6 @@ func (l *Links) status(ctx context.Context, p *peer) Status {
 	if err := p.checkRollback(); err != nil && s.Err != nil {
 		s.Err = err
 	}
-	isLate := s.Err != nil && !s.IsCongested && ctx.Err() != nil && !p.conn.isUnreachable()
-	if isLate { // one of the two requests may have been ahead of a transfer, and the other behind it
-		p.conn.pace.noteLateGreeting()
-	}
-	if isLate && p.conn.pace.wasCongestedWithin(lagMemory) {
-		_, err := p.recallStatus(&s)
-		s.Err = cmp.Or(err, errLagUnknown)
-	}
 	if s.Err != nil && !errors.Is(s.Err, errLagUnknown) {
 		s.IsCongested = false // congestion isn't the cause
 	}
@@ -148,19 +140,58 @@ func (p *peer) askForStatus(ctx context.Context, s *Status) (*linkpb.GreetReply,
 		positionsErr error
 		asking       sync.WaitGroup // in parallel, because there may be no time for two round trips
 	)
-	asking.Go(func() { positions, positionsErr = p.requestPositions(ctx) })
+	pending, endPending := context.WithCancel(ctx)
+	asking.Go(func() {
+		defer endPending()
+		positions, positionsErr = p.requestPositions(ctx)
+	})
 	start := time.Now()
 	reply, err := p.greet(ctx)
 	roundTrip := time.Since(start)
+	isLinkClear := err == nil && p.answersAgain(pending)
 	asking.Wait()
 	if err != nil {
-		return nil, plainError(err, noAnswer)
+		return nil, p.blameCongestion(ctx, s, plainError(err, noAnswer))
 	}
 	s.Node, s.RoundTrip = reply.GetNode(), roundTrip
-	if positionsErr != nil {
-		return nil, cmp.Or(p.rollbackError(ctx), plainError(positionsErr, noRemoteLeader))
+	if positionsErr == nil {
+		return positions, nil
 	}
-	return positions, nil
+	err = cmp.Or(p.rollbackError(ctx), plainError(positionsErr, noRemoteLeader))
+	if isLinkClear {
+		return nil, err
+	}
+	return nil, p.blameCongestion(ctx, s, err)
+}
+
+// positionsTime is how much longer than a greeting a healthy region may take to report its positions.
+const positionsTime = 250 * time.Millisecond
+
+// answersAgain waits for positionsTime, and reports whether the region answers another greeting before ctx ends. If it
+// does, the link isn't what holds up the positions. The first greeting can't show that, because it may have been just
+// ahead of a backlog or a lost packet.
+func (p *peer) answersAgain(ctx context.Context) bool {
+	select {
+	case <-time.After(positionsTime):
+	case <-ctx.Done():
+		return false
+	}
+	_, err := p.client.Greet(ctx, &linkpb.GreetRequest{})
+	return err == nil
+}
+
+// blameCongestion returns err, unless the request has timed out on a congested link. In that case, it fills in s from
+// memory, and returns why the lag is unknown.
+func (p *peer) blameCongestion(ctx context.Context, s *Status, err error) error {
+	if ctx.Err() == nil || p.conn.isUnreachable() || p.conn.route().dropsLargePackets.Load() {
+		return err
+	}
+	p.conn.pace.noteLateGreeting()
+	if !p.conn.pace.wasCongestedWithin(lagMemory) {
+		return err
+	}
+	_, err = p.recallStatus(s)
+	return cmp.Or(err, errLagUnknown)
 }
 
 // recallStatus is askForStatus for a congested link. It sends no request.
