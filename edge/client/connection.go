@@ -172,13 +172,21 @@ func (l *connection) awaitSocket(url string) {
 			return
 		}
 		if l.trySocket(url) {
-			for !l.c.cancelIfIdle(l, errUnblocked) {
-				select {
-				case <-time.After(time.Second):
-				case <-l.ctx.Done():
-					return
-				}
-			}
+			l.cancelWhenIdle(errUnblocked)
+			return
+		}
+	}
+}
+
+// idleInterval is the time between two checks of cancelWhenIdle.
+const idleInterval = 100 * time.Millisecond
+
+// cancelWhenIdle ends the connection once no request waits for an answer. It returns when the connection has ended.
+func (l *connection) cancelWhenIdle(cause error) {
+	for !l.c.cancelIfIdle(l, cause) {
+		select {
+		case <-time.After(idleInterval):
+		case <-l.ctx.Done():
 			return
 		}
 	}

@@ -69,6 +69,34 @@ func TestClientRoamsToTheNearestRegion(t *testing.T) {
 	})
 }
 
+func TestAMoveWaitsForAPendingRequest(t *testing.T) {
+	for _, isAnswered := range []bool{true, false} {
+		var world regions
+		world.home.Store(int64(200 * time.Millisecond))
+		play(t, func(cfg *Config) {
+			cfg.URLs, cfg.Roam = []string{"http://home.test"}, true
+		}, func(t *testing.T, s *server, c *Client, _ *record) {
+			s.show(&world)
+			p, _ := s.welcome(wire.Welcome{Better: &wire.Place{Name: "far", URL: "http://far.test"}})
+			result := make(chan error, 1)
+			go func() { result <- c.Remove(t.Context(), convA, "bob") }()
+			remove := next[*wire.Remove](p)
+			p.answerPings()
+			time.Sleep(maxMoveDelay) // virtual time; the measurements take part of it
+			require.Empty(t, result)
+
+			if isAnswered {
+				p.send(&wire.OK{Re: remove.ID})
+				require.NoError(t, <-result)
+			} else {
+				require.ErrorIs(t, <-result, ErrUnanswered)
+			}
+			p, _ = s.welcome(wire.Welcome{})
+			require.Equal(t, "far.test", p.host)
+		})
+	}
+}
+
 func TestRelayedClientReturnsHomeOnceThatIsNoFartherAway(t *testing.T) {
 	var world regions
 	world.home.Store(int64(130 * time.Millisecond))

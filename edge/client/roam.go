@@ -40,6 +40,9 @@ const sameDistance = 10 * time.Millisecond
 // reportTimeout is how long a move waits for the server's answer to the distances.
 const reportTimeout = 5 * time.Second
 
+// maxMoveDelay is how long unanswered requests can postpone a move.
+const maxMoveDelay = 10 * time.Second
+
 // roam fetches the list of regions, and ends the connection if findNearer finds a better one. It checks this once on a
 // connection to one of the configured URLs, and repeatedly on others. url is the connection's URL.
 func (l *connection) roam(url string, welcome *wire.Welcome) {
@@ -65,13 +68,21 @@ func (l *connection) roam(url string, welcome *wire.Welcome) {
 		better = nil
 		if nearer := l.findNearer(web, url, nodeLocation, welcome); nearer != "" {
 			c.endpoints.moveTo(nearer)
-			l.cancel(errMoving)
+			l.leaveWhenIdle()
 			return
 		}
 		if _, isRoaming := c.endpoints.current(); !isRoaming {
 			return
 		}
 	}
+}
+
+// leaveWhenIdle ends the connection for a move, at a moment when no request would fail because of that, or after
+// maxMoveDelay.
+func (l *connection) leaveWhenIdle() {
+	latest := time.AfterFunc(maxMoveDelay, func() { l.cancel(errMoving) })
+	defer latest.Stop()
+	l.cancelWhenIdle(errMoving)
 }
 
 // findNearer measures the distances to other regions, and reports them to the server. It returns the URL of the nearest

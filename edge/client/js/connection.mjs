@@ -44,7 +44,9 @@ const PROBES = 3; // measurements of a round trip; the shortest counts
 const SOCKET_AFTER = 60_000; // after this time on an event stream, a WebSocket is tried; doubles after each attempt
 const SOCKET_SELDOM = 1_800_000;
 const IDLE_EVERY = 50; // ms between checks whether all requests are answered
+const IDLE_WITHIN = 10_000; // how long unanswered requests can postpone a move to another region
 
+const REPEATED = new Set(['ping', 'send']); // the requests that the next connection makes again
 const NETWORK_EVENTS = ['online', 'offline'];
 
 const TOKEN_CLOSE = 4001;
@@ -94,7 +96,9 @@ export class Connection {
     this.socket = null;
     this.timers = new Map(); // name -> timer
     this.due = new Map(); // name -> local time of a check of the present place, which a token renewal doesn't postpone
-    this.requests = new Map(); // id -> {resolve, reject, bytes}
+    this.requests = new Map(); // id -> {resolve, reject, bytes, type}
+    this.switching = null; // while it changes connections by choice, a promise for the end of that attempt
+    this.endSwitch = () => {};
     this.sends = new Map(); // id of an unanswered send -> local time at which it was sent
     this.patience = PATIENCE_LEAST;
     this.answerWithin = ANSWER_WITHIN;
@@ -295,7 +299,7 @@ export class Connection {
   #call(frame, resolve, reject) {
     const id = this.nextId++;
     const text = JSON.stringify({ ...frame, id });
-    this.requests.set(id, { resolve, reject, bytes: sizeOf(text) });
+    this.requests.set(id, { resolve, reject, bytes: sizeOf(text), type: frame.t });
     if (frame.t === 'send') {
       this.sends.set(id, this.env.now());
       if (this.sends.size === 1) this.#watchSends();
@@ -394,6 +398,7 @@ export class Connection {
       this.#schedule('nearer', MEASURE_AFTER, () => this.#findNearer());
     }
     this.#trySocketAfter(SOCKET_AFTER);
+    this.endSwitch();
     this.on.welcome(welcome);
     this.on.state();
   }
@@ -426,6 +431,7 @@ export class Connection {
       }
       this.trial = null;
       this.#drop('switching to a WebSocket');
+      this.#beginSwitch();
       this.#use(trial);
       if (this.socket === trial) this.#hello(); // unless a listener has closed the connection
     };
@@ -484,14 +490,40 @@ export class Connection {
     const nearer = await this.#ask('/readyz') && await this.#isOwnBetter();
     if (this.rtt && this.socket === socket) await this.#report();
     if (this.socket !== socket) return; // the connection has changed meanwhile
-    this.due.clear();
     if (!nearer) {
+      this.due.clear();
       this.#scheduleHome();
       return;
     }
     this.homeEvery = Math.min(HOME_SELDOM, this.homeEvery * 2);
-    this.places.home();
+    this.#move(() => this.places.home());
+  }
+
+  /**
+   * Leaves a working connection for another region, at a moment when no request would fail because of that.
+   * @param {() => void} choosePlace
+   * @param {number} [latest] the local time at which it leaves anyway
+   */
+  #move(choosePlace, latest = this.env.now() + IDLE_WITHIN) {
+    const isBusy = [...this.requests.values()].some(({ type }) => !REPEATED.has(type));
+    if (isBusy && this.env.now() < latest) {
+      this.#timer('move', IDLE_EVERY, () => this.#move(choosePlace, latest));
+      return;
+    }
+    this.due.clear();
+    choosePlace();
     this.open();
+    if (this.state === 'connecting') this.#beginSwitch();
+  }
+
+  /** Sets `switching` until the new connection is online or has failed. */
+  #beginSwitch() {
+    this.switching = new Promise((resolve) => {
+      this.endSwitch = () => {
+        this.switching = null;
+        resolve(undefined);
+      };
+    });
   }
 
   // report sends the round trips now, so that the connection doesn't count as a visit. It waits only briefly for the answer.
@@ -546,9 +578,7 @@ export class Connection {
     if (!nearest) return;
     await this.#ping();
     if (this.socket !== socket) return;
-    this.due.clear();
-    this.places.moveTo(nearest);
-    this.open();
+    this.#move(() => this.places.moveTo(nearest));
   }
 
   async #ping() {
@@ -633,6 +663,7 @@ export class Connection {
     trial?.close();
     this.greeted = false;
     this.state = 'connecting'; // before the requests are rejected
+    this.endSwitch();
     if (socket) {
       socket.onopen = socket.onmessage = socket.onclose = null;
       socket.close();

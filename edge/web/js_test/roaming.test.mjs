@@ -3,19 +3,33 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Client } from '../../client/js/index.mjs';
+import { Client as PageClient } from '../static/js/state/client.mjs';
+import { Store } from '../static/js/state/store.mjs';
 import { FakeTime, settle, sockets, welcome } from './fake.mjs';
 
 const [OWN, OTHER] = ['parley.test', 'eu.parley.test'];
 const REGIONS = { [OWN]: 'us-east', [OTHER]: 'eu-west' };
 
+/** @param {any} env */
+const connectLibrary = (env) => new Client(/** @type {any} */ ({ url: `https://${OWN}`, token: () => 'secret', env }));
+
+/** @param {any} env */
+function connectPage(env) {
+  const on = { changed() {} };
+  const client = new PageClient({ url: `https://${OWN}`, token: 'secret', store: new Store(), on, env });
+  client.start();
+  return client;
+}
+
 /**
  * Starts a client in two regions.
  * @param {Record<string, number>} rtt ms by host; the test may change them, and Infinity is an outage
- * @param {{home?: string, lifetime?: number, reports?: object[]}} [options] the user's region, the ms after which a token
- *   expires, and a list that gets the round trips in pings
- * @returns {Promise<(ms: number) => Promise<string>>} lets time pass, and returns the host of the latest connection
+ * @param {{home?: string, lifetime?: number, reports?: object[], connect?: (env: any) => any}} [options] the user's
+ *   region, the ms after which a token expires, a list that gets the round trips in pings, and what makes the client
+ * @returns {Promise<{pass: (ms: number) => Promise<string>, client: any, net: any}>} `pass` lets time pass, and
+ *   returns the host of the latest connection
  */
-async function start(rtt, { home = 'us-east', lifetime = Infinity, reports = [] } = {}) {
+async function start(rtt, { home = 'us-east', lifetime = Infinity, reports = [], connect = connectLibrary } = {}) {
   const [time, net] = [new FakeTime(), sockets()];
   /** @param {string} url */
   async function fetch(url) {
@@ -26,10 +40,11 @@ async function start(rtt, { home = 'us-east', lifetime = Infinity, reports = [] 
     return { status: 200, json: async () => ({ region: regions.find((region) => region.url.endsWith(`/${host}`))?.name, regions }) };
   }
   const env = { ...time.env(), WebSocket: net.FakeSocket, fetch };
-  const { connection } = new Client(/** @type {any} */ ({ url: `https://${OWN}`, token: () => 'secret', env }));
+  const client = connect(env);
+  const { connection } = client;
   await settle();
   const host = () => new URL(net.last().url).host;
-  return async (ms) => {
+  const pass = async (/** @type {number} */ ms) => {
     for (const end = time.t + ms; time.t < end; await time.pass(500)) {
       const socket = net.last();
       if (connection.state === 'waiting') continue;
@@ -39,6 +54,9 @@ async function start(rtt, { home = 'us-east', lifetime = Infinity, reports = [] 
         await socket.answer('hello', welcome({ region: host() === OWN ? 'us-east' : 'eu-west', home }));
       } else if (time.t - connection.since >= lifetime) await socket.drop(4001, 'the token has expired');
       else {
+        for (const [re, { type }] of [...connection.requests]) { // what a page asks by itself
+          if (type !== 'ping' && type !== 'search') await socket.frame({ t: 'error', re, code: 'unsupported' });
+        }
         for (const ping of socket.take('ping')) {
           if (ping.rtt) reports.push({ at: host(), ...ping.rtt });
           await socket.frame({ t: 'pong', re: ping.id, now: time.t });
@@ -47,6 +65,7 @@ async function start(rtt, { home = 'us-east', lifetime = Infinity, reports = [] 
     }
     return host();
   };
+  return { pass, client, net };
 }
 
 test('after an outage, the client returns to its home region if that is no farther away', async () => {
@@ -56,7 +75,7 @@ test('after an outage, the client returns to its home region if that is no farth
     { own: 30, home: 'eu-west', want: OTHER },
   ]) {
     const rtt = { [OWN]: own, [OTHER]: 30 };
-    const pass = await start(rtt, { home });
+    const { pass } = await start(rtt, { home });
     await pass(1000);
     rtt[OWN] = Infinity;
     assert.equal(await pass(15_000), OTHER);
@@ -67,7 +86,7 @@ test('after an outage, the client returns to its home region if that is no farth
 
 test('token renewals postpone neither the move to a nearer region nor the return', async () => {
   const rtt = { [OWN]: 100, [OTHER]: 30 };
-  const pass = await start(rtt, { lifetime: 8000 });
+  const { pass } = await start(rtt, { lifetime: 8000 });
   assert.equal(await pass(20_000), OTHER);
   rtt[OWN] = 3;
   assert.equal(await pass(280_000), OTHER);
@@ -78,11 +97,44 @@ test('the client reports its round trips before it returns to a nearer region', 
   const rtt = { [OWN]: 3, [OTHER]: 90 };
   /** @type {object[]} */
   const reports = [];
-  const pass = await start(rtt, { reports });
+  const { pass } = await start(rtt, { reports });
   await pass(1000);
   rtt[OWN] = Infinity;
   assert.equal(await pass(15_000), OTHER);
   rtt[OWN] = 3;
   assert.equal(await pass(30_000), OWN);
   assert.deepEqual(reports[0], { at: OTHER, 'us-east': 3, 'eu-west': 90 });
+});
+
+test('no request fails because the client moves to a nearer region, or returns', async () => {
+  const rtt = { [OWN]: 100, [OTHER]: 30 };
+  const { pass, client, net } = await start(rtt, { connect: connectPage });
+  for (const { from, to, due } of [{ from: OWN, to: OTHER, due: 10_000 }, { from: OTHER, to: OWN, due: 320_000 }]) {
+    await pass(due);
+    const pending = client.request({ t: 'search' });
+    assert.equal(await pass(8000), from);
+    await net.last().answer('search', { t: 'results' });
+    assert.equal((await pending).t, 'results');
+
+    assert.equal(await pass(1), to);
+    assert.equal(client.connection.state, 'connecting');
+    const held = client.request({ t: 'search' });
+    await pass(1);
+    await net.last().answer('search', { t: 'results' });
+    assert.equal((await held).t, 'results');
+    rtt[OWN] = 3;
+  }
+});
+
+test('a move waits only so long for an answer, and its held requests fail with the new connection', async () => {
+  const { pass, client, net } = await start({ [OWN]: 100, [OTHER]: 30 }, { connect: connectPage });
+  await pass(1000);
+  const pending = assert.rejects(client.request({ t: 'search' }), { code: 'lost' });
+  for (let steps = 0; await pass(1) === OWN; steps++) assert.ok(steps < 60, 'it has not moved in 30 s');
+  await pending;
+
+  const held = assert.rejects(client.request({ t: 'search' }), { code: 'lost' });
+  net.last().open();
+  await net.last().drop();
+  await held;
 });

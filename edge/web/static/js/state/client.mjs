@@ -191,6 +191,7 @@ export class Client {
   // where it exceeds what the user may ask for. A refusal is a RequestError with its code, and a message for the user.
   async request(frame) {
     for (;;) {
+      if (this.connection.switching) await this.connection.switching; // that is no outage, so it causes no error
       try {
         return await this.connection.request(frame);
       } catch (error) {
