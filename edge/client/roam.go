@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -67,8 +68,7 @@ func (l *connection) roam(url string, welcome *wire.Welcome) {
 		}
 		better = nil
 		if nearer := l.findNearer(web, url, nodeLocation, welcome); nearer != "" {
-			c.endpoints.moveTo(nearer)
-			l.leaveWhenIdle()
+			l.moveWhenIdle(nearer)
 			return
 		}
 		if _, isRoaming := c.endpoints.current(); !isRoaming {
@@ -77,12 +77,15 @@ func (l *connection) roam(url string, welcome *wire.Welcome) {
 	}
 }
 
-// leaveWhenIdle ends the connection for a move, at a moment when no request would fail because of that, or after
+// moveWhenIdle ends the connection for a move, at a moment when no request would fail because of that, or after
 // maxMoveDelay.
-func (l *connection) leaveWhenIdle() {
+func (l *connection) moveWhenIdle(url string) {
 	latest := time.AfterFunc(maxMoveDelay, func() { l.cancel(errMoving) })
 	defer latest.Stop()
 	l.cancelWhenIdle(errMoving)
+	if errors.Is(context.Cause(l.ctx), errMoving) { // a failure meanwhile must count against the present URL
+		l.c.endpoints.moveTo(url)
+	}
 }
 
 // findNearer measures the distances to other regions, and reports them to the server. It returns the URL of the nearest

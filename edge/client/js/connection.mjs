@@ -495,8 +495,10 @@ export class Connection {
       this.#scheduleHome();
       return;
     }
-    this.homeEvery = Math.min(HOME_SELDOM, this.homeEvery * 2);
-    this.#move(() => this.places.home());
+    this.#move(() => {
+      this.homeEvery = Math.min(HOME_SELDOM, this.homeEvery * 2);
+      this.places.home();
+    });
   }
 
   /**
@@ -573,9 +575,11 @@ export class Connection {
       if (isNearer(there, here) && there < shortest) [nearest, shortest] = [place, there];
     }
     if (this.socket !== socket || this.state !== 'online' || here === Infinity) return; // the connection has changed meanwhile
-    this.due.delete('nearer');
     this.rtt = rtt;
-    if (!nearest) return;
+    if (!nearest) {
+      this.due.delete('nearer');
+      return;
+    }
     await this.#ping();
     if (this.socket !== socket) return;
     this.#move(() => this.places.moveTo(nearest));

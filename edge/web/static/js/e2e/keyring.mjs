@@ -152,7 +152,8 @@ export class Keyring {
 
   /** Tries to tell the user's other devices that this one signs out. If that fails, it only stays in their list. */
   async retire() {
-    if (this.#client.connection.state === 'online') await this.e2e.retire();
+    const { state, switching } = this.#client.connection;
+    if (state === 'online' || switching) await this.e2e.retire();
   }
 
   /** Destroys this device's keys, and all that it has stored. */

@@ -41,6 +41,7 @@ export class Directory {
   // find returns a conversation that may not be listed yet, or null if the user is not in it.
   async find(id) {
     try {
+      if (!this.client.get(id) && this.client.connection.switching) await this.client.connection.switching;
       return this.client.get(id) ?? this.take(await this.client.connection.request({ t: 'info', conv: id }));
     } catch {
       return null;
