@@ -13,6 +13,8 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/homes"
 )
 
@@ -124,7 +126,7 @@ type screens struct {
 // recordScreens returns what the selected users see once everything has settled. It returns nil during a fault.
 func (c *call) recordScreens(selects func(User) bool) *screens {
 	s := &screens{}
-	if c.settle() != nil || worldtest.Poll(c.ctx, func(ctx context.Context) error {
+	if c.settleWithNewcomers() != nil || worldtest.Poll(c.ctx, func(ctx context.Context) error {
 		all, err := c.reachableUsers(ctx)
 		if err = cmp.Or(err, c.checkAnswered(all)); err != nil {
 			return err
@@ -136,6 +138,39 @@ func (c *call) recordScreens(selects func(User) bool) *screens {
 		return nil
 	}
 	return s
+}
+
+// settleWithNewcomers is settle, but also waits until new users have joined the default rooms. After a fault, the next
+// attempt to add them may be minutes away.
+func (c *call) settleWithNewcomers() error {
+	if err := c.settle(); err != nil || c.checkWelcomed(c.ctx) == nil {
+		return err
+	}
+	if err := worldtest.Poll(c.t.Context(), c.checkWelcomed); err != nil {
+		return err
+	}
+	return c.settle()
+}
+
+// checkWelcomed returns an error while a new user has yet to join the default rooms.
+func (r *run) checkWelcomed(ctx context.Context) error {
+	var waiting []*logpb.Newcomer
+	collect := func(view commitlog.LeaderView) error {
+		newcomers, err := view.Newcomers(time.Now().Add(time.Hour).UnixMilli())
+		waiting = append(waiting, newcomers...)
+		return err
+	}
+	for _, region := range r.world.Regions {
+		for _, n := range region.RunningNodes() {
+			for _, sh := range n.Region().Shards() {
+				_ = sh.ReadAsLeader(ctx, collect) // it fails if another node leads the shard
+			}
+		}
+	}
+	if len(waiting) > 0 {
+		return fmt.Errorf("%s has yet to join the default rooms", waiting[0].GetUser())
+	}
+	return nil
 }
 
 // observeScreens returns what users see.
