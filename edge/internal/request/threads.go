@@ -97,7 +97,7 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 	if !threadSortKey.MatchString(f.After) {
 		return nil, refusal(state.BadRequest, "after: want the value of next from the previous page")
 	}
-	q := &logpb.ThreadsQuery{User: s.User, OnlyUnread: f.Unread, After: f.After}
+	q := &logpb.ThreadsQuery{User: s.User, OnlyUnread: f.Unread, After: f.After, IncludeOlder: true}
 	q.Limit = uint32(f.Limit + 1)
 	if s.Scope != nil {
 		for _, conv := range s.Scope.Convs {
@@ -121,7 +121,9 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 			response.Next = views[i-1].GetSortKey()
 			break
 		}
-		response.Threads = append(response.Threads, thread)
+		if v.GetLastReply() != nil { // an older thread may turn out to have no replies
+			response.Threads = append(response.Threads, thread)
+		}
 	}
 	return response, nil
 }

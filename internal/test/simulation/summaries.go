@@ -80,6 +80,9 @@ func (u reader) observeReplies(ctx context.Context, c summarized, list *wire.Thr
 		if t.Conv == c.ID {
 			isListed[t.Root] = true
 			u.observeThreadCounts(c, t)
+			if t.LastReply == nil {
+				return fmt.Errorf("thread %s is listed without a reply", t.Root)
+			}
 		}
 	}
 	if u.isForScreens || u.mayLackThreads || list.Next != "" {

@@ -1534,6 +1534,7 @@ type ThreadsQuery struct {
 	OnlyUnread    bool                   `protobuf:"varint,5,opt,name=only_unread,json=onlyUnread,proto3" json:"only_unread,omitempty"`
 	After         string                 `protobuf:"bytes,6,opt,name=after,proto3" json:"after,omitempty"` // a ThreadView.sort_key
 	Limit         uint32                 `protobuf:"varint,7,opt,name=limit,proto3" json:"limit,omitempty"`
+	IncludeOlder  bool                   `protobuf:"varint,8,opt,name=include_older,json=includeOlder,proto3" json:"include_older,omitempty"` // also list threads that may have replies only below the history start
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1615,6 +1616,13 @@ func (x *ThreadsQuery) GetLimit() uint32 {
 		return x.Limit
 	}
 	return 0
+}
+
+func (x *ThreadsQuery) GetIncludeOlder() bool {
+	if x != nil {
+		return x.IncludeOlder
+	}
+	return false
 }
 
 // ThreadView describes a thread to a member.
@@ -7743,7 +7751,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05event\x18\x03 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12&\n" +
 	"\x04upto\x18\x04 \x03(\v2\x12.parley.log.v1.PosR\x04upto\x12\x1b\n" +
 	"\x06follow\x18\x05 \x01(\bH\x00R\x06follow\x88\x01\x01B\t\n" +
-	"\a_follow\"\xce\x01\n" +
+	"\a_follow\"\xf3\x01\n" +
 	"\fThreadsQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12*\n" +
@@ -7753,7 +7761,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vonly_unread\x18\x05 \x01(\bR\n" +
 	"onlyUnread\x12\x14\n" +
 	"\x05after\x18\x06 \x01(\tR\x05after\x12\x14\n" +
-	"\x05limit\x18\a \x01(\rR\x05limit\"\x94\x03\n" +
+	"\x05limit\x18\a \x01(\rR\x05limit\x12#\n" +
+	"\rinclude_older\x18\b \x01(\bR\fincludeOlder\"\x94\x03\n" +
 	"\n" +
 	"ThreadView\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12&\n" +

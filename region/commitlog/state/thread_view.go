@@ -250,10 +250,24 @@ func (r Reader) placeInList(x *followedThread, q *logpb.ThreadsQuery) (err error
 	if err != nil || !x.view.GetFollowing() || (q.GetOnlyUnread() && x.view.GetUnread() == 0) {
 		return err
 	}
+	if q.GetIncludeOlder() && x.mayHaveOlderReplies() {
+		x.sortAt(x.conv.historyStartStamp) // unless there is a later reply
+	}
 	return r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {
-		x.view.SortKey = fmt.Sprintf("%016d_%s_%s_%016d", e.Stamp.TS, x.conv.id, x.thread.id.Origin, x.thread.id.Seq)
+		x.sortAt(e.Stamp)
 		return false
 	})
+}
+
+// mayHaveOlderReplies reports whether the thread begins in the part of the history that only other regions have.
+func (x *followedThread) mayHaveOlderReplies() bool {
+	c, root := x.conv, x.thread.id
+	hasExpired := c.expiredBefore > c.historyStartStamp.TS
+	return root.Seq <= c.historyStart.Get(root.Origin) && !hasExpired
+}
+
+func (x *followedThread) sortAt(stamp event.Stamp) {
+	x.view.SortKey = fmt.Sprintf("%016d_%s_%s_%016d", stamp.TS, x.conv.id, x.thread.id.Origin, x.thread.id.Seq)
 }
 
 // followedThreads returns the candidates for a list, with only their conversations and marks.
