@@ -29,7 +29,8 @@ func TestRecoverFromOneVoter(t *testing.T) {
 	t.Parallel()
 	v := newVoters(t)
 	v.say(25)
-	before := origin(t, v.leader())
+	// As a follower, n2 could lack entries that the other two have committed.
+	before := origin(t, v.lead("n2"))
 	for _, name := range []string{"n3", "n1", "n2"} { // in this order, so that n2 may have entries that no majority has
 		v.stop(name)
 	}
