@@ -13,26 +13,16 @@ import (
 )
 
 // A session learns of a conversation that its user has joined by an announcement, which precedes the conversation's
-// first event. If the session has requested the join, the announcement is also the response.
+// first event. If the session has requested the join, the announcement is also the response (see joins.go).
 
-// announceJoinLocked announces a conversation that the user has joined. The caller holds user.mu too.
-func (s *Subscriber) announceJoinLocked(lc *localConversation, info *state.ConversationInfo) {
+// announceJoinLocked announces a conversation that the user has joined. cause is the event of the join, or nil if it
+// came with a snapshot. The caller holds user.mu too.
+func (s *Subscriber) announceJoinLocked(lc *localConversation, info *state.ConversationInfo, cause *event.Event) {
 	if !s.hasAnswered[lc.shard] {
 		return
 	}
 	frame := announcement(lc.id, info, s.User)
-	requests := s.awaited[lc.id]
-	delete(s.awaited, lc.id)
-	if len(requests) > 0 {
-		frame.Re = requests[0]
-		defer func() {
-			for _, re := range requests[1:] {
-				copied := *frame
-				copied.Re = re
-				s.queue.Send(&copied)
-			}
-		}()
-	}
+	frame.Re = s.claimJoinsLocked(lc.id, cause)
 	if p := s.positions[lc.id]; p != nil { // the user left and joined again before the client had read that far
 		if p.stopAt == nil {
 			p.stopAt = info.Head
@@ -49,6 +39,7 @@ func (s *Subscriber) announceJoinLocked(lc *localConversation, info *state.Conve
 		})
 		return
 	}
+	s.endJoinsLocked(frame)
 	// A snapshot raises a conversation's head without events, so the hub's can be lower. Rows that fill that gap are
 	// news to the other members, but not to this one.
 	if !lc.head.Covers(info.Head) {
@@ -56,31 +47,13 @@ func (s *Subscriber) announceJoinLocked(lc *localConversation, info *state.Conve
 	}
 }
 
-// AwaitAnnouncement records that the announcement of conv is the response to a request. CancelAnnouncement must follow
-// when the command has its result.
-func (s *Subscriber) AwaitAnnouncement(conv event.Conv, id uint64) {
+// sendAnnouncementLocked queues the announcement that has waited in a position.
+func (s *Subscriber) sendAnnouncementLocked(p *replayPosition) {
 	s.local.mu.Lock()
 	defer s.local.mu.Unlock()
-	if s.awaited == nil {
-		s.awaited = make(map[event.Conv][]uint64)
-	}
-	s.awaited[conv] = append(s.awaited[conv], id)
-}
-
-// CancelAnnouncement reverts AwaitAnnouncement if no announcement has come and none will: the command has failed, or
-// the user was a member before. It reports whether the caller must respond to the request.
-func (s *Subscriber) CancelAnnouncement(conv event.Conv, id uint64, hasSucceeded bool) bool {
-	s.local.mu.Lock()
-	defer s.local.mu.Unlock()
-	i := slices.Index(s.awaited[conv], id)
-	if i < 0 || (hasSucceeded && s.local.conversations[conv] == nil) {
-		return false
-	}
-	s.awaited[conv] = slices.Delete(s.awaited[conv], i, i+1)
-	if len(s.awaited[conv]) == 0 {
-		delete(s.awaited, conv)
-	}
-	return true
+	s.queue.Send(p.announcement)
+	s.endJoinsLocked(p.announcement)
+	p.announcement = nil
 }
 
 // announcement returns the frame for a conversation that a user has joined.

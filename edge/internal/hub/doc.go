@@ -9,6 +9,7 @@
 //   - A session receives the events of each origin in a conversation in order, once and without gaps, from the client's
 //     cursor on.
 //   - The announcement of a conversation precedes its first event. After a removal, no later event follows.
+//   - A request to create or join a conversation gets one response, even if its announcement never comes.
 //   - The hub changes its view of members only by rows, in their order.
 //   - A delivery never waits for a client. The events of a batch usually reach each client in one write.
 //   - A lost shard delays nothing of the other shards.

@@ -142,14 +142,14 @@ func (h *Hub) applyRowLocked(shard int, row *state.Row) {
 	switch c := row.Change.(type) {
 	case *state.EventAdded:
 		if c.Info != nil {
-			h.addMembersLocked(shard, c.Event.Conv, c.Info)
+			h.addMembersLocked(shard, c.Event.Conv, c.Info, c.Event)
 		}
 		h.deliverEventLocked(shard, row.N, c.Event)
 		if c.Info != nil {
 			h.removeMembersLocked(c.Event.Conv, c.Info)
 		}
 	case *state.MembersChanged:
-		h.addMembersLocked(shard, c.Conv(), c.Info)
+		h.addMembersLocked(shard, c.Conv(), c.Info, nil)
 		h.removeMembersLocked(c.Conv(), c.Info)
 	case *state.ReadMarksRaised:
 		h.applyReadMarksLocked(c.Marks)
@@ -221,7 +221,7 @@ func (h *Hub) addConversationsLocked(shard int, a commitlog.UserConversations) {
 }
 
 // addMembersLocked announces a conversation to users on this node who have become members, unless it is hidden.
-func (h *Hub) addMembersLocked(shard int, id event.Conv, info *state.ConversationInfo) {
+func (h *Hub) addMembersLocked(shard int, id event.Conv, info *state.ConversationInfo, cause *event.Event) {
 	for _, name := range info.Joined {
 		u := h.users[name]
 		if u == nil || !u.isKnownTo(shard) || u.conversations[id] != nil || info.Settings.IsHidden() {
@@ -230,7 +230,7 @@ func (h *Hub) addMembersLocked(shard int, id event.Conv, info *state.Conversatio
 		u.mu.Lock()
 		lc := h.addLocalMemberLocked(shard, u, id, info.Head)
 		for _, s := range u.sessions {
-			s.announceJoinLocked(lc, info)
+			s.announceJoinLocked(lc, info, cause)
 		}
 		u.mu.Unlock()
 	}

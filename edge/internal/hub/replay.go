@@ -222,8 +222,7 @@ func (s *Subscriber) nextReplayLocked() (event.Conv, *replayPosition) {
 			continue
 		}
 		if p.announcement != nil && p.stopAt == nil { // a new conversation, which has no events before its announcement
-			s.queue.Send(p.announcement)
-			p.announcement = nil
+			s.sendAnnouncementLocked(p)
 		}
 		lc := s.hub.conversations[id]
 		if lc == nil || p.stopAt != nil ||
@@ -253,8 +252,8 @@ func (s *Subscriber) queueReplayedLocked(id event.Conv, p *replayPosition, event
 			return
 		}
 		p.announcement.Head = p.cursor
-		s.queue.Send(p.announcement)
-		p.stopAt, p.announcement = nil, nil
+		s.sendAnnouncementLocked(p)
+		p.stopAt = nil
 	}
 	s.goLiveLocked(id, p)
 }

@@ -34,7 +34,7 @@ type Subscriber struct {
 	replayQueue   []event.Conv // conversations with missing events, in the order in which to read them
 	replays       int          // number of goroutines in replay
 
-	awaited map[event.Conv][]uint64 // requests whose response is an announcement; guarded by local.mu
+	joins []*Join // requests whose response is an announcement; guarded by local.mu
 }
 
 // NewSubscriber returns the Subscriber of the session that a watch list belongs to. Start and Close must follow.

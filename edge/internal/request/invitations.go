@@ -169,7 +169,7 @@ func join(ctx context.Context, s *Session, f *wire.Join) (wire.ServerFrame, erro
 	if err != nil {
 		return nil, err
 	}
-	return enterRoom(ctx, s, f.ID, token.conv, func(member *logpb.Member) error {
+	return enterRoom(ctx, s, f.ID, token.conv, event.InvitedJoin, func(member *logpb.Member) error {
 		x := token.change()
 		x.Joins = member
 		return s.Region.Invitations.Change(ctx, token.region, x)
@@ -177,9 +177,10 @@ func join(ctx context.Context, s *Session, f *wire.Join) (wire.ServerFrame, erro
 }
 
 // enterRoom calls add to add the user to a room. The response is the announcement of the room, as for create. If
-// another region writes the join, the announcement follows once this region has a replica.
+// another region writes the join, the announcement follows once this region has a replica. data is the Data of the
+// join's event.
 func enterRoom(
-	ctx context.Context, s *Session, id uint64, conv event.Conv, add func(*logpb.Member) error,
+	ctx context.Context, s *Session, id uint64, conv event.Conv, data string, add func(*logpb.Member) error,
 ) (wire.ServerFrame, error) {
 	members, err := s.Region.Homes.ResolveMembers(ctx, []string{s.User}, event.RoleMember)
 	if err != nil {
@@ -192,9 +193,9 @@ func enterRoom(
 		}
 		return waitForRoomInfo(ctx, s, id, conv)
 	}
-	s.Subscriber.AwaitAnnouncement(conv, id)
+	pending := s.Subscriber.BeginJoin(conv, id, data)
 	err = add(member)
-	if !s.Subscriber.CancelAnnouncement(conv, id, err == nil) {
+	if mustRespond := pending.Finish(err == nil); !mustRespond {
 		return nil, nil // the announcement is the response
 	}
 	if err != nil {

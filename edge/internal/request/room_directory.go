@@ -39,7 +39,7 @@ func listRooms(ctx context.Context, s *Session, f *wire.ListRooms) (wire.ServerF
 
 // joinRoom adds the user to a public room.
 func joinRoom(ctx context.Context, s *Session, f *wire.JoinRoom) (wire.ServerFrame, error) {
-	return enterRoom(ctx, s, f.ID, f.Conv, func(member *logpb.Member) error {
+	return enterRoom(ctx, s, f.ID, f.Conv, event.SelfJoin, func(member *logpb.Member) error {
 		return s.Region.Rooms.Join(ctx, f.Conv, member)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -68,11 +69,12 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	if err != nil {
 		return nil, err
 	}
+	var pending *hub.Join
 	if s.Subscriber != nil {
-		s.Subscriber.AwaitAnnouncement(conv, f.ID)
+		pending = s.Subscriber.BeginCreate(conv, f.ID)
 	}
 	_, err = s.Region.ShardOf(conv).Execute(ctx, command)
-	if s.Subscriber != nil && !s.Subscriber.CancelAnnouncement(conv, f.ID, err == nil) {
+	if pending != nil && !pending.Finish(err == nil) {
 		return nil, nil // the announcement is the response, and may have been sent already
 	}
 	if err != nil {
