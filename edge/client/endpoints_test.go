@@ -82,17 +82,20 @@ func TestAMoveWaitsForAPendingRequest(t *testing.T) {
 			go func() { result <- c.Remove(t.Context(), convA, "bob") }()
 			remove := next[*wire.Remove](p)
 			p.answerPings()
-			time.Sleep(maxMoveDelay) // virtual time; the measurements take part of it
+			time.Sleep(time.Minute) // virtual time
 			require.Empty(t, result)
 
+			wantHost := "home.test" // a lost connection cancels the move
 			if isAnswered {
+				wantHost = "far.test"
 				p.send(&wire.OK{Re: remove.ID})
 				require.NoError(t, <-result)
 			} else {
+				p.cut()
 				require.ErrorIs(t, <-result, ErrUnanswered)
 			}
 			p, _ = s.welcome(wire.Welcome{})
-			require.Equal(t, "far.test", p.host)
+			require.Equal(t, wantHost, p.host)
 		})
 	}
 }

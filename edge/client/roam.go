@@ -41,9 +41,6 @@ const sameDistance = 10 * time.Millisecond
 // reportTimeout is how long a move waits for the server's answer to the distances.
 const reportTimeout = 5 * time.Second
 
-// maxMoveDelay is how long unanswered requests can postpone a move.
-const maxMoveDelay = 10 * time.Second
-
 // roam fetches the list of regions, and ends the connection if findNearer finds a better one. It checks this once on a
 // connection to one of the configured URLs, and repeatedly on others. url is the connection's URL.
 func (l *connection) roam(url string, welcome *wire.Welcome) {
@@ -77,11 +74,9 @@ func (l *connection) roam(url string, welcome *wire.Welcome) {
 	}
 }
 
-// moveWhenIdle ends the connection for a move, at a moment when no request would fail because of that, or after
-// maxMoveDelay.
+// moveWhenIdle ends the connection for a move, at a moment when no request would fail because of that. There is no
+// deadline, since the connection works and a response can take minutes on a slow link.
 func (l *connection) moveWhenIdle(url string) {
-	latest := time.AfterFunc(maxMoveDelay, func() { l.cancel(errMoving) })
-	defer latest.Stop()
 	l.cancelWhenIdle(errMoving)
 	if errors.Is(context.Cause(l.ctx), errMoving) { // a failure meanwhile must count against the present URL
 		l.c.endpoints.moveTo(url)

@@ -44,7 +44,6 @@ const PROBES = 3; // measurements of a round trip; the shortest counts
 const SOCKET_AFTER = 60_000; // after this time on an event stream, a WebSocket is tried; doubles after each attempt
 const SOCKET_SELDOM = 1_800_000;
 const IDLE_EVERY = 50; // ms between checks whether all requests are answered
-const IDLE_WITHIN = 10_000; // how long unanswered requests can postpone a move to another region
 
 const REPEATED = new Set(['ping', 'send']); // the requests that the next connection makes again
 const NETWORK_EVENTS = ['online', 'offline'];
@@ -502,14 +501,14 @@ export class Connection {
   }
 
   /**
-   * Leaves a working connection for another region, at a moment when no request would fail because of that.
+   * Leaves a working connection for another region, at a moment when no request would fail because of that. There is
+   * no deadline, since a response can take minutes on a slow link.
    * @param {() => void} choosePlace
-   * @param {number} [latest] the local time at which it leaves anyway
    */
-  #move(choosePlace, latest = this.env.now() + IDLE_WITHIN) {
+  #move(choosePlace) {
     const isBusy = [...this.requests.values()].some(({ type }) => !REPEATED.has(type));
-    if (isBusy && this.env.now() < latest) {
-      this.#timer('move', IDLE_EVERY, () => this.#move(choosePlace, latest));
+    if (isBusy) {
+      this.#timer('move', IDLE_EVERY, () => this.#move(choosePlace));
       return;
     }
     this.due.clear();
