@@ -1904,7 +1904,7 @@ components:
         re: { $ref: '#/components/schemas/id' }
         threads: { type: array, items: { $ref: '#/components/schemas/server.thread' } }
         next: { type: string, description: 'The `after` of the next page. Absent on the last page.' }
-        incomplete: { type: boolean, description: 'Threads may be missing, because a part of the region is unavailable.' }
+        incomplete: { type: boolean, description: 'Threads may be missing, because a part of the region, or a region with older replies, is unavailable.' }
     server.thread_mark:
       type: object
       required: [t, conv, root]

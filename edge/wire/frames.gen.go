@@ -4480,7 +4480,7 @@ type Threads struct {
 	Threads []*Thread
 	// The `after` of the next page. Absent on the last page.
 	Next string
-	// Threads may be missing, because a part of the region is unavailable.
+	// Threads may be missing, because a part of the region, or a region with older replies, is unavailable.
 	Incomplete bool
 }
 

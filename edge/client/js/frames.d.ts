@@ -1118,7 +1118,7 @@ export type ThreadsFrame = {
   threads: Array<ThreadFrame>;
   /** The `after` of the next page. Absent on the last page. */
   next?: string;
-  /** Threads may be missing, because a part of the region is unavailable. */
+  /** Threads may be missing, because a part of the region, or a region with older replies, is unavailable. */
   incomplete?: true;
 };
 

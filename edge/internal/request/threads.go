@@ -3,6 +3,7 @@ package request
 import (
 	"cmp"
 	"context"
+	"errors"
 	"regexp"
 	"slices"
 	"time"
@@ -63,20 +64,25 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 }
 
 // addOlderReplies completes the threads that are older than this region's replica, by asking their history regions. If
-// a region doesn't respond in time, its threads keep only the replies that this region has.
-func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView) {
+// a region doesn't respond in time, its threads keep only the replies that this region has. The result says, by
+// index, which threads those are.
+func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView) (isPartial []bool) {
 	ctx, cancel := progress.WithTimeout(ctx, olderThreadTimeout)
 	defer cancel()
 	var reads errgroup.Group
 	reads.SetLimit(maxOlderThreadReads)
+	isPartial = make([]bool, len(views))
 	for i, v := range views {
-		if v.GetFirst() != nil || ctx.Err() != nil {
+		isPartial[i] = v.GetFirst() == nil
+		if !isPartial[i] || ctx.Err() != nil {
 			continue
 		}
 		reads.Go(func() error {
 			root := logpb.ToID(v.GetRoot())
 			q := history.Query{Thread: root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
 			page, err := s.Region.History.Page(ctx, event.Conv(v.GetConv()), q)
+			var refused *state.Refusal // the thread is gone, for example
+			isPartial[i] = err != nil && !errors.As(err, &refused)
 			if err == nil && len(page.Threads) > 0 {
 				views[i] = page.Threads[0]
 				views[i].SortKey = v.GetSortKey()
@@ -87,6 +93,7 @@ func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView
 	if err := reads.Wait(); err != nil {
 		s.Log.Info("cannot read older replies from another region: threads may be incomplete", "err", err)
 	}
+	return isPartial
 }
 
 // threadSortKey matches a logpb.ThreadView.SortKey, or nothing.
@@ -112,7 +119,7 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		return nil, err
 	}
 	slices.SortFunc(views, func(a, b *logpb.ThreadView) int { return cmp.Compare(b.GetSortKey(), a.GetSortKey()) })
-	s.addOlderReplies(ctx, views[:min(len(views), f.Limit)])
+	isPartial := s.addOlderReplies(ctx, views[:min(len(views), f.Limit)])
 	response, size := &wire.Threads{Re: f.ID, Incomplete: r.isIncomplete.Load()}, 0
 	for i, v := range views {
 		thread := describeThread(v)
@@ -123,6 +130,8 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		}
 		if v.GetLastReply() != nil { // an older thread may turn out to have no replies
 			response.Threads = append(response.Threads, thread)
+		} else if isPartial[i] {
+			response.Incomplete = true
 		}
 	}
 	return response, nil

@@ -69,7 +69,7 @@ server:
       - name: incomplete
         number: 4
         type: boolean
-        description: Threads may be missing, because a part of the region is unavailable.
+        description: Threads may be missing, because a part of the region, or a region with older replies, is unavailable.
 
   - name: thread_mark
     number: 1702

@@ -7965,7 +7965,7 @@ type Threads struct {
 	Threads []*Thread              `protobuf:"bytes,2,rep,name=threads,proto3" json:"threads,omitempty"`
 	// The `after` of the next page. Absent on the last page.
 	Next *string `protobuf:"bytes,3,opt,name=next,proto3,oneof" json:"next,omitempty"`
-	// Threads may be missing, because a part of the region is unavailable.
+	// Threads may be missing, because a part of the region, or a region with older replies, is unavailable.
 	Incomplete    *bool `protobuf:"varint,4,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -77,3 +77,27 @@ func TestThreadBeginsBeforeTheReplica(t *testing.T) {
 		require.ErrorIs(t, err, shard.ErrUnavailable)
 	})
 }
+
+func TestThreadListIsIncompleteWithoutTheRegionThatHasTheReplies(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		tea := w.open("ann")
+		answered, unanswered := w.aa.say(tea, "ann", "answered"), w.aa.say(tea, "ann", "unanswered")
+		w.aa.send(tea, "ann", wire.Send{Text: "answer", Ref: answered})
+		w.add(tea, "ann", "ben")
+		ben := w.bb.user("ben")
+		for _, root := range []event.ID{answered, unanswered} {
+			_, err := ben.Follow(w.ctx, tea.id, root, true)
+			require.NoError(t, err)
+		}
+		list, err := ben.Threads(w.ctx, wire.ListThreads{})
+		require.NoError(t, err)
+		require.Len(t, list.Threads, 1)
+		require.False(t, list.Incomplete)
+
+		w.aa.stop()
+		list, err = ben.Threads(w.ctx, wire.ListThreads{})
+		require.NoError(t, err)
+		require.Empty(t, list.Threads)
+		require.True(t, list.Incomplete)
+	})
+}
