@@ -126,7 +126,7 @@ type screens struct {
 // recordScreens returns what the selected users see once everything has settled. It returns nil during a fault.
 func (c *call) recordScreens(selects func(User) bool) *screens {
 	s := &screens{}
-	if c.settleWithNewcomers() != nil || worldtest.Poll(c.ctx, func(ctx context.Context) error {
+	if c.settleWithNewcomers() != nil || worldtest.Poll(c.t.Context(), func(ctx context.Context) error {
 		all, err := c.reachableUsers(ctx)
 		if err = cmp.Or(err, c.checkAnswered(all)); err != nil {
 			return err
@@ -140,16 +140,29 @@ func (c *call) recordScreens(selects func(User) bool) *screens {
 	return s
 }
 
-// settleWithNewcomers is settle, but also waits until new users have joined the default rooms. After a fault, the next
-// attempt to add them may be minutes away.
-func (c *call) settleWithNewcomers() error {
-	if err := c.settle(); err != nil || c.checkWelcomed(c.ctx) == nil {
+// welcomeTimeout is how long a new user may take to join the default rooms after a fault. The attempts to add them are
+// up to 10 minutes apart.
+const welcomeTimeout = 11 * time.Minute
+
+// settleWithNewcomers is settle, but also waits until new users have joined the default rooms.
+func (r *run) settleWithNewcomers() error {
+	ctx := r.t.Context()
+	if err := r.settle(); err != nil || r.checkWelcomed(ctx) == nil {
 		return err
 	}
-	if err := worldtest.Poll(c.t.Context(), c.checkWelcomed); err != nil {
-		return err
+	deadline := time.Now().Add(welcomeTimeout)
+	for {
+		err := worldtest.Poll(ctx, r.checkWelcomed)
+		if err == nil {
+			return r.settle()
+		}
+		if time.Now().After(deadline) || ctx.Err() != nil {
+			if !r.faults.hasSteppedClock { // a clock that was ahead has postponed the next attempt
+				r.report(Violation{Promise: workFinishes, Case: "newcomer is not welcomed", Detail: err.Error()})
+			}
+			return err
+		}
 	}
-	return c.settle()
 }
 
 // checkWelcomed returns an error while a new user has yet to join the default rooms.
