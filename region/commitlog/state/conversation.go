@@ -164,6 +164,14 @@ func (c *conversation) raiseHead(origin string, seq uint64) {
 	c.heads[i].Seq = seq
 }
 
+// isBelowHistoryStart reports whether an event is in the part of the history that this replica lacks.
+func (c *conversation) isBelowHistoryStart(id event.ID) bool {
+	return id.Seq <= c.historyStart.Get(id.Origin)
+}
+
+// hasOlderHistoryExpired reports whether all messages below the history start have expired.
+func (c *conversation) hasOlderHistoryExpired() bool { return c.expiredBefore > c.historyStartStamp.TS }
+
 // membersAt returns the number of members who need a replica in region. It is 0 outside the zone of a pinned room.
 func (c *conversation) membersAt(region string) uint32 {
 	for _, r := range c.replicas {

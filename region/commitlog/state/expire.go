@@ -113,7 +113,7 @@ func (t *txn) expireOlderPins(c *conversation, before int64) error {
 	}
 	pins, err := t.scanPins(tablePin, c.id)
 	for _, p := range pins {
-		if id := pinnedID(p.GetEvent()); err == nil && id.Seq <= c.historyStart.Get(id.Origin) {
+		if id := pinnedID(p.GetEvent()); err == nil && c.isBelowHistoryStart(id) {
 			err = t.deletePin(c.id, id)
 		}
 	}

@@ -169,7 +169,7 @@ func reportedID(x *logpb.Report) (event.Conv, event.ID, error) {
 // that ID, or nil.
 func (c *conversation) mayHaveMessage(id event.ID, stored *event.Event) bool {
 	if stored == nil {
-		return id.Seq <= c.historyStart.Get(id.Origin)
+		return c.isBelowHistoryStart(id)
 	}
 	return stored.Kind == event.KindMessage || stored.Kind == event.KindDup
 }

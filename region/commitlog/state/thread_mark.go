@@ -96,7 +96,7 @@ func (t *txn) markThread(x *logpb.MarkThread) (Result, error) {
 
 // mayHave reports whether an event, whose thread is th, is stored here or lies below the history start.
 func (c *conversation) mayHave(id event.ID, th thread) bool {
-	return th.root != nil || th.id != id || (id.Seq > 0 && id.Seq <= c.historyStart.Get(id.Origin))
+	return th.root != nil || th.id != id || (id.Seq > 0 && c.isBelowHistoryStart(id))
 }
 
 // followsByDefault reports whether a member follows a thread unless they have unfollowed it.
@@ -312,11 +312,11 @@ func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
 	if replies, err := t.repliesTo(c.id, th.copies); err != nil || replies > 0 {
 		return false, err
 	}
-	hasExpired := root.Seq <= c.historyStart.Get(root.Origin) && c.expiredBefore > c.historyStartStamp.TS
+	hasExpired := c.isBelowHistoryStart(root) && c.hasOlderHistoryExpired()
 	if th.root != nil || hasExpired {
 		return true, nil
 	}
-	if t.version >= versionThreadHandover && root.Seq <= c.historyStart.Get(root.Origin) {
+	if t.version >= versionThreadHandover && c.isBelowHistoryStart(root) {
 		return false, nil // its replies may be below the history start too
 	}
 	return t.isDeleted(c.id, root)

@@ -213,7 +213,8 @@ type followedThread struct {
 	view   *logpb.ThreadView
 }
 
-// listThreads returns a page of the threads with replies that a user follows.
+// listThreads returns a page of the threads with replies that a user follows. With IncludeOlder, it also has the
+// threads whose replies may all be below the history start.
 func (r Reader) listThreads(q *logpb.ThreadsQuery) (views []*logpb.ThreadView, err error) {
 	candidates, err := r.followedThreads(q)
 	if err != nil {
@@ -250,20 +251,14 @@ func (r Reader) placeInList(x *followedThread, q *logpb.ThreadsQuery) (err error
 	if err != nil || !x.view.GetFollowing() || (q.GetOnlyUnread() && x.view.GetUnread() == 0) {
 		return err
 	}
-	if q.GetIncludeOlder() && x.mayHaveOlderReplies() {
+	mayHaveOlderReplies := x.conv.isBelowHistoryStart(x.thread.id) && !x.conv.hasOlderHistoryExpired()
+	if q.GetIncludeOlder() && mayHaveOlderReplies {
 		x.sortAt(x.conv.historyStartStamp) // unless there is a later reply
 	}
 	return r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {
 		x.sortAt(e.Stamp)
 		return false
 	})
-}
-
-// mayHaveOlderReplies reports whether the thread begins in the part of the history that only other regions have.
-func (x *followedThread) mayHaveOlderReplies() bool {
-	c, root := x.conv, x.thread.id
-	hasExpired := c.expiredBefore > c.historyStartStamp.TS
-	return root.Seq <= c.historyStart.Get(root.Origin) && !hasExpired
 }
 
 func (x *followedThread) sortAt(stamp event.Stamp) {
