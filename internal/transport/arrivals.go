@@ -7,16 +7,27 @@ import (
 	"sync/atomic"
 )
 
-// Arrivals returns a number that rises whenever data arrives below a dialed connection. TLS and tunnels pass data on
-// in whole records, each of which can take seconds on a narrow link, and TCP holds back what follows a lost packet.
-// A layer takes part by having a method Arrivals.
-func Arrivals(conn net.Conn) (sum uint64) {
+// Progress counts what has crossed a dialed connection.
+type Progress struct {
+	// Arrivals rises whenever data arrives below the connection. TLS and tunnels pass data on in whole records, each of
+	// which can take seconds on a narrow link, and TCP holds back what follows a lost packet. A layer takes part by
+	// having a method Arrivals.
+	Arrivals uint64
+	// Written is how many bytes have been written to the socket, and Acknowledged is how many of them the other end has
+	// acknowledged. Both are 0 on systems other than Linux.
+	Written, Acknowledged uint64
+}
+
+// ProgressOf returns the current counts of a dialed connection.
+func ProgressOf(conn net.Conn) Progress {
+	socket := countersOf(conn)
+	p := Progress{Arrivals: uint64(socket.outOfOrder), Written: socket.bytesWritten, Acknowledged: socket.bytesAcked}
 	for layer := range layersOf(conn) {
 		if counter, ok := layer.(interface{ Arrivals() uint64 }); ok {
-			sum += counter.Arrivals()
+			p.Arrivals += counter.Arrivals()
 		}
 	}
-	return sum + uint64(countersOf(conn).outOfOrder)
+	return p
 }
 
 // IsInsideRecord reports whether a dialed connection has received only a part of its latest TLS record.

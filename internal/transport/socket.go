@@ -29,13 +29,6 @@ func countersOf(conn net.Conn) (counters tcpCounters) {
 // that its packets spend in the queues of routers. It returns 0 on systems other than Linux.
 func QueueDelay(conn net.Conn) time.Duration { return countersOf(conn).queueDelay }
 
-// SentBytes returns how many bytes have been written to a connection's socket, and how many the other end has
-// acknowledged. It returns zeros on systems other than Linux.
-func SentBytes(conn net.Conn) (written, acknowledged uint64) {
-	counters := countersOf(conn)
-	return counters.bytesWritten, counters.bytesAcked
-}
-
 // LimitUnsent makes writes wait while the kernel holds a number of bytes that it hasn't sent yet, so that urgent data
 // doesn't queue behind megabytes. The data in flight, and thus the throughput, isn't limited. It needs Linux.
 func LimitUnsent(conn net.Conn, bytes int) {

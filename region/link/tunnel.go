@@ -77,7 +77,7 @@ type tunnelConn struct {
 	arrivals *atomic.Uint64
 }
 
-// Arrivals is for transport.Arrivals. It counts the stream's progress on a low-bandwidth link to the third region.
+// Arrivals is for transport.Progress. It counts the stream's progress on a low-bandwidth link to the third region.
 func (c tunnelConn) Arrivals() uint64 { return c.arrivals.Load() }
 
 // RemoteAddr implements net.Conn.

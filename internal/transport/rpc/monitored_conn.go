@@ -29,11 +29,10 @@ type monitoredConn struct {
 	// hasHeartbeats is set from the first heartbeat until the client no longer asks for them.
 	hasHeartbeats atomic.Bool
 
-	received frameScanner   // only for Read
-	sent     frameScanner   // only for Write
-	headers  *hpack.Decoder // only for Write
-	arrivals uint64         // only for takeTraffic
-	written  uint64         // only for takeTraffic
+	received frameScanner       // only for Read
+	sent     frameScanner       // only for Write
+	headers  *hpack.Decoder     // only for Write
+	progress transport.Progress // only for takeTraffic
 }
 
 func newMonitoredConn(conn net.Conn, calls *observedCalls) *monitoredConn {
@@ -42,7 +41,7 @@ func newMonitoredConn(conn net.Conn, calls *observedCalls) *monitoredConn {
 		calls:    calls,
 		done:     make(chan struct{}),
 		sent:     newRequestScanner(),
-		arrivals: transport.Arrivals(conn),
+		progress: transport.Progress{Arrivals: transport.ProgressOf(conn).Arrivals},
 	}
 	c.headers = hpack.NewDecoder(headerTableBytes, func(field hpack.HeaderField) {
 		if field.Name == callHeader {
@@ -98,17 +97,14 @@ type traffic struct {
 
 // takeTraffic returns the traffic since its last call.
 func (c *monitoredConn) takeTraffic() traffic {
-	t := traffic{hasSentLarge: c.hasSentLarge.Swap(false)}
-	arrivals := transport.Arrivals(c.Conn)
+	before, now := c.progress, transport.ProgressOf(c.Conn)
+	c.progress = now
+	t := traffic{hasSentLarge: c.hasSentLarge.Swap(false), isSendLate: now.Acknowledged < before.Written}
 	if c.hasRead.Swap(false) {
 		t.hasReceived, t.isReceiving = true, c.isInsideMessage.Load() || transport.IsInsideRecord(c.Conn)
-	} else if arrivals != c.arrivals {
+	} else if now.Arrivals != before.Arrivals {
 		t.hasReceived, t.isReceiving = true, true
 	}
-	c.arrivals = arrivals
-	written, acknowledged := transport.SentBytes(c.Conn)
-	t.isSendLate = acknowledged < c.written
-	c.written = written
 	return t
 }
 
