@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -171,9 +172,7 @@ const positionsTime = 250 * time.Millisecond
 // does, the link isn't what holds up the positions. The first greeting can't show that, because it may have been just
 // ahead of a backlog or a lost packet.
 func (p *peer) answersAgain(ctx context.Context) bool {
-	select {
-	case <-time.After(positionsTime):
-	case <-ctx.Done():
+	if !retry.Sleep(ctx, positionsTime) {
 		return false
 	}
 	_, err := p.client.Greet(ctx, &linkpb.GreetRequest{})
