@@ -14,8 +14,9 @@ const announcementTimeout = time.Minute
 
 // Join is a request to create or join a conversation, whose response is the conversation's announcement.
 //
-// The announcement often comes before the command's result. It then answers the request only if it shows that the
-// command has run. If someone else's add answered a join, the join could run after its response, and undo a removal.
+// The announcement often comes before the command's result. It then answers the request only if it is for the kind
+// of event that the command writes. If someone else's add answered a join, the join could run after its response, and
+// undo a removal. Events don't name their requests, so simultaneous joins of one user can still answer each other.
 type Join struct {
 	subscriber *Subscriber
 	conv       event.Conv
