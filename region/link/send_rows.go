@@ -60,6 +60,10 @@ func (s *Service) appendItems(
 			Destinations: r.Destinations,
 			Trace:        s.traceOf(shard, c),
 		})
+	case *state.EventReplaced:
+		if c.Event.Kind == event.KindDup { // otherwise, the event has since been dropped and fetched again
+			items = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(c.Event), Destinations: r.Destinations})
+		}
 	case *state.ReadMarksRaised:
 		for _, m := range c.Marks {
 			items = append(items, &logpb.ReplicationItem{ReadMark: m, Destinations: r.Destinations})

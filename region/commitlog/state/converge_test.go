@@ -297,8 +297,8 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 		}
 	}
 	require.Equal(t, latest, c.lastListed, "the latest message in %s", s.region)
-	// A region cannot know that a message repeats one from below its history start. But clients repeat messages only
-	// in their home region, which has had a replica all the time.
+	// Only another region's row can say that a message repeats one from below the history start. Earlier versions lack
+	// those rows, and a reconciliation skips them.
 	copies, below := make(map[class]int), make(map[class]bool)
 	for id, class := range u.classes {
 		copies[class]++

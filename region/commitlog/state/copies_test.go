@@ -50,7 +50,7 @@ func TestEditsAndRepliesOfADupBelongToItsMessage(t *testing.T) {
 	})
 }
 
-// The replica in cc starts between a message and its dup.
+// The replica in cc starts between a message and its dup, and has yet to backfill.
 func TestDeletionOfAMessageBelowTheHistoryStartReachesTheEditOfItsDup(t *testing.T) {
 	rs := newTestRegions(t, "aa", "bb", "cc")
 	defer rs.close()
@@ -62,9 +62,49 @@ func TestDeletionOfAMessageBelowTheHistoryStartReachesTheEditOfItsDup(t *testing
 	cc.pull(aa, all, true)
 	rs.tick()
 	bb.refer(room, "a0", event.KindEdit, "edit", bb.say(room, "a0", "message"))
-	rs.replicateAll(false)
+	aa.pull(bb, all, false)
+	cc.pull(aa, all, false)
 	require.True(t, cc.stores("text of edit"))
 	aa.refer(room, "a0", event.KindDelete, "deletion", first)
-	rs.replicateAll(false)
+	cc.pull(aa, all, false)
 	require.False(t, cc.stores("text of edit"))
+}
+
+// The replica in cc starts after a message, and gets its second copy before anyone knows that it is one.
+func TestReplicaLearnsThatAMessageRepeatsOneBelowItsHistoryStart(t *testing.T) {
+	for _, finder := range []string{"aa", "bb"} {
+		t.Run(finder+" finds the dup", func(t *testing.T) {
+			rs := newTestRegions(t, "aa", "bb", "cc")
+			defer rs.close()
+			aa, bb, cc := rs.at("aa"), rs.at("bb"), rs.at("cc")
+			room := aa.room("a0", "b0")
+			rs.replicateAll(true)
+			first := aa.say(room, "a0", "message")
+			aa.add(room, "a0", "c0")
+			cc.pull(aa, all, true)
+			rs.tick()
+			bb.add(room, "a0", "c0")
+			second := bb.say(room, "a0", "message")
+			cc.pull(bb, all, true)
+			cc.refer(room, "c0", event.KindMessage, "reply", second)
+			require.False(t, cc.fillOne(all))
+
+			if finder == "aa" {
+				aa.pull(bb, all, true)
+			} else {
+				bb.pull(aa, all, true)
+			}
+			cc.pull(rs.at(finder), all, true)
+			require.True(t, cc.fillOne(all))
+			dup, err := cc.Event(room, second)
+			require.NoError(t, err)
+			require.Equal(t, []any{event.KindDup, first}, []any{dup.Kind, dup.Ref})
+			keys, _ := cc.thread(room, Query{Thread: first, Forward: true})
+			require.Equal(t, []string{"message", "reply"}, keys)
+
+			aa.refer(room, "a0", event.KindDelete, "deletion", first)
+			rs.replicateAll(false)
+			require.False(t, cc.stores("text of message"))
+		})
+	}
 }

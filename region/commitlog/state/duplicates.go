@@ -13,6 +13,9 @@ import (
 // edits. The result depends only on the set of events, not on the order in which they arrived or on changes that
 // another region had already made to them.
 //
+// A replica that starts after the first copy can't recognize the others. So a region that turns an event into a dup
+// forwards it to all replicas, and those that lack the first copy backfill the conversation.
+//
 // A deletion never becomes a dup: a region that received it as a dup would not know what to delete.
 
 func firstCopy(k *logpb.IdempotencyKey) event.ID {
@@ -85,6 +88,24 @@ func (t *txn) resolveDuplicate(c *conversation, k *logpb.IdempotencyKey, e *even
 	return e, nil
 }
 
+// sharesDup reports whether all replicas must get e, because it has just become a dup, or a dup of an earlier copy.
+func (t *txn) sharesDup(old, e *event.Event) bool {
+	return t.version >= versionSharedDups && e.Kind == event.KindDup && (old.Kind != e.Kind || old.Ref != e.Ref)
+}
+
+// requestFirstCopy requests a backfill if the history start lies between a dup and its first copy. Without that copy,
+// the replica can't connect it with the dup's edits, replies, pins and deletion.
+func (t *txn) requestFirstCopy(dup *event.Event) error {
+	c, err := t.loadConversation(dup.Conv)
+	if err != nil || c == nil || c.membersAt(t.s.region) == 0 {
+		return err
+	}
+	if !c.isBelowHistoryStart(dup.Ref) || c.isBelowHistoryStart(dup.ID()) {
+		return nil
+	}
+	return t.requestBackfill(c)
+}
+
 // asDuplicate returns e as a dup of first. Deletions stay as they are.
 func asDuplicate(first event.ID, e *event.Event) *event.Event {
 	if e.Kind == event.KindDelete {
@@ -124,7 +145,11 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 			return err
 		}
 	}
-	return t.addRow(&EventReplaced{e})
+	var destinations []string
+	if t.sharesDup(old, e) {
+		destinations = eventSource{}.replicasToNotify(c.replicaRegions(t.s.region), e, true)
+	}
+	return t.addRow(&EventReplaced{e}, destinations...)
 }
 
 // updateLastListed finds the latest event that a conversation list shows, after the previously listed event has

@@ -278,6 +278,9 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 	if !known {
 		return p.refuseMissing(e.Conv, nil)
 	}
+	if e.Kind == event.KindDup && p.t.version >= versionSharedDups {
+		p.add(func() error { return p.t.requestFirstCopy(e) })
+	}
 	apply := func() error { return p.applyEvent(e, item) }
 	switch head := have.Get(e.Origin); {
 	case e.Seq <= head:

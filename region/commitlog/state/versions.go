@@ -227,4 +227,6 @@ const (
 	VersionRoomSigners = 7
 	// versionDroppedRows is the first version in which the rows of a dropped replica don't trim its returned events.
 	versionDroppedRows = 7
+	// versionSharedDups is the first version that tells other replicas when an event becomes a dup: see duplicates.go.
+	versionSharedDups = 7
 )

@@ -290,8 +290,9 @@ func (s *testRegion) pull(from *testRegion, limit int, live bool) bool {
 			batch.Items = append(batch.Items, &logpb.ReplicationItem{Reconcile: true})
 		case *SnapshotSent:
 			batch.Items = append(batch.Items, &logpb.ReplicationItem{Snapshot: c.Snapshot})
-		case *EventAdded:
-			batch.Items = append(batch.Items, &logpb.ReplicationItem{Event: logpb.FromEvent(s.w.whole(c.Event)), Destinations: r.Destinations})
+		case *EventAdded, *EventReplaced:
+			e := logpb.FromEvent(s.w.whole(r.Event()))
+			batch.Items = append(batch.Items, &logpb.ReplicationItem{Event: e, Destinations: r.Destinations})
 		}
 	}
 	s.w.t.Logf("%s takes rows %d to %d of %s", s.region, after+1, batch.GetUpto(), from.region)

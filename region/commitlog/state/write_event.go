@@ -79,15 +79,18 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	c.latestStamp = c.latestStamp.Max(e.Stamp)
 	c.trackImport(e)
 	t.markDirty(c)
-	files := e.Files
+	arrived := e
 	e, err = t.deduplicate(c, e, source.unusedKey)
 	if err != nil {
 		return err
 	}
+	if t.sharesDup(arrived, e) && !source.isBackfilled {
+		destinations = union(destinations, source.replicasToNotify(recipients, e, true))
+	}
 	if e.IsDeleted() { // the Raft entry may contain the deleted content
 		t.recordDeletion()
 	}
-	if err := t.recordFileUses(e, files); err != nil {
+	if err := t.recordFileUses(e, arrived.Files); err != nil {
 		return err
 	}
 	if err := t.put(eventKey(e.Conv, e.ID()), logpb.FromEvent(e)); err != nil {
@@ -120,7 +123,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 // does not know of the second. It sends its latest events only to the regions that it knows, and these forward them.
 // All regions forward deletions, because some regions that need them hold no replica. With isForAll, all regions
 // forward e, whatever its kind. This is for restrictions: a region that cannot reach the region where a user was
-// removed would otherwise continue to send new messages to that user.
+// removed would otherwise continue to send new messages to that user. It is also for new dups.
 func (s eventSource) replicasToNotify(regions []string, e *event.Event, isForAll bool) []string {
 	known := s.destinations
 	if isForAll || e.Kind == event.KindDelete {
