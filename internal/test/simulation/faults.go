@@ -320,12 +320,25 @@ func recoverRegion(c *call) error {
 // loseDisks records that a region is about to lose everything that is not in the given backup.
 func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 	c.checkZone()
+	// A replica that began after a thread mark has it only if the region may serve the mark's user.
+	var servedNowhereElse []string
+	for _, u := range c.users {
+		isServedElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
+			return other != lost && c.isWhole(other) && mayServe(c.ctx, other, u.Name)
+		})
+		if !isServedElsewhere {
+			servedNowhereElse = append(servedNowhereElse, u.Name)
+		}
+	}
 	for _, d := range c.decisions {
 		isElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
 			return other != lost && c.hasCopy(c.ctx, other, d)
 		})
 		isInDatabase := c.scenario.HasDatabase && d.end <= c.settledBefore(c.now, c.now)
-		d.isAtRisk = d.isAtRisk || (!isElsewhere && !isInDatabase && !slices.Contains(from.decisions, d))
+		if !isInDatabase && !slices.Contains(from.decisions, d) {
+			d.isAtRisk = d.isAtRisk || !isElsewhere
+			d.marksAtRisk = append(d.marksAtRisk, servedNowhereElse...)
+		}
 	}
 	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may contain an unfinished move
 }

@@ -42,6 +42,8 @@ type decision struct {
 	needs      []need
 	// isAtRisk is set if a disk was destroyed that may have had the only copy.
 	isAtRisk bool
+	// marksAtRisk names the users whose thread marks from this decision may have been only on a destroyed disk.
+	marksAtRisk []string
 }
 
 // isSafe reports whether the decision was acknowledged, and no destroyed disk excuses its loss.

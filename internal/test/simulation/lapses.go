@@ -29,9 +29,9 @@ func (r *run) mayHaveLapsed(a *authority, f fact, v verdict) bool {
 		}
 		return mayHaveJoinedAfter(a, f.name, r.posts[f.item])
 	case follows:
-		return r.mayLoseThread(a, f) || r.faults.hasSteppedClock // stamps decide between a reply and an unfollow
+		return r.mayLoseThread(a, f, v) || r.faults.hasSteppedClock // stamps decide between a reply and an unfollow
 	case hasReadInThread:
-		return r.mayLoseThread(a, f) || r.mayLack(r.posts[f.item])
+		return r.mayLoseThread(a, f, v) || r.mayLack(r.posts[f.item])
 	case isReported:
 		isRepeated := len(r.setting(yes, f)) > 1 // a second report doesn't reopen one that was dismissed
 		return isSet && (isRepeated || r.mayLack(r.posts[f.item]) || r.mayBeErased(f.name) || r.mayBeDeleted(f.room))
@@ -74,8 +74,9 @@ func mayHaveJoinedAfter(a *authority, user string, p *post) bool {
 }
 
 // mayLoseThread reports whether a user's mark in the thread of a fact may have been removed.
-func (r *run) mayLoseThread(a *authority, f fact) bool {
-	hasLostMarks := r.mayBeErased(f.name) || slices.Contains(r.unprepared, f.name)
+func (r *run) mayLoseThread(a *authority, f fact, v verdict) bool {
+	isAtRisk := v.because != nil && slices.Contains(v.because.marksAtRisk, f.name)
+	hasLostMarks := isAtRisk || r.mayBeErased(f.name) || slices.Contains(r.unprepared, f.name)
 	return hasLostMarks || r.mayLack(r.posts[f.item].first()) || mayHaveLeft(a, f.room, f.name)
 }
 
