@@ -247,3 +247,14 @@ func TestRevokingAFreeNameLeavesItFree(t *testing.T) {
 		w.aa.signUp("ann", proceed)
 	})
 }
+
+func TestRevocationIsIncompleteOnlyWhereTheUserMayBeUnknown(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		w.open("ann")
+		w.waitUntilReplicated()
+		require.False(t, w.bb.revoke("nobody").Incomplete)
+		w.aa.stop()
+		require.False(t, w.bb.revoke("ann").Incomplete)
+		require.True(t, w.bb.revoke("nobody").Incomplete, "they may have signed up in aa")
+	})
+}
