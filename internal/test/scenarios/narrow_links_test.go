@@ -145,7 +145,8 @@ func TestABacklogDoesNotFlapBetweenNarrowPaths(t *testing.T) {
 		for _, link := range [][2]string{{"aa", "bb"}, {"aa", "cc"}, {"bb", "cc"}} {
 			require.NoError(t, w.WAN.SetBandwidth(link[0], link[1], wan.Mbit))
 		}
-		start, payload := time.Now(), w.fill(150, longText, rooms...)
+		// Trying the detour once wastes what is in flight, which comes to about a tenth of this backlog.
+		start, payload := time.Now(), w.fill(250, longText, rooms...)
 		w.bb.waitFor(rooms...)
 		require.Less(t, time.Since(start), wan.Mbit.TimeFor(payload)*10/7)
 		require.Less(t, w.WAN.SentBytes("aa", "bb")+w.WAN.SentBytes("cc", "bb"), payload*12/10)
