@@ -56,14 +56,18 @@ func (r *run) awaitMarks() {
 	r.wait(markDelay)
 	ctx, cancel := context.WithTimeout(r.t.Context(), connectTimeout)
 	defer cancel()
+	isFaulty := r.hasOutage() || r.mayBeRecovering()
 	for _, m := range r.marks {
 		info, err := m.client.Info(ctx, m.upto.frame.Conv)
-		if err != nil || (r.hasOutage() && !info.Read.Covers(m.upto.cursor())) {
+		if err != nil || (isFaulty && !info.Read.Covers(m.upto.cursor())) {
 			m.outcome, m.end = unknown, never
 		}
 	}
 	r.marks = nil
 }
+
+// mayBeRecovering reports whether a region may still lack events that its clients received before it lost its disks.
+func (r *run) mayBeRecovering() bool { return r.hasRecovery(r.settledBefore(r.now, r.now), r.now) }
 
 // isAt reports whether an event has the ID with which the post was acknowledged.
 func (p *post) isAt(e *event.Event) bool { return e.Conv == p.frame.Conv && e.ID() == p.id }
@@ -92,7 +96,8 @@ func markThread(c *call) error {
 	p := c.posts[c.arg(0)]
 	conv := c.in(p.room).id
 	isReceived := c.isSketch() || slices.ContainsFunc(c.session(c.actor(), c.step.Region).Received(), p.isAt)
-	c.setsIf(isReceived, yes, p.fact(hasReadInThread, c.actor())) // a mark leaves out what its region lacks
+	isStored := isReceived && !c.mayBeRecovering() // a mark leaves out what its region lacks
+	c.setsIf(isStored, yes, p.fact(hasReadInThread, c.actor()))
 	return c.asUser(func(u *client.Client) error { return errorOf(u.MarkThread(c.ctx, conv, p.id, p.cursor())) })
 }
 
