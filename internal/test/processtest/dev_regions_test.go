@@ -52,6 +52,11 @@ func (d *devProcess) start() {
 	var said nodeLog
 	d.process.Stderr = &said
 	require.NoError(d.t, d.process.Start())
+	d.t.Cleanup(func() {
+		if d.t.Failed() {
+			d.t.Logf("the log of parley dev:\n%s", &said)
+		}
+	})
 	lines := bufio.NewReader(out)
 	stop := endAfter(d.process)
 	for line := ""; !strings.HasPrefix(line, "Ctrl-C"); {
@@ -108,6 +113,7 @@ func (p *testUser) state(s client.State) {
 	switch {
 	case s.Welcome == nil && p.lost.IsZero():
 		p.lost = time.Now()
+		p.t.Logf("%s is disconnected: %v", p.name, s.Err)
 	case s.Welcome != nil && !p.lost.IsZero():
 		p.away, p.lost = max(p.away, time.Since(p.lost)), time.Time{}
 	}
