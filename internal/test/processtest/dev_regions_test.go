@@ -2,7 +2,9 @@ package processtest
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -219,8 +221,7 @@ func (p *testUser) pages(conv event.Conv) []byte {
 		seen event.Cursor
 	)
 	for more := true; more; {
-		page, err := p.History(p.t.Context(), wire.History{Conv: conv, Onward: true, After: seen, Limit: wire.MaxPage})
-		require.NoError(p.t, err)
+		page := p.pageAfter(conv, seen)
 		for _, e := range page.Events {
 			require.Equal(p.t, seen.Get(e.Origin)+1, e.Seq, "a hole in what %s is told", p.name)
 			seen = seen.With(e.Origin, e.Seq)
@@ -230,4 +231,19 @@ func (p *testUser) pages(conv event.Conv) []byte {
 		all = wire.AppendServer(all, page)
 	}
 	return all
+}
+
+// pageAfter returns the next page of a conversation. It repeats the request if the connection is lost: on a busy
+// machine, a node can miss its shards' leaders for long enough to send its clients away.
+func (p *testUser) pageAfter(conv event.Conv, seen event.Cursor) *wire.Page {
+	p.t.Helper()
+	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
+	defer cancel()
+	for {
+		page, err := p.History(ctx, wire.History{Conv: conv, Onward: true, After: seen, Limit: wire.MaxPage})
+		if !errors.Is(err, client.ErrUnanswered) || ctx.Err() != nil {
+			require.NoError(p.t, err)
+			return page
+		}
+	}
 }
