@@ -81,7 +81,8 @@ func (a *Accounts) Reactivate(ctx context.Context, user string, now time.Time) (
 func (a *Accounts) signOutLeftovers(ctx context.Context, user string) error {
 	sh := a.shards.OfUser(user)
 	login, err := readLogin(ctx, sh, user)
-	if err != nil || !login.GetDeactivated() || len(state.LoginFields(login, state.FieldDevice)) == 0 {
+	wasSignedOut := state.GenerationOf(login).GetSignOuts() > 0 // the devices themselves are hidden until reactivation
+	if err != nil || !login.GetDeactivated() || !state.IsClaimed(login) || wasSignedOut {
 		return err
 	}
 	_, err = sh.Execute(ctx, &logpb.Command{ChangeLogin: &logpb.LoginChange{User: user, SignsOut: true}})
