@@ -30,7 +30,7 @@ var backfillJob = job.Job{
 	MaxBackoff: 10 * time.Second,
 }
 
-// Backfill copies events from below the history starts of conversations to this region, when a member has moved here.
+// Backfill copies events from below the history starts of conversations to this region, for example after a move.
 // It works on the shards that this node leads, one conversation at a time, until ctx is done.
 func (h *History) Backfill(ctx context.Context, jobs *job.Runner) {
 	jobs.RunPerShard(ctx, len(h.shards), backfillJob, h.backfillShard)

@@ -10,9 +10,9 @@ import (
 )
 
 // A replica has no events below its history start; they are read through the history region. Backfill lowers the
-// history start when a member has moved here, because that user may edit or resend their earlier messages. Dropping a
-// replica raises the history start when no member's home is here any more: the events are then read from a region
-// that has them.
+// history start when a member has moved here, because that user may edit or resend their earlier messages. A standby
+// backfills for the same reason, and so does a replica that lacks the first copy of a dup. Dropping a replica raises
+// the history start when no member's home is here any more: the events are then read from a region that has them.
 //
 // Both run in steps, and the conversation is complete between any two steps.
 

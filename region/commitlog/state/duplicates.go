@@ -14,7 +14,7 @@ import (
 // another region had already made to them.
 //
 // A replica that starts after the first copy can't recognize the others. So a region that turns an event into a dup
-// forwards it to all replicas, and those that lack the first copy backfill the conversation.
+// forwards it to the other replicas, and those that lack the first copy backfill the conversation.
 //
 // A deletion never becomes a dup: a region that received it as a dup would not know what to delete.
 
@@ -88,7 +88,7 @@ func (t *txn) resolveDuplicate(c *conversation, k *logpb.IdempotencyKey, e *even
 	return e, nil
 }
 
-// sharesDup reports whether all replicas must get e, because it has just become a dup, or a dup of an earlier copy.
+// sharesDup reports whether other replicas must get e, because it has just become a dup, or a dup of an earlier copy.
 func (t *txn) sharesDup(old, e *event.Event) bool {
 	return t.version >= versionSharedDups && e.Kind == event.KindDup && (old.Kind != e.Kind || old.Ref != e.Ref)
 }
