@@ -326,7 +326,8 @@ func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 		isServedElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
 			return other != lost && c.isWhole(other) && mayServe(c.ctx, other, u.Name)
 		})
-		if !isServedElsewhere {
+		mayBeServedThere := !c.isWhole(lost) || mayServe(c.ctx, lost, u.Name)
+		if mayBeServedThere && !isServedElsewhere {
 			servedNowhereElse = append(servedNowhereElse, u.Name)
 		}
 	}
