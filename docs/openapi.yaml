@@ -2350,7 +2350,6 @@ components:
         upto: { type: string, format: date-time, description: Later tokens are valid }
         pending: { $ref: '#/components/schemas/admin.pending' }
         unknown: { type: boolean, description: No region knows the user }
-        incomplete: { type: boolean, description: "This region doesn't know the user yet, so what they have set up elsewhere stays. Repeat the request in their home region" }
         bots: { type: array, items: { type: string }, description: "The user's bots whose tokens stay valid, before entry version 5" }
         remains:
           type: object

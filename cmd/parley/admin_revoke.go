@@ -39,10 +39,6 @@ be open, because they are unreachable or split. They catch up when they are back
 			if r.Unknown {
 				warnUnknownUser(cmd, req.User)
 			}
-			if r.Incomplete {
-				warnf(cmd, "this region doesn't know %s yet, so their bots, links and any device that they sign in "+
-					"before the revocation arrives keep working. Repeat the command in their home region", req.User)
-			}
 			if len(r.Bots) > 0 {
 				notef(cmd, "note: %s's bots keep their access: %s. To revoke them too, run parley admin deactivate",
 					req.User, strings.Join(r.Bots, ", "))

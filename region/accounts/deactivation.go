@@ -64,29 +64,11 @@ func (a *Accounts) Reactivate(ctx context.Context, user string, now time.Time) (
 		return false, fmt.Errorf("reactivate %s: %w", user, err)
 	}
 	wasDeactivated = state.IsDeactivated(account)
-	if wasDeactivated {
-		if err := a.signOutLeftovers(ctx, user); err != nil {
-			return true, fmt.Errorf("reactivate %s: %w", user, err)
-		}
-	}
 	account.Reactivated = max(now.UnixMilli(), account.GetDeactivated()+1)
 	if err := a.copyAccount(ctx, user, account); err != nil {
 		return wasDeactivated, err
 	}
 	return wasDeactivated, putAccount(ctx, a.shards.OfUser(user), account) // this lets the user in
-}
-
-// signOutLeftovers signs out the devices that a deactivated user still has. A region that hadn't yet learned of their
-// registration can lock them out, but its sign-out doesn't apply to that account.
-func (a *Accounts) signOutLeftovers(ctx context.Context, user string) error {
-	sh := a.shards.OfUser(user)
-	login, err := readLogin(ctx, sh, user)
-	wasSignedOut := state.GenerationOf(login).GetSignOuts() > 0 // the devices themselves are hidden until reactivation
-	if err != nil || !login.GetDeactivated() || !state.IsClaimed(login) || wasSignedOut {
-		return err
-	}
-	_, err = sh.Execute(ctx, &logpb.Command{ChangeLogin: &logpb.LoginChange{User: user, SignsOut: true}})
-	return err
 }
 
 func putAccount(ctx context.Context, sh shard.Shard, account *logpb.Account) error {

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 var revokeRoute = route{"/revoke", fullAccess, anyUser, jsonHandler((*Backend).revoke)}
@@ -31,9 +30,6 @@ type RevokeResult struct {
 	Unknown bool            `json:"unknown,omitempty"` // no region knows the user, who may still sign up
 	Bots    []string        `json:"bots,omitempty"`    // whose tokens stay valid, before entry version 5
 	Remains *Remains        `json:"remains,omitempty"` // absent for a token, a bot, or if it couldn't be read
-	// Incomplete means that this region doesn't know the user yet, though another one may. Their tokens are revoked,
-	// but what they have set up elsewhere stays until the command is repeated in a region that knows them.
-	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // PendingRegion is a region in which a change has not taken effect yet.
@@ -83,7 +79,6 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	} else if err != nil {
 		return result, err
 	}
-	isUnknownHere := req.TokenID == "" && b.isUnknownHere(ctx, req.User)
 	othersCtx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
 	for name, err := range b.Links.VersionErrors(othersCtx, state.VersionRevocations) {
@@ -95,7 +90,6 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 		return result, nil
 	}
 	result.Unknown = b.isUnknown(othersCtx, req.User)
-	result.Incomplete = isUnknownHere && !result.Unknown
 	bots, _ := b.bots(othersCtx, userRequest{req.User}) // only for a hint
 	for _, bot := range bots.Bots {
 		result.Bots = append(result.Bots, bot.User)
@@ -104,14 +98,4 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	// A token's issue time has whole seconds. After this wait, new tokens are later than the revocation.
 	retry.Sleep(ctx, time.Until(nextSecond))
 	return result, nil
-}
-
-// isUnknownHere reports whether this region has no record of a person. A revocation here then can't end their
-// generation, because the record of that would keep anyone from registering the name.
-func (b *Backend) isUnknownHere(ctx context.Context, user string) bool {
-	if state.IsBot(user) {
-		return false
-	}
-	found, err := shard.Set(b.Region.Shards()).OfUser(user).Logins(ctx, &logpb.LoginsQuery{Name: user})
-	return err == nil && !found.GetTaken()
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // foothold is what an intruder has set up in the account of ann, whose home is aa.
@@ -241,20 +240,7 @@ func TestNewTokenDoesNotUndoAnAdministratorsRevocationOfABot(t *testing.T) {
 func TestRevokingAFreeNameLeavesItFree(t *testing.T) {
 	run(t, twoRegions, func(t *testing.T, w *world) {
 		w.aa.revoke("ann")
-		generation, err := shard.Set(w.aa.Shards()).Generation(w.ctx, "ann")
-		require.NoError(t, err)
-		require.Zero(t, generation.GetSignOuts())
-		w.aa.signUp("ann", proceed)
-	})
-}
-
-func TestRevocationIsIncompleteOnlyWhereTheUserMayBeUnknown(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
-		w.open("ann")
 		w.waitUntilReplicated()
-		require.False(t, w.bb.revoke("nobody").Incomplete)
-		w.aa.stop()
-		require.False(t, w.bb.revoke("ann").Incomplete)
-		require.True(t, w.bb.revoke("nobody").Incomplete, "they may have signed up in aa")
+		w.aa.signUp("ann", proceed)
 	})
 }

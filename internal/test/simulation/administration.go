@@ -31,7 +31,10 @@ var adminVerbs = []verb{
 		return c.changeAccount("/reactivate", nil)
 	}},
 	{"erase", topicAccounts, 1, byAdministrator, args(argAnyone), erase},
-	{"revoke", topicDevices, 2, byOperator, args(argAnyone), revoke},
+	{"revoke", topicDevices, 2, byOperator, args(argAnyone), func(c *call) error {
+		c.signsOutAll(c.arg(0))
+		return c.changeAccount("/revoke", nil)
+	}},
 	{"disconnect", topicAccounts, 1, byOperator, args(argUser), func(c *call) error {
 		return c.changeAccount("/disconnect", nil)
 	}},
@@ -147,15 +150,6 @@ func (c *call) deactivates(user string) {
 		c.maySet(no, owner(name, user))
 	}
 	c.signsOutAll(user)
-}
-
-func revoke(c *call) error {
-	c.signsOutAll(c.arg(0))
-	var result admin.RevokeResult
-	if err := c.changeAccount("/revoke", &result); err != nil || !result.Incomplete {
-		return err
-	}
-	return fmt.Errorf("incomplete: the region doesn't know %s", c.arg(0))
 }
 
 func erase(c *call) error {

@@ -84,8 +84,11 @@ func (r Reader) reservations() (all []*logpb.Reservation, err error) {
 // isNameTaken reports whether the shard knows a user with the given name, ignoring case. That includes users who have
 // never signed in, but whom an operator has bound, deactivated or made an administrator, and the member that a failed
 // registration has left in a room before VersionSignUp.
-func (r Reader) isNameTaken(name string) (bool, error) {
-	for _, table := range []byte{tableLogin, tableUserHome, tableProfile, tableBinding, tableAccount} {
+func (r Reader) isNameTaken(name string, version uint32) (bool, error) {
+	if hasLogin, err := r.hasLoginNamed(name, version); hasLogin || err != nil {
+		return true, err
+	}
+	for _, table := range []byte{tableUserHome, tableProfile, tableBinding, tableAccount} {
 		if found, err := r.spellings([]byte{table}, name); len(found) > 0 || err != nil {
 			return true, err
 		}
@@ -96,6 +99,20 @@ func (r Reader) isNameTaken(name string) (bool, error) {
 		return false, nil
 	})
 	return isMember, err
+}
+
+// hasLoginNamed reports whether a login takes up a name, ignoring case, by the rules of an entry version.
+func (r Reader) hasLoginNamed(name string, version uint32) (bool, error) {
+	users, err := r.spellings([]byte{tableLogin}, name)
+	if err != nil || version < versionSignOutsByName {
+		return len(users) > 0, err
+	}
+	for _, user := range users {
+		if l, err := r.storedLogin(user); err != nil || !isOnlySignedOut(l) {
+			return true, err
+		}
+	}
+	return false, nil
 }
 
 // isNameClaimed reports whether a built-in account has a user's name. If the shard already knows a user with a
@@ -167,7 +184,7 @@ func (t *txn) reserveName(x *logpb.Reservation) (Result, error) {
 	if err := checkClaim(x.GetUser(), x.GetClaim(), x.GetRegion()); err != nil {
 		return refuse(BadRequest, "%v", err), nil
 	}
-	if isTaken, err := t.isNameTaken(x.GetUser()); isTaken || err != nil {
+	if isTaken, err := t.isNameTaken(x.GetUser(), t.version); isTaken || err != nil {
 		return refuse(Conflict, "user %s exists", x.GetUser()), err
 	}
 	old, err := t.reservation(x.GetUser())

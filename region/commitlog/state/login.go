@@ -105,7 +105,11 @@ func (r Reader) Logins(q *logpb.LoginsQuery) (found *logpb.Logins, err error) {
 	case q.GetReservations():
 		found.Reservations, err = r.reservations()
 	case q.GetName() != "":
-		found.Taken, err = r.isNameTaken(q.GetName())
+		var meta *logpb.Meta
+		if meta, err = r.Meta(); err != nil {
+			return nil, err
+		}
+		found.Taken, err = r.isNameTaken(q.GetName(), meta.GetVersion())
 	case q.GetUnregistered() != "":
 		found.Unregistered, err = r.isUnregistered(q.GetUnregistered())
 	case q.GetTerm() != "":
@@ -151,6 +155,11 @@ func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 	if result := t.refuseLoginChange(l, c); result.Refusal != nil {
 		return result, nil
 	}
+	return t.writeLoginChange(l, c)
+}
+
+// writeLoginChange applies a change to the user's current login, and stores the result.
+func (t *txn) writeLoginChange(l *logpb.Login, c *logpb.LoginChange) (Result, error) {
 	account, err := t.Account(c.GetUser())
 	if err != nil {
 		return Result{}, err
@@ -200,7 +209,8 @@ func (t *txn) mergeLoginCopy(l *logpb.Login) (Result, error) {
 }
 
 // mergeLogin merges a login into the stored one, and revokes the tokens of the devices that end. If that changes
-// something, it writes a row for the destinations, or for all regions if there are none.
+// something, it writes a row for the destinations, or for all regions if there are none or the login has inherited
+// a sign-out.
 func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 	old, err := t.storedLogin(x.GetUser())
 	if err != nil {
@@ -211,6 +221,9 @@ func (t *txn) mergeLogin(x *logpb.Login, destinations ...string) error {
 		return err
 	}
 	l, lost := mergeLogins(old, x)
+	if t.inheritSignOuts(l, lost) {
+		destinations = nil // regions at an earlier version accept these sign-outs only as part of the winning login
+	}
 	l.Fields = slices.DeleteFunc(l.Fields, func(f *logpb.LoginField) bool {
 		return f.GetExpires() > 0 && f.GetExpires() <= t.now
 	})

@@ -22,12 +22,18 @@ import (
 // field of the log that wrote it. These stamps only grow, so if a device records a lower sum of stamps than its login
 // does, it was added by a region that had missed a sign-out. LoginField.generation, which earlier versions rely on,
 // holds only the latest stamp. One-time links end in the same way as devices, and generations.go lists what else ends.
+//
+// A region may revoke or deactivate a user before it learns of their registration, or of the user at all. It then signs
+// out the name. Such a sign-out doesn't take up the name, and applies to whichever account turns out to have it.
 
 const (
 	// maxApprovers bounds a device's chain of approvers.
 	maxApprovers = 8
 
 	fieldSignOutIn = "sign-out:" // followed by the origin of a log
+	// fieldSignOutByName takes the place of fieldSignOutIn in a login without a claim. It extends that prefix, so all
+	// versions count it as a sign-out.
+	fieldSignOutByName = fieldSignOutIn + "name:"
 	// fieldFullSignOut holds the stamp of the latest sign-out that kept no device: see signed_records_reserve.go.
 	fieldFullSignOut = "full-sign-out"
 )
@@ -61,6 +67,9 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 			return Result{}, err
 		}
 		signOut := &logpb.LoginField{Name: fieldSignOutIn + t.origin(), Stamp: stamp, Rows: rows}
+		if t.version >= versionSignOutsByName && !IsClaimed(l) {
+			signOut.Name = fieldSignOutByName + t.origin()
+		}
 		if c.GetKeepsDevice() == "" {
 			l.Fields = append(l.Fields, &logpb.LoginField{Name: fieldFullSignOut, Stamp: stamp})
 		}
@@ -93,13 +102,56 @@ func (t *txn) signOutAll(user string) error {
 	if t.version < versionSignOuts || user == "" || IsBot(user) || !t.isShardOf(user) {
 		return nil
 	}
-	isKnown, err := t.isNameTaken(user)
-	bots, botsErr := t.Bots(user)
-	if err = errors.Join(err, botsErr); err != nil || (!isKnown && len(bots) == 0) {
-		return err // a login would keep anyone from registering a free name
+	signOut := &logpb.LoginChange{User: user, Remove: []string{FieldLink}, SignsOut: true}
+	if t.version < versionSignOutsByName {
+		return t.signOutIfKnown(signOut)
 	}
-	_, err = t.changeLogin(&logpb.LoginChange{User: user, Remove: []string{FieldLink}, SignsOut: true})
+	l, err := t.currentLogin(user)
+	if err != nil {
+		return err
+	}
+	_, err = t.writeLoginChange(l, signOut)
 	return err
+}
+
+// signOutIfKnown is signOutAll before versionSignOutsByName, when any login keeps its name from being registered.
+func (t *txn) signOutIfKnown(signOut *logpb.LoginChange) error {
+	isKnown, err := t.isNameTaken(signOut.GetUser(), t.version)
+	bots, botsErr := t.Bots(signOut.GetUser())
+	if err = errors.Join(err, botsErr); err != nil || (!isKnown && len(bots) == 0) {
+		return err
+	}
+	_, err = t.changeLogin(signOut)
+	return err
+}
+
+// isOnlySignedOut reports whether a login holds nothing but sign-outs of its name, which may belong to nobody.
+func isOnlySignedOut(l *logpb.Login) bool {
+	if IsClaimed(l) || l.GetErased() > 0 || !slices.ContainsFunc(l.GetFields(), isSignOutByName) {
+		return false
+	}
+	return !slices.ContainsFunc(l.GetFields(), func(f *logpb.LoginField) bool {
+		return !isSignOutByName(f) && f.GetName() != fieldSignOut && f.GetName() != fieldFullSignOut
+	})
+}
+
+func isSignOutByName(f *logpb.LoginField) bool {
+	return strings.HasPrefix(f.GetName(), fieldSignOutByName)
+}
+
+// inheritSignOuts adds the sign-outs by name among the fields of a losing login to the login that has won the name. It
+// reports whether there were any.
+func (t *txn) inheritSignOuts(winner *logpb.Login, lost []*logpb.LoginField) bool {
+	signOuts := LoginFields(&logpb.Login{Fields: lost}, fieldSignOutByName)
+	if t.version < versionSignOutsByName || len(signOuts) == 0 {
+		return false
+	}
+	latest := signOuts[len(signOuts)-1].GetStamp()
+	for _, name := range []string{fieldSignOut, fieldFullSignOut} {
+		signOuts = append(signOuts, &logpb.LoginField{Name: name, Stamp: latest})
+	}
+	winner.Fields = latestLoginFields(slices.Concat(winner.GetFields(), signOuts))
+	return true
 }
 
 // endPastLinks removes the links of l whose region had missed a sign-out of all devices.

@@ -90,6 +90,82 @@ func TestSignOutWinsOverConcurrentSignIns(t *testing.T) {
 	}
 }
 
+func TestSignOutReachesAnAccountThatItsRegionDoesNotKnow(t *testing.T) {
+	for name, prepare := range map[string]func(aa, bb *testRegion){
+		"the name is free": func(_, _ *testRegion) {},
+		"the name is reserved": func(aa, _ *testRegion) {
+			x := &logpb.Reservation{User: "ann", Claim: []byte("bb"), Region: "bb"}
+			require.Empty(aa.w.t, aa.bindingCode(&logpb.Command{ReserveName: x}))
+		},
+		"the name has a role": func(aa, _ *testRegion) {
+			aa.changeAnn(&logpb.LoginChange{Set: []*logpb.LoginField{{Name: FieldAdministrator}}})
+		},
+		"the home is at an earlier version": func(_, bb *testRegion) { bb.version = versionSignOutsByName - 1 },
+	} {
+		for _, order := range []string{"live", "stored", "reconciled"} {
+			t.Run(name+"/"+order, func(t *testing.T) {
+				rs := newTestRegions(t, "aa", "bb", "cc")
+				defer rs.close()
+				aa, bb := rs.at("aa"), rs.at("bb")
+				prepare(aa, bb)
+				aa.revoke(&logpb.Revocation{User: "ann", Upto: 1})
+				bb.clock = 9_000
+				bb.registerAnn()
+				bb.changeAnn(&logpb.LoginChange{SignsOut: true}) // a later sign-out hides nothing
+				bb.addDevice("concurrent")
+				if order == "reconciled" {
+					aa.compare(bb)
+					bb.compare(aa)
+				}
+				rs.replicateAll(order == "live")
+				bb.addDevice("later")
+				rs.replicateAll(order == "live")
+				rs.requireAnn("bb", map[string]bool{"concurrent": false, "later": true})
+				require.Nil(t, LoginField(bb.ann(), FieldAdministrator))
+			})
+		}
+	}
+}
+
+// The rows in a device's revocation decide which of its bots are void instead of suspended.
+func TestInheritedSignOutDoesNotVoidTheGrantsOfLaterDevices(t *testing.T) {
+	rs := newTestRegions(t, "aa", "bb")
+	defer rs.close()
+	aa, bb := rs.at("aa"), rs.at("bb")
+	bb.revoke(&logpb.Revocation{TokenId: "other"}) // gives aa a position in bb's log
+	rs.replicateAll(true)
+	aa.revoke(&logpb.Revocation{User: "ann", Upto: 1})
+	bb.clock = 9_000
+	bb.registerAnn()
+	rs.replicateAll(true)
+	bb.addDevice("later")
+	meta, err := bb.Meta()
+	require.NoError(t, err)
+
+	bb.changeAnn(&logpb.LoginChange{SignsOut: true})
+	x, err := bb.Revocation(DeviceRevocation(FieldDevice+"later", 0))
+	require.NoError(t, err)
+	require.NotEmpty(t, x.GetRows())
+	require.True(t, hadRead(x.GetRows(), meta.GetBootstrap().GetOrigin(), meta.GetRows()))
+}
+
+func TestSignOutOfAFreeNameDoesNotAffectALaterAccount(t *testing.T) {
+	for _, version := range []uint32{versionSignOutsByName - 1, Version} {
+		rs := newTestRegions(t, "aa", "bb")
+		aa, bb := rs.at("aa"), rs.at("bb")
+		aa.version = version
+		aa.revoke(&logpb.Revocation{User: "ann", Upto: 1})
+		aa.revoke(&logpb.Revocation{User: "Ann", Upto: 1})
+		rs.replicateAll(true)
+		bb.clock = 9_000
+		bb.registerAnn()
+		bb.addDevice("first")
+		rs.replicateAll(true)
+		rs.requireAnn("bb", map[string]bool{"first": true})
+		rs.close()
+	}
+}
+
 func TestRestoreEndsAVoidTerminalInEitherOrder(t *testing.T) {
 	for _, isReversed := range []bool{false, true} {
 		rs, aa, bb := regionsWithPhone(t, Version)

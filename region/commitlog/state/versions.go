@@ -229,4 +229,7 @@ const (
 	versionDroppedRows = 7
 	// versionSharedDups is the first version that tells other replicas when an event becomes a dup: see duplicates.go.
 	versionSharedDups = 7
+	// versionSignOutsByName is the first version in which a region can sign out a user whom it doesn't know yet: see
+	// sign_outs.go.
+	versionSignOutsByName = 7
 )
