@@ -188,13 +188,14 @@ check-narrow: ## move messages and files over narrow links, or ones that drop la
 	$(SLOW) check-narrow -timeout 20m
 
 # The commits that count as released: everything written for them, and by them, keeps working.
-RELEASED := 4fd94ec 824251b0 9ac2b742 d6bc2d4f 08430608
+RELEASED := 4fd94ec 824251b0 9ac2b742 d6bc2d4f 08430608 282baf9b
 # The version of the log's entries that each of them writes.
 ENTRIES_4fd94ec  := 2
 ENTRIES_824251b0 := 3
 ENTRIES_9ac2b742 := 4
 ENTRIES_d6bc2d4f := 5
 ENTRIES_08430608 := 6
+ENTRIES_282baf9b := 7
 
 .PHONY: released
 released: $(RELEASED:%=$(TOOLS)/parley-%)
