@@ -53,6 +53,7 @@ type Disk struct {
 	cfg     Config
 	stop    chan struct{}
 	stopped sync.WaitGroup
+	meter   meter
 
 	mu      sync.Mutex
 	free    uint64
@@ -151,6 +152,8 @@ func explainError(dir string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
 		return fmt.Errorf("the disk for %s is full: %w", dir, err)
+	case errors.Is(err, ErrHung):
+		return fmt.Errorf("the disk for %s is %w", dir, err)
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
 		return fmt.Errorf("out of file descriptors: raise the limit (ulimit -n, LimitNOFILE): %w", err)
 	}

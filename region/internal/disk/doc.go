@@ -8,6 +8,8 @@
 //     IsLow becomes false again when the free space exceeds the reserve by an eighth.
 //   - An operation that fails for lack of space or of file descriptors is repeated until it succeeds. Pebble cannot
 //     recover from such errors, so it must not see them.
+//   - After Measure, Speed says whether the disk is slow or hung, even if nothing else writes to it. A hung disk is
+//     also an error for Err, and a slow one never is. A paused or CPU-starved process finds neither.
 //   - Check detects a full disk at startup, before any file is opened.
 //   - A disk that becomes full is logged once, and so is its recovery.
 //
@@ -17,5 +19,6 @@
 //
 // # Ownership
 //
-// A Disk has one goroutine, which Close ends. An operation that waits for space blocks its caller.
+// A Disk has a goroutine for the free space and one for the speed, and one more during each probe. Close waits for
+// them, and so for a hung disk. An operation that waits for space blocks its caller.
 package disk
