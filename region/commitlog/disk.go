@@ -36,6 +36,7 @@ func (cfg Config) openRaft(dir string) (*raftlog.ReopeningLog, error) {
 	if cfg.disk != nil {
 		c.ReportReopen = func(err error) { cfg.disk.ReportResult(dir+" raft", err) }
 		c.Retry = cfg.disk.Retry
+		c.Tracker = cfg.disk
 	}
 	return raftlog.OpenReopening(filepath.Join(dir, "raft"), c)
 }

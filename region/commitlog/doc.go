@@ -7,6 +7,7 @@
 //     order. An acknowledged command survives any crash, is applied once, and its event keeps its sequence number.
 //   - A commit waits for one sync: the leader writes its log while the followers write theirs. An entry counts only
 //     once the leader has synced it too. A leader whose write fails steps down.
+//   - A voter whose disk hangs for Config.LeaderTimeout fails its requests and stops leading: see hung_disk.go.
 //   - Commands wait for a batch only while the node is busy, for a tick of up to 5 ms, or 25 ms while it
 //     is saturated. They wait for a second tick if their shard still has an entry in flight.
 //   - A Feed returns all rows after a position, in order, and reports its progress at least once a second. Feeds and

@@ -18,5 +18,6 @@ func (cfg *Config) ElectionTime() time.Duration {
 	return 5 * cfg.Lease()
 }
 
-// LeaderTimeout returns how long requests wait for a leader. After that the shard counts as unavailable.
+// LeaderTimeout returns how long requests wait for a leader. After that the shard counts as unavailable. A disk
+// counts as hung when a write takes that long.
 func (cfg *Config) LeaderTimeout() time.Duration { return cfg.ElectionTime() + 2*time.Second }

@@ -61,11 +61,11 @@ func (s *Shard) Leader() (*Leader, error) {
 	if l := s.currentLeader(); l != nil {
 		return l, nil
 	}
-	_, id := s.raft.LeaderWithID()
-	if string(id) == s.name {
-		id = "" // this voter still applies earlier entries
+	name := s.leaderName()
+	if name == s.name {
+		name = "" // this voter still applies earlier entries
 	}
-	return nil, &NotLeader{Leader: string(id)}
+	return nil, &NotLeader{Leader: name}
 }
 
 // currentLeader returns the current Leader, or nil. Raft's callbacks may call it before the shard has started.
@@ -166,7 +166,9 @@ func (s *Shard) watchLeadership() {
 func (s *Shard) handOverLeadership() {
 	s.cancelLeader()
 	s.recheckLeadership()
-	go s.transferLeadership() // ends within an election timeout
+	if !s.isDiskHung() { // see mutingTransport
+		go s.transferLeadership() // ends within an election timeout
+	}
 }
 
 // transferLeadership hands the leadership to the next voter in turn. Raft itself would select the voter with the most

@@ -220,6 +220,9 @@ func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
 	if err := cfg.disk.Check(); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
+	if err := cfg.disk.Measure(cfg.LeaderTimeout()); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
 	if r, err := readRecovery(cfg.Dir); err != nil || r != nil {
 		return nil, errors.Join(fmt.Errorf("%s: a recovery was interrupted: finish it with parley serve --recover, "+
 			"or empty the directory if the region is running without this node", cfg.Dir), err, l.Close())

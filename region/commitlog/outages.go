@@ -92,11 +92,16 @@ func (s *Shard) watchVoters(leaderlessAfter time.Duration) {
 		case x := <-seen:
 			switch x := x.Data.(type) {
 			case raft.FailedHeartbeatObservation:
-				o.heartbeatFailed(x.PeerID, x.LastContact, time.Now())
+				if !s.isDiskHung() { // otherwise the heartbeat was never sent
+					o.heartbeatFailed(x.PeerID, x.LastContact, time.Now())
+				}
 			case raft.ResumedHeartbeatObservation:
 				o.heartbeatResumed(x.PeerID, time.Now())
 			}
 		case <-clock.Tick(time.Second):
+			if s.isDiskHung() {
+				continue // this voter wouldn't hear of a leader
+			}
 			_, leader := s.raft.LeaderWithID()
 			leaderless := o.checkLeader(leader, s.raft.State() == raft.Leader, time.Now())
 			if leader == "" {

@@ -41,6 +41,7 @@ type Shard struct {
 	sharedVersion     func() uint32         // see Config.SharedVersion
 	copyCount         atomic.Int64          // number of copies made, for their names
 	lastID            atomic.Pointer[LogID] // see logID
+	lastApplied       atomic.Uint64         // the latest Status.Applied
 	state             *state.State
 	raft              *raft.Raft
 	started           atomic.Pointer[raft.Raft] // raft, for Raft's own callbacks; nil until it has started
@@ -243,7 +244,7 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 	}
 	if cfg.Peers != nil {
 		votes := &votingTransport{cfg.Peers.Transport(number, s.bootstrappedAt), &s.started}
-		s.transport = &batchingTransport{withholdingTransport{votes, s.behind}, store}
+		s.transport = &batchingTransport{withholdingTransport{mutingTransport{votes, s.isDiskHung}, s.behind}, store}
 	}
 	if !hasState && len(plan.Voters) > 0 {
 		var all raft.Configuration

@@ -28,8 +28,10 @@ func (p Position) Compare(other Position) int {
 
 // Status returns the status of the shard on this voter.
 func (s *Shard) Status() Status {
-	_, leader := s.raft.LeaderWithID()
-	status := Status{Leader: string(leader), Applied: s.applied(), Last: s.lastPosition()}
+	if !s.isDiskHung() { // reads may hang too
+		s.lastApplied.Store(s.applied())
+	}
+	status := Status{Leader: s.leaderName(), Applied: s.lastApplied.Load(), Last: s.lastPosition()}
 	for _, v := range s.raft.GetConfiguration().Configuration().Servers {
 		status.Voters = append(status.Voters, string(v.ID))
 		if v.Suffrage != raft.Voter {
@@ -41,10 +43,7 @@ func (s *Shard) Status() Status {
 }
 
 // HasLeader reports whether this voter leads the shard, or has recently heard from its leader.
-func (s *Shard) HasLeader() bool {
-	_, leader := s.raft.LeaderWithID()
-	return leader != ""
-}
+func (s *Shard) HasLeader() bool { return s.leaderName() != "" }
 
 // lastPosition returns the position of the last entry that this voter has, applied or not.
 func (s *Shard) lastPosition() Position {

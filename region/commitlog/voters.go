@@ -181,7 +181,8 @@ func (l *Leader) RemoveVoter(name string) error {
 
 // TransferTo hands the leadership to another voter. If that fails, this voter continues to lead.
 func (l *Leader) TransferTo(to string) error {
-	l.cancel() // proposed requests get their results, and all others go to the next leader
+	l.cancel()            // proposed requests get their results, and all others go to the next leader
+	<-l.proposals.drained // on a slow disk, that takes longer than Raft allows for a transfer
 	return l.shard.transfer(raft.ServerID(to), raft.ServerAddress(to))
 }
 

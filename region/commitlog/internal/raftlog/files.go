@@ -59,3 +59,50 @@ func (f *osFile) Sync() error {
 		}
 	}
 }
+
+// Tracker follows the writes in progress. Its methods must not block.
+type Tracker interface {
+	BeginWrite() (number uint64)
+	EndWrite(number uint64)
+}
+
+// trackedFiles reports each write and sync to a Tracker.
+type trackedFiles struct {
+	types.VFS
+	tracker Tracker
+}
+
+// Create implements types.VFS.
+func (t trackedFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
+	return t.wrap(t.VFS.Create(dir, name, size))
+}
+
+// OpenWriter implements types.VFS.
+func (t trackedFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
+	return t.wrap(t.VFS.OpenWriter(dir, name))
+}
+
+func (t trackedFiles) wrap(f types.WritableFile, err error) (types.WritableFile, error) {
+	if err != nil {
+		return nil, err
+	}
+	return trackedFile{f, t.tracker}, nil
+}
+
+// trackedFile is a file of trackedFiles.
+type trackedFile struct {
+	types.WritableFile
+	tracker Tracker
+}
+
+// WriteAt implements types.WritableFile.
+func (f trackedFile) WriteAt(p []byte, at int64) (int, error) {
+	defer f.tracker.EndWrite(f.tracker.BeginWrite())
+	return f.WritableFile.WriteAt(p, at)
+}
+
+// Sync implements types.WritableFile.
+func (f trackedFile) Sync() error {
+	defer f.tracker.EndWrite(f.tracker.BeginWrite())
+	return f.WritableFile.Sync()
+}

@@ -31,6 +31,8 @@ type Config struct {
 	ObserveWrite func(time.Duration)
 	// Retry repeats an operation that fails for a temporary reason; nil means a single attempt.
 	Retry func(do func() error) error
+	// Tracker learns of each write and sync of a segment, to notice those that hang. It may be nil.
+	Tracker Tracker
 
 	// VFS and Meta are for tests. They replace the files of the operating system and the metadata file.
 	VFS  types.VFS
@@ -46,6 +48,9 @@ func Open(dir string, cfg Config) (*wal.WAL, error) {
 	}
 	if cfg.VFS == nil {
 		cfg.VFS = osFiles{fs.New()}
+	}
+	if cfg.Tracker != nil {
+		cfg.VFS = trackedFiles{cfg.VFS, cfg.Tracker}
 	}
 	cfg.VFS = atomicFiles{cfg.VFS}
 	if cfg.Meta == nil {
