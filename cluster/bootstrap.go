@@ -200,7 +200,8 @@ func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterp
 	if local, err := s.cluster.localShard(number); err == nil {
 		return &clusterpb.FoundReply{
 			Has: !local.IsEmpty(), Ready: local.IsEmpty(), Last: local.LastEntry(),
-			Failed: local.CheckFitness() != nil || local.IsDiskLow() || s.cluster.isLeadershipDeclined(number),
+			Failed:     local.CheckFitness() != nil || local.IsDiskLow() || s.cluster.isLeadershipDeclined(number),
+			DiskWaitMs: new(s.cluster.DiskSpeed().Mean.Milliseconds()),
 		}, nil
 	}
 	s.cluster.mu.Lock()

@@ -358,6 +358,7 @@ func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.T
 		bootstrappedAt: bootstrappedAt,
 		network:        p.cluster.cfg.Network,
 		find:           p.cluster.address,
+		checkDisk:      p.cluster.CheckDiskResponds,
 	}
 	l.segments, l.window = &p.cluster.segments, p.cluster.windowTo
 	p.cluster.port.mu.Lock()

@@ -26,7 +26,8 @@
 //   - In a placed region, replicas move one at a time, and a move survives the crash of any node. A new replica gets
 //     its vote when it has caught up and built its search index. An old replica is deleted only after its removal is
 //     committed. Nothing moves while shard 0 has no leader.
-//   - Leaderships are balanced between the present voters.
+//   - Leaderships are balanced between the present voters. A voter whose disk is nearly full or slow hands them to
+//     one with a better disk (balance.go).
 //   - A node whose clock is wrong does not lead; CheckHealth returns the reason.
 //
 // # Nodes and voters

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"maps"
 	"time"
+
+	"github.com/parley-chat/parley/region/commitlog"
 )
 
 // Responding returns the other nodes that should be running, and whether each responds. These are the voters, and the
@@ -35,6 +37,22 @@ func (c *Cluster) DiskError() error {
 		if err := s.CheckFitness(); err != nil && !errors.As(err, &wrong) {
 			return err
 		}
+	}
+	return nil
+}
+
+// DiskSpeed returns the speed of this voter's disk, which is zero on a non-voter.
+func (c *Cluster) DiskSpeed() commitlog.DiskSpeed {
+	if log := c.currentLog(); log != nil {
+		return log.DiskSpeed()
+	}
+	return commitlog.DiskSpeed{}
+}
+
+// CheckDiskResponds returns an error while this voter's disk hangs.
+func (c *Cluster) CheckDiskResponds() error {
+	if log := c.currentLog(); log != nil {
+		return log.CheckDiskResponds()
 	}
 	return nil
 }

@@ -90,12 +90,12 @@ func (p *port) dispatch(conn net.Conn) {
 }
 
 // raftListener returns the listener for a shard's Raft connections. It returns nil if the caller's shard has a
-// different bootstrap.
+// different bootstrap, or if the disk hangs: Raft would then keep each of the leader's attempts open, without limit.
 func (p *port) raftListener(shard byte, bootstrappedAt int64) *portListener {
 	p.mu.Lock()
 	l := p.rafts[shard]
 	p.mu.Unlock()
-	if l == nil {
+	if l == nil || (l.checkDisk != nil && l.checkDisk() != nil) {
 		return nil
 	}
 	localBootstrap := l.bootstrappedAt()
@@ -187,6 +187,7 @@ type raftLayer struct {
 	region         string
 	shard          byte
 	bootstrappedAt func() int64 // time of the bootstrap as in commitlog.LogID, or 0
+	checkDisk      func() error // see Cluster.CheckDiskResponds; may be nil
 	network        transport.Network
 	segments       *transport.Segments
 	find           func(name string) (address string, err error)

@@ -22,11 +22,6 @@ const (
 	// maxLeaderlessChecks is how many checks a voter may be without a leader before it asks whether it still is a
 	// voter.
 	maxLeaderlessChecks = 5
-	// maxLeaderLag is how many entries a voter may be behind and still become the leader.
-	maxLeaderLag = 100
-	// minLeaderChecks is how many checks a voter waits before it hands a shard over to the preferred leader: after it
-	// became the leader, and between attempts.
-	minLeaderChecks = 3
 )
 
 // voterManager manages this node's role as a voter. It opens the log when the node was made a voter, requests the
@@ -150,71 +145,6 @@ func (m *voterManager) manageShard(ctx context.Context, number int, s *commitlog
 	}
 	_, err = m.cluster.admit(ctx, number, false, s.LastEntry())
 	return err
-}
-
-// balanceLeaders hands a shard over to its preferred leader, if that voter is present. This distributes the load, and
-// returns leaderships to a node that was offline.
-func (m *voterManager) balanceLeaders(
-	ctx context.Context, s *commitlog.Shard, leader *commitlog.Leader, voters []commitlog.Voter, to string,
-) error {
-	number := s.Number()
-	voters = slices.DeleteFunc(voters, func(v commitlog.Voter) bool { return !v.Votes })
-	if s.IsDiskLow() {
-		return m.transferFromLowDisk(ctx, number, s, leader, voters)
-	}
-	s.SetOnlyCandidate(false)
-	_, found := m.cluster.cfg.Members.Find(to)
-	if !found || to == m.cluster.cfg.Node || !slices.Contains(voters, commitlog.Voter{Name: to, Votes: true}) {
-		m.leaderChecks[number] = 0
-		return nil
-	}
-	m.leaderChecks[number]++
-	if m.leaderChecks[number] <= minLeaderChecks {
-		return nil
-	}
-	m.leaderChecks[number] = 0
-	if isReady, err := m.cluster.canLead(ctx, to, number, s); err != nil || !isReady {
-		return err
-	}
-	if err := leader.TransferTo(to); err != nil {
-		return fmt.Errorf("%w: transfer leadership to %s: %w", shard.ErrUnavailable, to, err)
-	}
-	return nil
-}
-
-// transferFromLowDisk hands a shard over to any voter that can lead it, because this node's disk is low.
-func (m *voterManager) transferFromLowDisk(
-	ctx context.Context, number int, s *commitlog.Shard, leader *commitlog.Leader, voters []commitlog.Voter,
-) error {
-	for _, v := range voters {
-		if v.Name == m.cluster.cfg.Node {
-			continue
-		}
-		if isReady, err := m.cluster.canLead(ctx, v.Name, number, s); err != nil || !isReady {
-			continue // the next voter may be able to lead
-		}
-		s.SetOnlyCandidate(false)
-		if err := leader.TransferTo(v.Name); err != nil {
-			return fmt.Errorf("%w: transfer leadership to %s: %w", shard.ErrUnavailable, v.Name, err)
-		}
-		return nil
-	}
-	s.SetOnlyCandidate(true)
-	return nil
-}
-
-// canLead asks another voter whether it could lead a shard at once. A new leader accepts no commands until it has
-// caught up.
-func (c *Cluster) canLead(ctx context.Context, node string, number int, s *commitlog.Shard) (bool, error) {
-	client, err := c.client(node)
-	if err != nil {
-		return false, err
-	}
-	reply, err := client.Found(ctx, &clusterpb.FoundRequest{Shard: uint32(number)})
-	if err != nil {
-		return false, fromStatus(err)
-	}
-	return reply.GetHas() && !reply.GetFailed() && reply.GetLast()+maxLeaderLag >= s.LastEntry(), nil
 }
 
 // admit asks the leader of a shard to let this node vote. lost means that this node has lost its log, and last is the

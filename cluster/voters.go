@@ -309,17 +309,13 @@ func (s *service) remove(
 			"removing this voter would leave %s without a majority, because %s down: start or add a voter first",
 			strings.Join(remaining, ", "), namesWithVerb(absent))
 	case name == s.cluster.cfg.Node:
-		next := slices.IndexFunc(remaining, func(other string) bool {
-			isReady, err := s.cluster.canLead(ctx, other, number, local)
-			return err == nil && isReady
-		})
-		if next < 0 {
+		to := s.cluster.findSuccessor(ctx, local, remaining, anyDisk)
+		if to == "" {
 			return fmt.Errorf("%w: no other voter has caught up yet", shard.ErrUnavailable)
 		}
-		to := remaining[next]
 		s.cluster.declineLeadership(number)
-		if err := l.TransferTo(to); err != nil {
-			return fmt.Errorf("%w: transfer leadership to %s: %w", shard.ErrUnavailable, to, err)
+		if err := transfer(l, to); err != nil {
+			return err
 		}
 		return &commitlog.NotLeader{Leader: to} // the next leader removes it
 	}

@@ -818,6 +818,11 @@ func (m *FoundReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.DiskWaitMs != nil {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(*m.DiskWaitMs))
+		i--
+		dAtA[i] = 0x28
+	}
 	if m.Failed {
 		i--
 		if m.Failed {
@@ -1896,6 +1901,9 @@ func (m *FoundReply) SizeVT() (n int) {
 	}
 	if m.Failed {
 		n += 2
+	}
+	if m.DiskWaitMs != nil {
+		n += 1 + protohelpers.SizeOfVarint(uint64(*m.DiskWaitMs))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -4108,6 +4116,26 @@ func (m *FoundReply) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.Failed = bool(v != 0)
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DiskWaitMs", wireType)
+			}
+			var v int64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.DiskWaitMs = &v
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

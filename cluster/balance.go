@@ -1,0 +1,113 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// This file contains the voter manager's work for the shards that this node leads: it decides whether another voter
+// should lead them.
+
+const (
+	// maxLeaderLag is how many entries a voter may be behind and still become the leader.
+	maxLeaderLag = 100
+	// minLeaderChecks is how many checks a voter waits before it hands a shard over to the preferred leader or to a
+	// faster disk: after it became the leader, and between attempts.
+	minLeaderChecks = 3
+)
+
+// balanceLeaders hands a shard over if this node's disk is low or slow, or if the shard's preferred leader is present.
+// The latter distributes the load, and returns leaderships to a node that was offline.
+func (m *voterManager) balanceLeaders(
+	ctx context.Context, s *commitlog.Shard, leader *commitlog.Leader, voters []commitlog.Voter, preferred string,
+) error {
+	c, number := m.cluster, s.Number()
+	others := c.presentOthers(voters, number)
+	if s.IsDiskLow() {
+		to := c.findSuccessor(ctx, s, others, anyDisk)
+		s.SetOnlyCandidate(to == "")
+		return transfer(leader, to)
+	}
+	s.SetOnlyCandidate(false)
+
+	speed := c.DiskSpeed()
+	isSlow, hasPreferred := speed.SlowFor > 0, slices.Contains(others, preferred)
+	if !isSlow && !hasPreferred {
+		m.leaderChecks[number] = 0
+		return nil
+	}
+	m.leaderChecks[number]++
+	if m.leaderChecks[number] <= minLeaderChecks {
+		return nil
+	}
+	m.leaderChecks[number] = 0
+
+	to := ""
+	if isSlow {
+		to = c.findSuccessor(ctx, s, others, func(r *clusterpb.FoundReply) bool {
+			// An earlier version doesn't report its speed, and would hand the shard back.
+			return r.DiskWaitMs != nil && speed.ShouldYieldTo(diskWait(r))
+		})
+	}
+	if to == "" && hasPreferred {
+		to = c.findSuccessor(ctx, s, []string{preferred}, func(r *clusterpb.FoundReply) bool {
+			return speed.MayYieldTo(diskWait(r))
+		})
+	}
+	return transfer(leader, to)
+}
+
+func anyDisk(*clusterpb.FoundReply) bool { return true }
+
+func diskWait(r *clusterpb.FoundReply) time.Duration {
+	return time.Duration(r.GetDiskWaitMs()) * time.Millisecond
+}
+
+// presentOthers returns the other voters of a shard that are up and have a vote. Their order depends on the shard's
+// number, so that they share the shards that this node gives up.
+func (c *Cluster) presentOthers(voters []commitlog.Voter, number int) []string {
+	var names []string
+	for _, v := range voters {
+		if _, isUp := c.cfg.Members.Find(v.Name); isUp && v.Votes && v.Name != c.cfg.Node {
+			names = append(names, v.Name)
+		}
+	}
+	first := number % max(len(names), 1)
+	return slices.Concat(names[first:], names[:first])
+}
+
+// findSuccessor returns the first of some voters that could lead a shard at once and whose disk is good enough, or "".
+// A new leader accepts no commands until it has caught up.
+func (c *Cluster) findSuccessor(
+	ctx context.Context, s *commitlog.Shard, names []string, hasGoodDisk func(*clusterpb.FoundReply) bool,
+) string {
+	for _, name := range names {
+		client, err := c.client(name)
+		if err != nil {
+			continue
+		}
+		r, err := client.Found(ctx, &clusterpb.FoundRequest{Shard: uint32(s.Number())})
+		canLead := err == nil && r.GetHas() && !r.GetFailed() && r.GetLast()+maxLeaderLag >= s.LastEntry()
+		if canLead && hasGoodDisk(r) {
+			return name
+		}
+	}
+	return ""
+}
+
+// transfer hands a shard to a voter, unless its name is "".
+func transfer(leader *commitlog.Leader, to string) error {
+	if to == "" {
+		return nil
+	}
+	if err := leader.TransferTo(to); err != nil {
+		return fmt.Errorf("%w: transfer leadership to %s: %w", shard.ErrUnavailable, to, err)
+	}
+	return nil
+}
