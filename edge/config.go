@@ -182,6 +182,9 @@ type Config struct {
 	// CheckHealth returns an error while this node must not serve clients for a reason outside the server. It may be
 	// nil.
 	CheckHealth func() error
+	// CheckDisk returns an error while this node's disk hangs. The node then sends its clients away, because any of
+	// their requests could get stuck. It must not block, and may be nil.
+	CheckDisk func() error
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
 	// QueueDelays returns how long messages now wait in this node, for their response and for their delivery. It is

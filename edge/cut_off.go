@@ -15,12 +15,13 @@ import (
 // The reasons that clients get.
 const (
 	cutOffReason     = "this node cannot reach the rest of its region"
+	hungDiskReason   = "this node is temporarily unavailable"
 	rolledBackReason = "this region is temporarily unavailable"
 )
 
 // cutOff is a time in which this node cannot reach the leader of a shard that is not known to be lost, or in which its
 // region waits for a recovery after a rollback. The node has no clients then: they could neither send nor receive, but
-// would appear to be online, and no revocation would reach them.
+// would appear to be online, and no revocation would reach them. A hung disk also causes a cutOff.
 type cutOff struct {
 	limits.Outage
 
@@ -33,6 +34,19 @@ func (s *Server) cutOffFromLeader(number int) {
 	err := fmt.Errorf("commit log shard %d has no leader that this node can reach", number)
 	clients := s.beginCutOff(cutOffReason, err)
 	s.log.Warn("shard leader is unreachable: sending clients to other nodes", "shard", number, "clients", clients)
+}
+
+// cutOffIfDiskHangs reports whether the node's disk hangs. If so, it begins a cutOff, unless there is one.
+func (s *Server) cutOffIfDiskHangs() bool {
+	if s.cfg.CheckDisk == nil {
+		return false
+	}
+	err := s.cfg.CheckDisk()
+	if err != nil && !s.IsCutOff() {
+		clients := s.beginCutOff(hungDiskReason, err)
+		s.log.Warn("the disk is not responding: sending clients to other nodes", "clients", clients)
+	}
+	return err != nil
 }
 
 // cutOffIfRolledBack reports whether the region was rolled back. The first time, it begins a cutOff that never ends.
@@ -60,8 +74,8 @@ func (s *Server) beginCutOff(reason string, err error) int {
 	return len(clients)
 }
 
-// IsCutOff reports whether the node refuses clients because it cannot reach the leader of a shard, or because its
-// region was rolled back.
+// IsCutOff reports whether the node refuses clients because it cannot reach the leader of a shard, its disk hangs,
+// or its region was rolled back.
 func (s *Server) IsCutOff() bool { return s.cutOff.Load() != nil }
 
 // checkCutOff returns an error while the node is cut off.

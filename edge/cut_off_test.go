@@ -2,6 +2,7 @@ package edge
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
@@ -130,4 +131,31 @@ func TestRoamingClientLeavesAHomeNodeThatIsCutOff(t *testing.T) {
 	away.connect("ann")
 	startRoamingNodeAt(t, firstPort, second.port()).connect("ann") // it tries the first node first
 	require.Equal(t, 3, second.server.Sessions())
+}
+
+func TestNodeWhoseDiskHangsHasNoClientsUntilItResponds(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		var isHung atomic.Bool
+		n := startPipes(t, func(c *Config) {
+			c.Heartbeat = time.Hour
+			c.CheckDisk = func() error {
+				if isHung.Load() {
+					return errors.New("the disk is not responding")
+				}
+				return nil
+			}
+		})
+		ann, _ := n.connect("ann")
+
+		isHung.Store(true)
+		require.Equal(t, hungDiskReason, next[*wire.Goaway](ann).Reason)
+		require.Equal(t, wire.CloseGoingAway, ann.closed())
+		time.Sleep(time.Minute) // virtual time
+		require.ErrorContains(t, n.server.Ready(), "the disk is not responding")
+
+		isHung.Store(false)
+		time.Sleep(time.Second) // virtual time
+		require.NoError(t, n.server.Ready())
+		n.connect("ann")
+	})
 }

@@ -68,8 +68,10 @@ func (s *Server) watchLeaders() {
 			unreachable = 0
 		}
 		isRolledBack := s.cutOffIfRolledBack()
+		isDiskHung := s.cutOffIfDiskHangs()
 		switch present := s.cutOff.Load(); {
 		case isRolledBack: // nothing ends that cut-off
+		case isDiskHung: // that one lasts, although the leaders may be reachable
 		case unreachable >= 0 && present == nil:
 			s.cutOffFromLeader(unreachable)
 		case unreachable < 0 && present != nil:

@@ -50,6 +50,7 @@ func edgePart(n *Node) part {
 				Rules:        rulesOf(n.cfg, n.loaded),
 				Compression:  n.cfg.Edge.Compression,
 				CheckHealth:  func() error { return cmp.Or(n.cluster.CheckHealth(), n.limiter.checkLimit()) },
+				CheckDisk:    n.cluster.CheckDiskResponds,
 				ElectionTime: n.commitLog.ElectionTime(),
 				IsLeaderless: n.cluster.IsLeaderless,
 				Now:          n.now,
