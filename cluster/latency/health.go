@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/region/commitlog"
 )
 
 const (
@@ -32,6 +33,7 @@ type Health interface {
 	Responding() map[string]bool
 	ClockError() error
 	DiskError() error
+	DiskSpeed() commitlog.DiskSpeed
 	// TakeSegments returns how many TCP segments were sent to other nodes since the last call, and how many of them
 	// were retransmissions.
 	TakeSegments() (sent, retransmitted uint64)
@@ -108,8 +110,12 @@ func (w *watcher) findWrong() map[slo.Incident]time.Duration {
 	if w.health.ClockError() != nil {
 		wrong[slo.Incident{Kind: slo.KindClock, Node: self}] = 2 * watchInterval
 	}
+	speed := w.health.DiskSpeed()
 	if w.health.DiskError() != nil {
-		wrong[slo.Incident{Kind: slo.KindDisk, Node: self}] = watchInterval
+		wrong[slo.Incident{Kind: slo.KindDisk, Node: self}] = max(watchInterval, speed.HungFor)
+	}
+	if speed.SlowFor > 0 {
+		wrong[slo.Incident{Kind: slo.KindDiskSlow, Node: self}] = speed.SlowFor
 	}
 	w.lossy <<= 1
 	if sent, again := w.health.TakeSegments(); again >= minRetransmitted && 100*again >= lossPercent*sent {

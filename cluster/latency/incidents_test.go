@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -57,6 +58,7 @@ func TestStaleReplicaReportsOnlyTheOutageThatItHasSeen(t *testing.T) {
 type fixedHealth struct {
 	silent        [2]bool // us-east-2 and us-east-3
 	clock, disk   error
+	speed         commitlog.DiskSpeed
 	retransmitted uint64 // of 100
 }
 
@@ -65,6 +67,7 @@ func (h *fixedHealth) Responding() map[string]bool {
 }
 func (h *fixedHealth) ClockError() error              { return h.clock }
 func (h *fixedHealth) DiskError() error               { return h.disk }
+func (h *fixedHealth) DiskSpeed() commitlog.DiskSpeed { return h.speed }
 func (h *fixedHealth) TakeSegments() (uint64, uint64) { return 100, h.retransmitted }
 
 func TestWatcherNamesWhatIsWrong(t *testing.T) {
@@ -82,6 +85,7 @@ func TestWatcherNamesWhatIsWrong(t *testing.T) {
 		}},
 		{health: fixedHealth{clock: errors.New("ahead")}, checks: 1, want: []string{"clock of node us-east-1 wrong"}},
 		{health: fixedHealth{disk: errors.New("full")}, checks: 2, want: []string{"disk of node us-east-1 failing"}},
+		{health: fixedHealth{speed: commitlog.DiskSpeed{SlowFor: time.Minute}}, checks: 1, want: []string{"disk of node us-east-1 slow"}},
 		{health: fixedHealth{retransmitted: 10}, checks: 3, want: []string{"packet loss in us-east"}},
 		{pause: 10 * time.Second, checks: 1, want: []string{"node us-east-1 unresponsive"}},
 	} {

@@ -73,12 +73,15 @@ type Node struct {
 	Certificates []Certificate `json:"certificates,omitempty"`
 }
 
-// Disk is the space on a voter's disk.
+// Disk is the space and the speed of a voter's disk.
 type Disk struct {
 	Free    uint64 `json:"free_bytes"`
 	Reserve uint64 `json:"reserve_bytes"` // with less free space, other voters lead, or messages are rejected
 	// SlowPercent is the percentage of the log's writes that took more than 100 ms in the last few minutes.
 	SlowPercent uint32 `json:"slow_percent,omitempty"`
+	// WaitMS is the mean wait for a slow disk, or the wait so far for a hung one. It is 0 for other disks.
+	WaitMS uint64 `json:"wait_ms,omitempty"`
+	Hung   bool   `json:"hung,omitempty"`
 }
 
 // Clock is the offset of a node's clock from the majority's clock. Without a majority, it is the offset from the
@@ -153,7 +156,13 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.CertificateProblem = answer.GetCertificateProblem()
 	n.RestartProblem, n.GossipProblems = answer.GetRestartProblem(), answer.GetGossipProblems()
 	if d := answer.GetDisk(); d != nil {
-		n.Disk = &Disk{Free: d.GetFree(), Reserve: d.GetReserve(), SlowPercent: d.GetSlowPercent()}
+		n.Disk = &Disk{
+			Free:        d.GetFree(),
+			Reserve:     d.GetReserve(),
+			SlowPercent: d.GetSlowPercent(),
+			WaitMS:      d.GetWaitMs(),
+			Hung:        d.GetHung(),
+		}
 	}
 	n.Search, n.Purge = decodeSearch(answer.GetSearch()), decodePurge(answer.GetPurge())
 	n.Certificates = decodeCertificates(answer.GetCertificates())

@@ -52,6 +52,8 @@ type Sources struct {
 	Placement func() *logpb.Placement
 	// SlowPercent returns the percentage of the log's recent writes that took more than 100 ms.
 	SlowPercent func() int
+	// DiskSpeed returns the speed of the log's disk. It may be nil.
+	DiskSpeed func() commitlog.DiskSpeed
 	// Backlog returns what the leader of a shard has not written to the database yet. It is nil for a region without
 	// a database.
 	Backlog func(ctx context.Context, shard int) (b store.Backlog, known bool)
@@ -208,8 +210,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 			for range s.ShardCount() {
 				n.Shards = append(n.Shards, &reportpb.Shard{Absent: true, Format: &reportpb.Format{}})
 			}
-			free, reserve := s.DiskSpace()
-			n.Disk = &reportpb.Disk{Free: free, Reserve: reserve, SlowPercent: uint32(sources.SlowPercent())}
+			n.Disk = sources.diskOf(s)
 		}
 		at, format := s.Status(), s.Format()
 		n.NoVote = n.NoVote || !at.HasVote
@@ -245,6 +246,24 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		}
 	}
 	return n
+}
+
+// diskOf describes the disk that holds a shard.
+func (sources *Sources) diskOf(s *commitlog.Shard) *reportpb.Disk {
+	free, reserve := s.DiskSpace()
+	d := &reportpb.Disk{Free: free, Reserve: reserve, SlowPercent: uint32(sources.SlowPercent())}
+	if sources.DiskSpeed == nil {
+		return d
+	}
+
+	switch speed := sources.DiskSpeed(); {
+	case speed.HungFor > 0:
+		d.Hung = true
+		d.WaitMs = uint64(speed.HungFor.Milliseconds())
+	case speed.SlowFor > 0:
+		d.WaitMs = uint64(speed.Sustained.Milliseconds())
+	}
+	return d
 }
 
 // regionTimeout bounds Region if its context has no earlier deadline.

@@ -21,6 +21,7 @@ const (
 	KindNodeHung     = "node hung"
 	KindNodeCutOff   = "node cut off"
 	KindDisk         = "disk failure"
+	KindDiskSlow     = "disk slow"
 	KindClock        = "wrong clock"
 	KindPacketLoss   = "packet loss"
 	KindLinkDown     = "link cut"
@@ -67,6 +68,8 @@ func (i Incident) Describe() string {
 		return "node " + i.Node + " cut off from its region"
 	case KindDisk:
 		return "disk of node " + i.Node + " failing"
+	case KindDiskSlow:
+		return "disk of node " + i.Node + " slow"
 	case KindClock:
 		return "clock of node " + i.Node + " wrong"
 	case KindPacketLoss:

@@ -122,6 +122,8 @@ func (n *Node) commitLogGauges() *gauges {
 
 		diskFree    = g.add("parley_disk_free_bytes", "Free space on the disk that holds this voter's commit log.")
 		diskReserve = g.add("parley_disk_reserve_bytes", "Space to keep free on that disk (log.reserve_bytes).")
+		diskWait    = g.add("parley_disk_wait_seconds",
+			"Mean wait for that disk over about 30 seconds, without the longest one. If it hangs, the wait so far.")
 		clockOffset = g.add("parley_clock_offset_seconds",
 			"Offset of this node's clock from the majority's, positive if it is ahead. Absent without a majority.")
 	)
@@ -153,6 +155,8 @@ func (n *Node) commitLogGauges() *gauges {
 				free, reserve := s.DiskSpace()
 				emit(diskFree, float64(free))
 				emit(diskReserve, float64(reserve))
+				speed := n.cluster.DiskSpeed()
+				emit(diskWait, max(speed.Sustained, speed.HungFor).Seconds())
 			}
 		}
 	}

@@ -50,6 +50,7 @@ func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {
 	return report.Sources{
 		Self:               startingNode{},
 		Shards:             c.LocalShards,
+		DiskSpeed:          c.DiskSpeed,
 		Placement:          c.Placement,
 		Certificates:       n.loaded.certificateValidities,
 		CertificateProblem: n.loaded.acme.Problem,

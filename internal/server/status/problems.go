@@ -43,7 +43,7 @@ func Problems(s *admin.Status) []Problem {
 		l.addNode(n)
 	}
 	for _, shard := range s.Shards {
-		l.addShard(shard, s.Placement != nil)
+		l.addShard(s, shard)
 	}
 	if s.Placement != nil {
 		l.addPlacement(s)
@@ -71,12 +71,8 @@ func (l *problemList) addNode(n report.Node) {
 	if !n.Ready {
 		l.add(n.Name, "not ready: %s", n.Why)
 	}
-	if d := n.Disk; d != nil && d.Free < d.Reserve {
-		l.add(n.Name, "disk has %s free, less than the reserve of %s: free up space", size(d.Free), size(d.Reserve))
-	}
-	if d := n.Disk; d != nil && d.SlowPercent > 0 {
-		l.add(n.Name, "disk is slow: %d%% of recent writes took over 100 ms. "+
-			"Check its I/O limits and what else uses it", d.SlowPercent)
+	if n.Disk != nil {
+		l.addDisk(n.Name, n.Disk)
 	}
 	for _, c := range n.Certificates {
 		if !c.IsRenewalOverdue(time.Now()) {
@@ -112,15 +108,34 @@ func (l *problemList) addNode(n report.Node) {
 	}
 }
 
-func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
+func (l *problemList) addDisk(node string, d *report.Disk) {
+	if d.Free < d.Reserve {
+		l.add(node, "disk has %s free, less than the reserve of %s: free up space", size(d.Free), size(d.Reserve))
+	}
+
+	const remedy = "Check its I/O limits and what else uses it"
+	switch {
+	case d.Hung:
+		l.add(node, "disk has not responded for %s. Check the volume and the kernel's log: "+
+			"the node returns by itself when the disk does", seconds(float64(d.WaitMS)/1000))
+	case d.SlowPercent > 0:
+		l.add(node, "disk is slow: %d%% of recent writes took over 100 ms. "+remedy, d.SlowPercent)
+	case d.WaitMS > 0:
+		l.add(node, "disk is slow: writes wait %d ms on average. "+remedy, d.WaitMS)
+	}
+}
+
+func (l *problemList) addShard(s *admin.Status, shard report.Shard) {
 	const unavailable = "no leader: the shard is unavailable until a majority of its voters is up and connected"
 	where := shardName(shard)
 	switch {
 	case shard.Leader != "":
+	case shard.HasMajority() && hasHungVoter(s, shard):
+		l.add(where, "no leader: the shard needs a majority of voters whose disks respond")
 	case shard.HasMajority():
 		l.add(where, "no leader: an election is in progress. If it takes more than a few seconds, "+
 			"check the voters' logs and the network between them")
-	case isPlaced: // a recovery combines the shards of all voters
+	case s.Placement != nil: // a recovery combines the shards of all voters
 		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, recover the region")
 	case len(shard.MostComplete) > 0:
 		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, "+
@@ -147,6 +162,14 @@ func (l *problemList) addShard(shard report.Shard, isPlaced bool) {
 				b.Unrestored-listed, shard.Leader)
 		}
 	}
+}
+
+// hasHungVoter reports whether the disk of one of a shard's voters hangs.
+func hasHungVoter(s *admin.Status, shard report.Shard) bool {
+	return slices.ContainsFunc(s.Nodes, func(n report.Node) bool {
+		isNode := func(v report.Voter) bool { return v.Name == n.Name }
+		return n.Disk != nil && n.Disk.Hung && slices.ContainsFunc(shard.Voters, isNode)
+	})
 }
 
 // isStuck reports whether a shard's rows are not reaching the database. b may be nil.

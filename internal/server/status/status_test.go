@@ -197,6 +197,18 @@ func TestStatusListsAnOverduePurge(t *testing.T) {
 	}, nodeProblems(n))
 }
 
+func TestStatusNamesADiskWhoseWritesHaveNotFinished(t *testing.T) {
+	t.Parallel()
+	for want, disk := range map[string]report.Disk{
+		"disk has not responded for 1m5s.":             {Hung: true, WaitMS: 65_200, SlowPercent: 3},
+		"disk is slow: writes wait 250 ms on average.": {WaitMS: 250},
+	} {
+		problems := nodeProblems(report.Node{Ready: true, Disk: &disk})
+		require.Len(t, problems, 1)
+		require.Contains(t, problems[0], want)
+	}
+}
+
 // nodeProblems returns the texts of a node's problems.
 func nodeProblems(n report.Node) (texts []string) {
 	var l problemList

@@ -261,11 +261,12 @@ func (w *writer) disks() []nodeAlert {
 		{
 			name:     "ParleyDiskSlow",
 			severity: ticket,
-			expr:     slow("region, node", "parley_disk_write_seconds"),
-			after:    5 * time.Minute,
-			summary:  "Disk writes on {{ $labels.node }} are taking {{ $value | humanizeDuration }}",
-			description: "This delays messages in the shards that the node leads, " +
-				"and in all of its shards while another voter is down.",
+			expr: "max by (region, node) (parley_disk_wait_seconds) > 0.1\nor " + // includes unfinished writes
+				slow("region, node", "parley_disk_write_seconds"),
+			after:   5 * time.Minute,
+			summary: "Disk writes on {{ $labels.node }} are taking {{ $value | humanizeDuration }}",
+			description: "Voters with much faster disks take over its shards. " +
+				"Without them, or while another voter is down, this delays messages.",
 		},
 		{
 			name:        "ParleyCommitSlow",

@@ -1013,6 +1013,8 @@ type Disk struct {
 	Free          uint64                 `protobuf:"varint,1,opt,name=free,proto3" json:"free,omitempty"`                                    // bytes
 	Reserve       uint64                 `protobuf:"varint,2,opt,name=reserve,proto3" json:"reserve,omitempty"`                              // bytes that should stay free
 	SlowPercent   uint32                 `protobuf:"varint,220,opt,name=slow_percent,json=slowPercent,proto3" json:"slow_percent,omitempty"` // share of the latest writes of the log that took more than 100 ms
+	WaitMs        uint64                 `protobuf:"varint,221,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`                // see report.Disk
+	Hung          bool                   `protobuf:"varint,222,opt,name=hung,proto3" json:"hung,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1066,6 +1068,20 @@ func (x *Disk) GetSlowPercent() uint32 {
 		return x.SlowPercent
 	}
 	return 0
+}
+
+func (x *Disk) GetWaitMs() uint64 {
+	if x != nil {
+		return x.WaitMs
+	}
+	return 0
+}
+
+func (x *Disk) GetHung() bool {
+	if x != nil {
+		return x.Hung
+	}
+	return false
 }
 
 type Shard struct {
@@ -1472,11 +1488,13 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\vCertificate\x12\x18\n" +
 	"\asetting\x18\x01 \x01(\tR\asetting\x12\x12\n" +
 	"\x04ends\x18\x02 \x01(\x03R\x04ends\x12\x16\n" +
-	"\x06starts\x18\x03 \x01(\x03R\x06starts\"X\n" +
+	"\x06starts\x18\x03 \x01(\x03R\x06starts\"\x87\x01\n" +
 	"\x04Disk\x12\x12\n" +
 	"\x04free\x18\x01 \x01(\x04R\x04free\x12\x18\n" +
 	"\areserve\x18\x02 \x01(\x04R\areserve\x12\"\n" +
-	"\fslow_percent\x18\xdc\x01 \x01(\rR\vslowPercent\"\x83\x03\n" +
+	"\fslow_percent\x18\xdc\x01 \x01(\rR\vslowPercent\x12\x18\n" +
+	"\await_ms\x18\xdd\x01 \x01(\x04R\x06waitMs\x12\x13\n" +
+	"\x04hung\x18\xde\x01 \x01(\bR\x04hung\"\x83\x03\n" +
 	"\x05Shard\x12\x16\n" +
 	"\x06leader\x18\x01 \x01(\tR\x06leader\x12\x16\n" +
 	"\x06voters\x18\x02 \x03(\tR\x06voters\x12\x18\n" +

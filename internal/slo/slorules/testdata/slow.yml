@@ -3,7 +3,7 @@ rule_files: [ rules.yml ]
 evaluation_interval: 5m
 
 tests:
-  - name: one disk is slow, one is nearly full, and one fills up
+  - name: one disk is slow, one hangs, one is nearly full, and one fills up
     interval: 5m
     input_series:
       - { series: 'parley_disk_write_seconds_bucket{region="us-east", node="us-east-1", le="0.1"}', values: '0+150x90' }
@@ -11,6 +11,8 @@ tests:
       - { series: 'parley_disk_write_seconds_bucket{region="us-east", node="us-east-1", le="+Inf"}', values: '0+300x90' }
       - { series: 'parley_disk_write_seconds_bucket{region="us-east", node="us-east-2", le="0.1"}', values: '0+300x90' }
       - { series: 'parley_disk_write_seconds_bucket{region="us-east", node="us-east-2", le="+Inf"}', values: '0+300x90' }
+      - { series: 'parley_disk_wait_seconds{region="us-east", node="us-east-2"}', values: '0.01x90' }
+      - { series: 'parley_disk_wait_seconds{region="us-east", node="us-east-4"}', values: '0+300x90' }
       - { series: 'parley_disk_free_bytes{region="us-east", node="us-east-1"}', values: '50000x90' }
       - { series: 'parley_disk_free_bytes{region="us-east", node="us-east-2"}', values: '900x90' }
       - { series: 'parley_disk_free_bytes{region="us-east", node="us-east-3"}', values: '50000-250x90' }
@@ -22,6 +24,7 @@ tests:
         eval_time: 7h
         exp_samples:
           - { labels: '{alertname="ParleyDiskSlow", severity="ticket", node="us-east-1"}', value: 1 }
+          - { labels: '{alertname="ParleyDiskSlow", severity="ticket", node="us-east-4"}', value: 1 }
           - { labels: '{alertname="ParleyDiskLow", severity="page", node="us-east-2"}', value: 1 }
           - { labels: '{alertname="ParleyDiskLow", severity="ticket", node="us-east-2"}', value: 1 }
           - { labels: '{alertname="ParleyDiskFilling", severity="ticket", node="us-east-2"}', value: 1 }
