@@ -327,8 +327,8 @@ check-kubernetes: ## test the Helm chart against a real API server and controlle
 	$(SLOW) check-kubernetes
 
 .PHONY: check-disk
-check-disk: ## test a full disk and a low file descriptor limit (as root on Linux)
-	$(SLOW) check-disk
+check-disk: ## test full, hung and slow disks, and a low file descriptor limit (6 minutes, as root on Linux)
+	$(SLOW) check-disk -timeout 20m
 	.ci/check-disk
 
 .PHONY: check-export

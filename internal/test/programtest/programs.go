@@ -79,13 +79,13 @@ var Programs = []Program{
 		Debian: "iproute2",
 		Only:   "check-aws check-disk check-narrow check-package check-reports check-systemd",
 	},
-	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-reports check-systemd"},
+	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-disk check-reports check-systemd"},
 	{Name: "mmdebstrap", Debian: "mmdebstrap", Only: "check-systemd"},
 	{Name: "nft", Debian: "nftables", Only: "check-narrow check-reports"},
 	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-pages check-slo"},
 	{Name: "qemu-system-x86_64", Debian: "qemu-system-x86", Only: "check-systemd"},
 	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws check-systemd"},
-	{Name: "strace", Debian: "strace", Only: "check-incidents"},
+	{Name: "strace", Debian: "strace", Only: "check-disk check-incidents"},
 	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},
 
 	// These two aren't taken from PATH, where pip may have put another version, or one without its optional modules.
