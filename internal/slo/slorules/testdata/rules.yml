@@ -241,12 +241,14 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydiskfilling"
           summary: The disk on {{ $labels.node }} will be full within a day
       - alert: ParleyDiskSlow
-        expr: histogram_quantile(0.99, sum by (region, node, le) (rate(parley_disk_write_seconds_bucket[5m]))) > 0.1
+        expr: |-
+          max by (region, node) (parley_disk_wait_seconds) > 0.1
+          or histogram_quantile(0.99, sum by (region, node, le) (rate(parley_disk_write_seconds_bucket[5m]))) > 0.1
         for: 5m
         labels:
           severity: ticket
         annotations:
-          description: This delays messages in the shards that the node leads, and in all of its shards while another voter is down.
+          description: Voters with much faster disks take over its shards. Without them, or while another voter is down, this delays messages.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydiskslow"
           summary: Disk writes on {{ $labels.node }} are taking {{ $value | humanizeDuration }}
       - alert: ParleyCommitSlow
