@@ -11,6 +11,7 @@
 //	restart        parley admin restart: the order of the nodes, and their next process
 //	setup          parley init: writes the directories of nodes
 //	systemd        the end of a start, priorities in the journal, and hints about the sandbox
+//	logqueue       keeps a blocked standard output or error from blocking the node
 //	quickstart     creates the Secrets of a Helm quickstart
 //	h2             HTTP/2 for clients: the limits and deadlines of streams
 //	acme           certificates from Let's Encrypt
