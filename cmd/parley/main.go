@@ -71,8 +71,11 @@ func main() {
 		switch c.Name() { // not in the commands, because tests run those in their own process
 		case "serve":
 			tuning.ForServe()
+			queueStdout(root)
+			queueStderr(root)
 		case "dev":
 			tuning.ForDev()
+			queueStderr(root)
 		}
 	}
 	os.Exit(execute(ctx, root))
@@ -85,6 +88,7 @@ func execute(ctx context.Context, root *cobra.Command) int {
 	prepare(root)
 	root.SetOut(&escape.Writer{To: root.OutOrStdout()})
 	root.SetErr(&escape.Writer{To: root.ErrOrStderr()})
+	defer flushOutput(root)
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return exitDone

@@ -58,8 +58,9 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 			launcher := restart.NewLauncher(restartArgs(file, opts.Verbose, clockSteps), opts.Recovery.Requested)
 			opts.CheckBinary = launcher.Check
 			opts.Stdout, opts.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
-			opts.LogsToJournal = systemd.IsJournal(unescaped(opts.Stderr))
-			if systemd.IsJournal(unescaped(opts.Stdout)) {
+			opts.LogsToJournal = systemd.IsJournal(streamOf(opts.Stderr).file)
+			opts.StderrQueue = streamOf(opts.Stderr).Queue
+			if systemd.IsJournal(streamOf(opts.Stdout).file) {
 				opts.Stdout = systemd.Informational(opts.Stdout)
 			}
 			if clockSteps {
@@ -71,7 +72,7 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 			}
 			err = node.Serve(cmd.Context(), cfg, opts)
 			if errors.Is(err, node.ErrRestart) {
-				return launcher.Launch()
+				return launcher.Launch(func() { flushOutput(cmd) })
 			}
 			if err != nil && cfg.Log.Format == config.LogJSON {
 				return &loggedError{err}

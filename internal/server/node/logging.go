@@ -1,12 +1,14 @@
 package node
 
 import (
+	"bytes"
 	"io"
 	"log/slog"
 	"maps"
 	"slices"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/logqueue"
 	"github.com/parley-chat/parley/internal/server/systemd"
 )
 
@@ -14,14 +16,28 @@ import (
 type logger struct {
 	*slog.Logger
 
+	queue   *logqueue.Queue // may be nil
 	level   *slog.LevelVar
 	verbose bool // logs everything, whatever the configured level is
 }
 
 func newLogger(c *config.Config, opts ServeOptions) *logger {
-	l := &logger{level: &slog.LevelVar{}, verbose: opts.Verbose}
+	l := &logger{queue: opts.StderrQueue, level: &slog.LevelVar{}, verbose: opts.Verbose}
 	l.setLevel(c.Log.Level)
-	options := &slog.HandlerOptions{Level: l.level}
+	l.Logger = formatLogs(opts.Stderr, c, l.level, opts.LogsToJournal)
+	if l.queue != nil {
+		l.queue.SetNotice(func(dropped uint64) []byte {
+			var line bytes.Buffer
+			formatLogs(&line, c, slog.LevelWarn, opts.LogsToJournal).Warn("log lines dropped", "lines", dropped)
+			return line.Bytes()
+		})
+	}
+	return l
+}
+
+// formatLogs returns a logger that writes the configured format to out.
+func formatLogs(out io.Writer, c *config.Config, level slog.Leveler, isJournal bool) *slog.Logger {
+	options := &slog.HandlerOptions{Level: level}
 	newHandler := func(out io.Writer) slog.Handler {
 		if c.Log.Format == config.LogJSON {
 			options.ReplaceAttr = durationsAsText
@@ -29,12 +45,11 @@ func newLogger(c *config.Config, opts ServeOptions) *logger {
 		}
 		return slog.NewTextHandler(out, options)
 	}
-	handler := newHandler(opts.Stderr)
-	if opts.LogsToJournal {
-		handler = systemd.NewHandler(opts.Stderr, newHandler)
+	handler := newHandler(out)
+	if isJournal {
+		handler = systemd.NewHandler(out, newHandler)
 	}
-	l.Logger = slog.New(handler).With("node", c.Node)
-	return l
+	return slog.New(handler).With("node", c.Node)
 }
 
 // setLevel sets the minimum level. The name is valid, because the configuration was checked.

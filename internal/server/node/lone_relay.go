@@ -54,6 +54,7 @@ func serveRelay(ctx context.Context, c *config.Config, load func() (*config.Conf
 		return err
 	}
 	m := newMetrics(c.Region, c.Node, r.loaded.certificateValidities)
+	m.registerDroppedLines(log.queue)
 	m.unregisterNotReady() // it never serves chat clients
 	r.service, err = turn.Start(ctx, turn.Config{
 		Settings: c.TURN,

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/logqueue"
 	"github.com/parley-chat/parley/internal/transport"
 )
 
@@ -45,6 +46,17 @@ func newMetrics(region, node string, certificates func() map[string]transport.Va
 func (m metrics) register(c prometheus.Collector) { m.labeled.MustRegister(c) }
 
 func (m metrics) unregisterNotReady() { m.labeled.Unregister(m.notReady) }
+
+// registerDroppedLines exports the count of a queue, which may be nil.
+func (m metrics) registerDroppedLines(queue *logqueue.Queue) {
+	if queue == nil {
+		return
+	}
+	promauto.With(m.labeled).NewCounterFunc(prometheus.CounterOpts{
+		Name: "parley_logging_dropped_lines_total",
+		Help: "Log lines dropped because standard error was blocked, too slow or failing.",
+	}, func() float64 { return float64(queue.Dropped()) })
+}
 
 // durations registers a histogram for durations from half a millisecond to five seconds.
 func (m metrics) durations(name, help string) prometheus.Histogram {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/logqueue"
 	"github.com/parley-chat/parley/internal/server/systemd"
 )
 
@@ -22,6 +23,8 @@ type ServeOptions struct {
 	Recovery Recovery
 	// Load reads the configuration again, on SIGHUP.
 	Load func() (*config.Config, error)
+	// StderrQueue is the queue behind Stderr, whose dropped lines the node reports. It may be nil.
+	StderrQueue *logqueue.Queue
 	// LogsToJournal starts each line on Stderr with its priority, for systemd's journal.
 	LogsToJournal bool
 	// LoadNext is as in Options.
@@ -76,6 +79,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	if err != nil {
 		return err
 	}
+	n.metrics.registerDroppedLines(log.queue)
 	n.recovery.doneFile = recovery.doneFile
 	n.checkBinary, n.restarts = opts.CheckBinary, make(chan string, 1)
 	r := &reloader{node: n, load: opts.Load, log: log, inUse: *cfg, certificates: certificates}

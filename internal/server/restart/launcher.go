@@ -80,10 +80,12 @@ func (l *Launcher) Check(ctx context.Context) error {
 }
 
 // Launch replaces this process, in which the node has stopped. It returns only with an error, such as ErrExit.
-func (l *Launcher) Launch() error {
+// It calls beforeExec if it gets as far as replacing the process, which runs no deferred functions.
+func (l *Launcher) Launch(beforeExec func()) error {
 	if l.isSupervised {
 		return ErrExit
 	}
+	beforeExec()
 	err := syscall.Exec(l.binary, append([]string{l.binary}, l.args...), os.Environ()) //nolint:gosec // its own
 	return fmt.Errorf("restart %s: %w", l.binary, err)
 }

@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -92,4 +95,60 @@ func TestALostVoterIsLoggedByNameAndNotAgainAndAgain(t *testing.T) {
 	})
 	require.NotContains(t, said(), "failed to heartbeat")
 	require.NotContains(t, said(), "failed to appendEntries")
+}
+
+func TestANodeServesRestartsAndExitsWhileNobodyReadsItsOutput(t *testing.T) {
+	t.Parallel()
+	config, url := soloConfig(t)
+	// start runs a node whose standard output and error are a full pipe.
+	start := func() (*exec.Cmd, *os.File) {
+		unread, pipe, err := os.Pipe()
+		require.NoError(t, err)
+		t.Cleanup(func() { _ = unread.Close() })
+		raw, err := pipe.SyscallConn()
+		require.NoError(t, err)
+		require.NoError(t, raw.Control(func(fd uintptr) {
+			for err == nil {
+				_, err = syscall.Write(int(fd), []byte(strings.Repeat("\n", 512)))
+			}
+		}))
+		require.ErrorIs(t, err, syscall.EAGAIN)
+
+		node := program(t, "serve", "--config", config)
+		node.Env = append(os.Environ(), "PARLEY_LOG_FORMAT=json", "GRPC_GO_LOG_SEVERITY_LEVEL=info")
+		node.Stdout, node.Stderr = pipe, pipe
+		require.NoError(t, node.Start())
+		require.NoError(t, pipe.Close())
+		stop := endAfter(node)
+		t.Cleanup(func() { stop() })
+		return node, unread
+	}
+
+	node, unread := start()
+	openProcesses(t, url, 1)
+	duplicate, _ := start()
+	require.EqualError(t, duplicate.Wait(), "exit status 1")
+	got := parley(t, "admin", "restart", "--admin", url)
+	require.Equal(t, "restarted: one\n", got.Out, got.Errors)
+
+	read := func(r *http.Response, err error) string {
+		require.NoError(t, err)
+		defer r.Body.Close()
+		text, err := io.ReadAll(r.Body)
+		require.NoError(t, err)
+		return string(text)
+	}
+	request := `{"user":"bob"` + strings.Repeat("\t", 1000) + "}" // its audit line has over 2 KiB
+	for range 600 {
+		read(http.Post(url+"/disconnect", "application/json", strings.NewReader(request)))
+	}
+	require.Regexp(t, `parley_logging_dropped_lines_total\{.*\} [1-9]`, read(http.Get(url+"/metrics")))
+
+	require.NoError(t, node.Process.Signal(os.Interrupt))
+	text, err := io.ReadAll(unread)
+	require.NoError(t, err)
+	require.NoError(t, node.Wait())
+	for _, want := range []string{`"msg":"log lines dropped","node":"one","lines":`, "one serves", "node stopping"} {
+		require.Positive(t, strings.Count(string(text), want), want)
+	}
 }
