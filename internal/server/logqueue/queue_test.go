@@ -9,10 +9,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // output records the lines for which before succeeds.
@@ -49,7 +50,7 @@ func writeLines(q *Queue, count int) {
 }
 
 func TestAHealthyOutputHasALineBeforeWriteReturns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		q, out := newQueue(takes(time.Millisecond))
 		for i := range 50 {
 			writeLines(q, 1)
@@ -59,7 +60,7 @@ func TestAHealthyOutputHasALineBeforeWriteReturns(t *testing.T) {
 }
 
 func TestABlockedOutputCostsOneWaitAndTheOldestLines(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		resumed := make(chan struct{})
 		q, out := newQueue(func() error { <-resumed; return nil })
 		start := time.Now()
@@ -78,7 +79,7 @@ func TestABlockedOutputCostsOneWaitAndTheOldestLines(t *testing.T) {
 }
 
 func TestASlowOutputDoesNotSetThePace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		q, out := newQueue(takes(maxWait / 2))
 		start := time.Now()
 		var waited time.Duration
@@ -94,7 +95,7 @@ func TestASlowOutputDoesNotSetThePace(t *testing.T) {
 }
 
 func TestFlushGivesUpOnABlockedOutput(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		q, _ := newQueue(func() error { <-t.Context().Done(); return nil })
 		writeLines(q, 2)
 		start := time.Now()
@@ -104,7 +105,7 @@ func TestFlushGivesUpOnABlockedOutput(t *testing.T) {
 }
 
 func TestFlushGetsTheLastLinesToASlowOutput(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		q, out := newQueue(takes(30 * time.Millisecond))
 		writeLines(q, 1000)
 		q.Flush()
@@ -114,7 +115,7 @@ func TestFlushGetsTheLastLinesToASlowOutput(t *testing.T) {
 }
 
 func TestRejectedAndOversizedLinesAreReported(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		err := io.ErrShortWrite
 		q, out := newQueue(func() error { return err })
 		writeLines(q, 3)
@@ -126,7 +127,7 @@ func TestRejectedAndOversizedLinesAreReported(t *testing.T) {
 }
 
 func TestConcurrentLinesAreWrittenOrCounted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		q, out := newQueue(takes(time.Millisecond))
 		q.SetNotice(nil)
 		var writers sync.WaitGroup
