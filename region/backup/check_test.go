@@ -111,6 +111,7 @@ func TestCheckNamesTheDamage(t *testing.T) {
 		{"us-east.files/files/us-east.1", nil, `1 of 1 files can't be restored: file "us-east.1": it is missing`},
 		{"us-east.files/files/us-east.1.json", nil, `file "us-east.1": it is missing`},
 		{"us-east.files/files/us-east.1", []byte("he"), "2 bytes, want 5"},
+		{"us-east.files/files/us-east.1.json", []byte(`{"ID":"us-east.1","Size":5,"Checksums":"AAAAAA=="}`), "checksum mismatch in bytes 0 to 4"},
 		{"us-east.files", nil, `lacks 1 of the files that messages use, such as "us-east.1"`},
 	} {
 		dir := t.TempDir()

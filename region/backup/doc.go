@@ -12,6 +12,8 @@
 //     log once it is a day old.
 //   - Old backups are removed only after a newer one is complete.
 //   - A failure to copy files never prevents a backup of the log. A file is removed with the last backup that has it.
+//   - A file is verified when it is copied, checked or restored. A damaged one is logged and skipped, and never
+//     replaces its earlier copy. It fails Source.Check if it is in the backup, but fails no backup or restore.
 //   - With a primary key, shards and files are written encrypted. Decrypt verifies a backup before it is restored.
 //   - A rotation replaces one object at a time, so a backup can always be restored. It brings no expired one back.
 //     A backup never lists a file that a rotation is about to remove.

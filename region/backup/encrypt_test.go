@@ -79,7 +79,7 @@ func (e *encrypted) requireRestorable(name string, key byte) {
 		require.Equal(e.t, key == 0, bytes.Contains(data, []byte("the copy")))
 	}
 	address := e.cfg.Target.String() + "/" + name
-	n, err := RestoreFiles(e.t.Context(), e.cfg.Target, "us-east", address, newFileStorage(e.t), keys)
+	n, err := RestoreFiles(e.t.Context(), e.cfg.Target, "us-east", address, newFileStorage(e.t), keys, slog.New(slog.DiscardHandler))
 	require.NoError(e.t, err)
 	require.Equal(e.t, 1, n)
 }

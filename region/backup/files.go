@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"path"
 	"strings"
 	"time"
@@ -117,18 +118,20 @@ func readList(ctx context.Context, pool files.Bucket, name string) ([]string, er
 
 // RestoreFiles copies the files of a backup that a bucket lacks, and returns their number. address is the name that
 // Find has returned for the target. A backup without files, such as one written by an earlier version, restores none.
-// If the copying of its files was interrupted, the files from earlier backups are restored too.
+// If the copying of its files was interrupted, the files from earlier backups are restored too. Damaged files are
+// logged and left out.
 func RestoreFiles(
 	ctx context.Context, target Target, region, address string, to files.Bucket, keys *keyring.Keyring,
+	logger *slog.Logger,
 ) (int, error) {
 	found, err := findFiles(ctx, target, region, address)
 	if err != nil || len(found.ids) == 0 {
 		return 0, err
 	}
-	return files.Restore(ctx, found.pool, to, keys, found.ids)
+	return files.Restore(ctx, found.pool, to, keys, found.ids, logger)
 }
 
-// CheckFiles fails if RestoreFiles would copy a file that is damaged or needs a missing key. It writes nothing.
+// CheckFiles fails if RestoreFiles would copy a file that needs a missing key. It writes nothing.
 func CheckFiles(
 	ctx context.Context, target Target, region, address string, to files.Bucket, keys *keyring.Keyring,
 ) error {

@@ -90,7 +90,7 @@ func restored(t *testing.T, target Target) map[string]string {
 	_, address, err := Source{Target: target, Region: "us-east"}.Find(t.Context())
 	require.NoError(t, err)
 	to := newFileStorage(t)
-	n, err := RestoreFiles(t.Context(), target, "us-east", address, to, nil)
+	n, err := RestoreFiles(t.Context(), target, "us-east", address, to, nil, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	all := contentOf(t, to)
 	require.Len(t, all, n)
@@ -166,7 +166,7 @@ func TestFilesReachTheMachineThatAsks(t *testing.T) {
 	require.NoError(t, err)
 	to := newFileStorage(t)
 	for _, want := range []int{1, 0} { // it may be repeated
-		n, err := RestoreFiles(t.Context(), dir, "us-east", dir.String(), to, nil)
+		n, err := RestoreFiles(t.Context(), dir, "us-east", dir.String(), to, nil, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		require.Equal(t, want, n)
 	}
@@ -175,8 +175,11 @@ func TestFilesReachTheMachineThatAsks(t *testing.T) {
 	pool, err := dir.Files("us-east", false)
 	require.NoError(t, err)
 	require.NoError(t, pool.Put(t.Context(), "files/us-east.1", strings.NewReader("he"), 2))
-	_, err = RestoreFiles(t.Context(), dir, "us-east", dir.String(), newFileStorage(t), nil)
-	require.ErrorContains(t, err, `file "us-east.1": 2 bytes, want 5: the backup is corrupt`)
+	var logged bytes.Buffer
+	n, err := RestoreFiles(t.Context(), dir, "us-east", dir.String(), newFileStorage(t), nil, slog.New(slog.NewTextHandler(&logged, nil)))
+	require.NoError(t, err)
+	require.Zero(t, n)
+	require.Contains(t, logged.String(), `file=us-east.1 err="2 bytes, want 5: the backup is corrupt"`)
 
 	stream.Reset()
 	require.NoError(t, SendFiles(t.Context(), &stream, func(ctx context.Context, to files.Sink) ([]string, error) {

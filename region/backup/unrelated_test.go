@@ -113,7 +113,7 @@ func TestRotationLeavesUnrelatedBackups(t *testing.T) {
 		require.NoError(t, err)
 		to := newFileStorage(t)
 		pool := files.NewFolder(filepath.Join(dir, FilesDir("us-east")), 0)
-		n, err := files.Restore(t.Context(), pool, to, keyringtest.New(t, 1), []string{"us-east.1"})
+		n, err := files.Restore(t.Context(), pool, to, keyringtest.New(t, 1), []string{"us-east.1"}, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		require.Equal(t, 1, n)
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"iter"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -95,8 +96,8 @@ func (f *Files) copyMissing(ctx context.Context, to Sink, mayHold func(*logpb.Zo
 	for i, id := range ids {
 		info, was := kept[id+infoSuffix], have[id+infoSuffix]
 		hasContent := was.Name != "" && have[id].Bytes == kept[id].Bytes && !f.isLostIn(ctx, to, fileDir+id)
-		if hasContent && was.Bytes == info.Bytes && !info.Written.After(was.Written) &&
-			!f.isLostIn(ctx, to, fileDir+id+infoSuffix) {
+		isModified := info.Written.After(was.Written) || kept[id].Written.After(was.Written)
+		if hasContent && was.Bytes == info.Bytes && !isModified && !f.isLostIn(ctx, to, fileDir+id+infoSuffix) {
 			continue
 		}
 		copying.Go(func() error {
@@ -119,7 +120,7 @@ func (f *Files) copyMissing(ctx context.Context, to Sink, mayHold func(*logpb.Zo
 				ids[i] = ""
 			case errors.Is(err, keyring.ErrMissingKey):
 				missingKeys[i] = f.bucketError(err)
-			case errors.Is(err, keyring.ErrCorrupt):
+			case isDamage(err):
 				hasCopy := was.Name != "" && have[id].Name != ""
 				f.logger.Error("cannot back up a damaged file", "file", id, "has_earlier_copy", hasCopy, "err", err)
 				if !hasCopy {
@@ -147,7 +148,7 @@ func (f *Files) isLostIn(ctx context.Context, backup Sink, name string) bool {
 	if !isReadable || len(lost) == 0 {
 		return false
 	}
-	key, _ := vault{bucket, f.cfg.Keys}.keyOf(ctx, name) // after a failure, the next backup looks again
+	key, _ := vault{bucket: bucket, keys: f.cfg.Keys}.keyOf(ctx, name) // after a failure, the next backup looks again
 	return slices.Contains(lost, key)
 }
 
@@ -168,31 +169,29 @@ func (f *Files) checkBackup(ctx context.Context, d description, isUnsent bool, m
 	return cmp.Or(x.failures[f.cfg.Region], ErrNotFound)
 }
 
-// copyFile copies a kept file to a backup with the primary key, or returns ErrNotFound.
+// copyFile verifies a kept file and copies it to a backup with the primary key, or returns ErrNotFound.
 func (f *Files) copyFile(ctx context.Context, to Sink, d description, hasContent bool) error {
-	transfer := func(name string, open func() (plaintext, error)) error {
-		content, err := open()
-		if errors.Is(err, fs.ErrNotExist) {
-			return ErrNotFound
-		}
-		if err != nil {
-			return err
-		}
-		if _, isBucket := to.(Bucket); !isBucket { // a stream can't take half an object back
-			err = content.verify()
-		}
-		if err == nil {
-			err = putEncrypted(ctx, to, f.cfg.Keys, name, inOrder(content), content.Size())
-		}
-		return errors.Join(err, content.Close())
+	_, content, err := f.openIntact(ctx, fileDir, d.ID) // first, because a stream can't take half an object back
+	if err != nil {
+		return err
 	}
-	v, name := f.vault(), fileDir+d.ID
+	defer content.Close()
+	name := fileDir + d.ID
 	if !hasContent {
-		if err := transfer(name, func() (plaintext, error) { return v.open(ctx, name, d.Size) }); err != nil {
+		if err := putEncrypted(ctx, to, f.cfg.Keys, name, inOrder(content), content.Size()); err != nil {
 			return err
 		}
 	}
-	return transfer(name+infoSuffix, func() (plaintext, error) { return v.openByHeader(ctx, name+infoSuffix) })
+
+	info, err := f.vault().openByHeader(ctx, name+infoSuffix)
+	if errors.Is(err, fs.ErrNotExist) {
+		return ErrNotFound
+	}
+	if err != nil {
+		return err
+	}
+	defer info.Close()
+	return putEncrypted(ctx, to, f.cfg.Keys, name+infoSuffix, inOrder(info), info.Size())
 }
 
 // InBackup returns the files that are whole in a backup, sorted.
@@ -203,14 +202,19 @@ func InBackup(ctx context.Context, backup Bucket) ([]string, error) {
 
 // Restore copies some files from a backup to a bucket, unless that has them, and returns the number of copies. No node
 // may use the bucket meanwhile. Files that were deleted after the backup go with the first sweep.
-// Each object keeps its key.
-func Restore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids []string) (restored int, err error) {
+// Each object keeps its key. A damaged file is logged and left out, so that it doesn't prevent a region's recovery.
+func Restore(
+	ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids []string, logger *slog.Logger,
+) (restored int, err error) {
 	return eachMissing(ctx, to, ids, func(ctx context.Context, id string) error {
-		d, content, err := vault{backup, keys}.openBackedUp(ctx, id)
-		if err != nil {
-			return err
+		d, content, err := vault{bucket: backup, keys: keys}.openBackedUp(ctx, id)
+		if err == nil {
+			err = errors.Join(verifyAll(content.Object), content.Close())
 		}
-		if err := content.Close(); err != nil {
+		if isDamage(err) {
+			logger.Error("cannot restore a damaged file", "file", id, "err", err)
+		}
+		if err != nil {
 			return err
 		}
 		if err := copyObject(ctx, backup, to, fileDir+id); err != nil {
@@ -223,15 +227,14 @@ func Restore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids 
 	})
 }
 
-// CheckRestore reads the encrypted files that Restore would copy. It fails if one is damaged or needs a missing key,
-// and leaves all other failures to Restore.
+// CheckRestore fails if a file that Restore would copy needs a missing key. It leaves all other failures to Restore.
 func CheckRestore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring, ids []string) error {
 	_, err := eachMissing(ctx, to, ids, func(ctx context.Context, id string) error {
-		_, content, err := vault{backup, keys}.openBackedUp(ctx, id)
+		_, content, err := vault{bucket: backup, keys: keys}.openBackedUp(ctx, id)
 		if err == nil {
-			err = errors.Join(content.verify(), content.Close())
+			err = content.Close()
 		}
-		if isUnreadable(err) {
+		if errors.Is(err, keyring.ErrMissingKey) {
 			return err
 		}
 		return nil
@@ -240,7 +243,7 @@ func CheckRestore(ctx context.Context, backup, to Bucket, keys *keyring.Keyring,
 }
 
 // eachMissing calls visit in parallel for each of the given files that a bucket lacks, and returns their number,
-// excluding files whose key is lost.
+// excluding files that are damaged or whose key is lost.
 func eachMissing(
 	ctx context.Context, in Bucket, ids []string, visit func(context.Context, string) error,
 ) (n int, err error) {
@@ -255,7 +258,7 @@ func eachMissing(
 		if _, ok := slices.BinarySearch(have, id); !ok {
 			n++
 			visiting.Go(func() error {
-				if err := visit(ctx, id); keyring.IsLost(err) {
+				if err := visit(ctx, id); keyring.IsLost(err) || isDamage(err) {
 					lost.Add(1)
 				} else if err != nil {
 					return fmt.Errorf("file %q: %w", id, err)
@@ -277,9 +280,9 @@ func (v vault) openBackedUp(ctx context.Context, id string) (d description, cont
 		return d, content, err
 	}
 	if d.ID != id {
-		return d, content, fmt.Errorf("its metadata has the ID %q: the backup is corrupt", d.ID)
+		return d, content, damageError(fmt.Sprintf("its metadata has the ID %q: the backup is corrupt", d.ID))
 	}
-	content, err = v.open(ctx, fileDir+id, d.Size)
+	content, err = v.openFile(ctx, fileDir+id, d)
 	if wrong := (sizeError{}); errors.As(err, &wrong) {
 		err = fmt.Errorf("%w: the backup is corrupt", wrong)
 	}

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"log/slog"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -35,7 +36,7 @@ func TestBackupHasSentFilesThatItsPlaceMayHold(t *testing.T) {
 	room.delete(message)
 	w.work()
 	empty := newFolder(t)
-	_, err := Restore(t.Context(), backup, empty, nil, []string{open.ID, fresh.ID})
+	_, err := Restore(t.Context(), backup, empty, nil, []string{open.ID, fresh.ID}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	w.start(us, empty)
 	w.requireKept(open, us)

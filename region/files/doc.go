@@ -10,7 +10,8 @@
 // # Guarantees
 //
 //   - A file never changes. Its ID names the region to which it was uploaded, which need not have it any more.
-//   - What has arrived of an upload never shrinks, in whatever order the requests of several nodes write.
+//   - What has arrived of an upload never shrinks, in whatever order the requests of several nodes write. Only a
+//     damaged piece is dropped, and sent again.
 //   - The type of a file fits its content, if files of that type have a known signature.
 //   - A region gives up a kept file only after all keepers have confirmed that they keep it, and confirms nothing
 //     meanwhile. It evicts a cached copy only if another region keeps the file, or no region has a message with it.
@@ -29,6 +30,10 @@
 //   - With a primary key, all content and descriptions are written encrypted, and tied to their names (see vault.go).
 //     Regions send each other plaintext, so each has its own keys.
 //   - An object that is damaged or needs a missing key is an error, and never counts as missing or as kept.
+//   - Every read of a file verifies its checksums, so no byte of a damaged chunk is served, copied, backed up or
+//     encrypted (see checksum.go). Unencrypted files of earlier versions have only their size checked.
+//   - Damaged content is logged, counted, and replaced if another region has the file (see damage.go). A keeper
+//     verifies all of a file before it confirms it.
 //   - A rotation replaces one object at a time, and brings no removed file back (see rotate.go). A region never
 //     confirms a file that a rotation is about to remove.
 //   - Thumbnails are never stored. A node serves one only while it can open the file.
@@ -58,5 +63,5 @@
 //
 // The leader of a shard removes the files of its messages. The leader of shard 0 also sweeps the bucket, rotates its
 // keys, and removes uploads and cached copies. The bucket has all state, so any node can continue an upload, or fetch a
-// file to keep it.
+// file to keep it. Each node repairs the damage that it finds.
 package files

@@ -409,7 +409,7 @@ func TestBackupsOfFilesAreEncrypted(t *testing.T) {
 	to, starting := newFolder(t), keyring.New(keyringtest.Keys(2))
 	require.ErrorIs(t, CheckRestore(t.Context(), backup, to, nil, ids), keyring.ErrMissingKey)
 	require.NoError(t, CheckRestore(t.Context(), backup, to, starting, ids))
-	_, err = Restore(t.Context(), backup, to, starting, ids)
+	_, err = Restore(t.Context(), backup, to, starting, ids, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	requireEncrypted(t, to, 2, 4)
 	requireContent(t, newEncrypted(t, to, 2), ids[0], content)
@@ -417,7 +417,7 @@ func TestBackupsOfFilesAreEncrypted(t *testing.T) {
 	altered := rawObject(t, backup, fileDir+ids[0])
 	altered[1000] ^= 1
 	putRaw(t, backup, fileDir+ids[0], altered)
-	require.ErrorIs(t, CheckRestore(t.Context(), backup, newFolder(t), starting, ids), keyring.ErrCorrupt)
+	require.ErrorIs(t, Verify(t.Context(), backup, starting, ids)[0].Err, keyring.ErrCorrupt)
 }
 
 // streamSink is a Sink that, like an archive, fails after half an object.
@@ -544,8 +544,9 @@ func BenchmarkEncryption(b *testing.B) {
 			Logger: slog.New(slog.DiscardHandler),
 		})
 		write := func(b *testing.B) {
-			require.NoError(b, f.putContent(b.Context(), fileDir+id, strings.NewReader(content), size))
-			require.NoError(b, f.write(b.Context(), fileDir+id+infoSuffix, description{File: event.File{Size: size}}))
+			sums, err := f.putContent(b.Context(), fileDir+id, strings.NewReader(content), size)
+			require.NoError(b, err)
+			require.NoError(b, f.write(b.Context(), fileDir+id+infoSuffix, description{File: event.File{Size: size}, Checksums: sums}))
 		}
 		read := func(offset, length int64) func(*testing.B) {
 			return func(b *testing.B) {

@@ -24,7 +24,20 @@ const (
 // Open returns a file and its content. It fetches a file that this region has neither kept nor cached. A file gets no
 // cached copy if it is larger than Config.CopyBytes, or if no known message allows one here: its content is then read
 // from another region. If the file was deleted, the error is ErrNotFound.
+//
+// Reads of the content fail at a damaged chunk. Open itself fails if the damage is known, or the file has one chunk.
 func (f *Files) Open(ctx context.Context, id string) (event.File, Object, error) {
+	file, content, err := f.openOrFetch(ctx, id)
+	if err != nil || file.Size > chunkBytes {
+		return file, content, err
+	}
+	if err := verifyAll(content); err != nil { // the chunk stays in memory for the caller
+		return file, nil, errors.Join(f.bucketError(err), content.Close())
+	}
+	return file, content, nil
+}
+
+func (f *Files) openOrFetch(ctx context.Context, id string) (event.File, Object, error) {
 	if HomeOf(id) == "" {
 		return event.File{}, nil, ErrNotFound
 	}
@@ -71,11 +84,17 @@ func (f *Files) openIn(ctx context.Context, dir, id string) (description, Object
 	if err != nil {
 		return description{}, nil, err
 	}
-	content, err := f.vault().open(ctx, dir+id, d.Size)
+	content, err := f.vault().openFile(ctx, dir+id, d)
 	if errors.Is(err, fs.ErrNotExist) {
 		return description{}, nil, ErrNotFound
 	}
-	return d, content.Object, f.bucketError(err)
+	if err != nil {
+		return d, nil, f.bucketError(err)
+	}
+	if err := f.damage.recheck(dir+id, content.Object); err != nil {
+		return d, nil, errors.Join(f.bucketError(err), content.Close())
+	}
+	return d, content.Object, nil
 }
 
 // Fetch caches a file of another region, unless Open would not.
@@ -140,16 +159,18 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 	if file.Size > f.cfg.CopyBytes {
 		return file, nil
 	}
-	if err := f.putContent(ctx, copyDir+x.id, content, file.Size); err != nil {
+	sums, err := f.putContent(ctx, copyDir+x.id, content, file.Size)
+	if err != nil {
 		return event.File{}, err
 	}
 	// The leader may have handled a deletion before the copy was there. It removes the copy for each deletion after
 	// this check.
 	d := description{
-		File:     file,
-		User:     x.owner(),
-		Uploaded: f.cfg.Now().UnixMilli(),
-		Convs:    sorted(x.convsFor(f.cfg.Region)),
+		File:      file,
+		User:      x.owner(),
+		Uploaded:  f.cfg.Now().UnixMilli(),
+		Convs:     sorted(x.convsFor(f.cfg.Region)),
+		Checksums: sums,
 	}
 	if err = f.write(ctx, copyDir+x.id+infoSuffix, d); err == nil {
 		if now := f.locateUses(ctx, x.id); now.isDeleted() {
@@ -167,14 +188,18 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 	return file, nil
 }
 
-// putContent writes the content of a file. If it comes from another region, that region's failure is not one of the
-// bucket.
-func (f *Files) putContent(ctx context.Context, name string, content io.Reader, size int64) error {
-	err := f.vault().put(ctx, name, content, size)
-	if remote, ok := content.(*parts); ok && err != nil && remote.err != nil && !errors.Is(remote.err, io.EOF) {
-		return remote.err
+// putContent writes the content of a file, and returns its checksums. If it comes from another region, that region's
+// failure is not one of the bucket.
+func (f *Files) putContent(ctx context.Context, name string, content io.Reader, size int64) (checksums, error) {
+	var written checksummer
+	err := f.vault().put(ctx, name, io.TeeReader(content, &written), size)
+	if err == nil {
+		return written.sums, nil
 	}
-	return f.bucketError(err)
+	if remote, ok := content.(*parts); ok && remote.err != nil && !errors.Is(remote.err, io.EOF) {
+		return nil, remote.err
+	}
+	return nil, f.bucketError(err)
 }
 
 // countCopy counts a new copy, and removes the oldest ones after each eighth of the limit.

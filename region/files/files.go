@@ -89,6 +89,7 @@ type Files struct {
 
 	thumbnails *picture.Cache
 	writeCheck writeCheck
+	damage     *damageTracker
 
 	isInFolder   bool
 	homesChanged atomic.Bool // a user's regions may have changed since the last sweep began
@@ -128,6 +129,7 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		smallKeeps:      semaphore.NewWeighted(maxKeeps),
 		largeKeeps:      semaphore.NewWeighted(maxKeeps),
 	}
+	f.damage = newDamageTracker(f.logger, f.metrics.damaged)
 	if cfg.Place != nil {
 		f.cfg.Bucket = placedBucket{cfg.Bucket, f}
 	}
@@ -154,6 +156,8 @@ type description struct {
 	Convs convList `json:",omitempty"`
 	// Deleted is when the region began to hold the file, in Unix milliseconds, or 0: see hold.go.
 	Deleted int64 `json:",omitempty"`
+	// Checksums is empty if an earlier version has written the description: see checksum.go.
+	Checksums checksums `json:",omitempty"`
 }
 
 // convList has conversations, which JSON shows in their usual form.
@@ -260,7 +264,8 @@ func (f *Files) read(ctx context.Context, name string, into any) (err error) {
 }
 
 // readJSON reads an object with JSON and returns its key, or ErrNotFound.
-func (v vault) readJSON(ctx context.Context, name string, into any) (keyring.ID, error) {
+func (v vault) readJSON(ctx context.Context, name string, into any) (_ keyring.ID, err error) {
+	defer func() { v.damage.report(name, 0, err) }()
 	object, err := v.openByHeader(ctx, name)
 	if keyring.IsLost(err) {
 		return 0, fmt.Errorf("%w: %w", ErrNotFound, err)
@@ -272,18 +277,27 @@ func (v vault) readJSON(ctx context.Context, name string, into any) (keyring.ID,
 		return 0, err
 	}
 	data, err := io.ReadAll(object)
-	if err == nil && json.Unmarshal(data, into) != nil {
-		err = fmt.Errorf("%s in %s: %w", name, v.bucket, keyring.ErrCorrupt)
+	switch {
+	case err != nil:
+	case !isJSONIntact(data):
+		err = errChecksum
+	case json.Unmarshal(data, into) != nil:
+		err = errInvalidJSON
+	}
+	if err != nil {
+		err = fmt.Errorf("%s in %s: %w", name, v.bucket, err)
 	}
 	return object.key, errors.Join(err, object.Close())
 }
 
-// write writes an object with JSON.
-func (f *Files) write(ctx context.Context, name string, content any) error {
-	data, err := json.Marshal(content)
+// write writes a description.
+func (f *Files) write(ctx context.Context, name string, d description) error {
+	data, err := json.Marshal(d)
 	if err != nil {
 		return err
 	}
+	data = addJSONChecksum(data)
+
 	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
 	return f.bucketError(f.vault().put(ctx, name, newBytes(data), int64(len(data))))

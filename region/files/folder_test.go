@@ -21,7 +21,7 @@ func TestRequestsEndWhileTheFolderHangs(t *testing.T) {
 	dir := t.TempDir()
 	folder := NewFolder(dir, 0)
 	f := newFiles(t, folder, nil)
-	u, err := upload(t, f, "a", "", []byte("hello"))
+	u, err := upload(t, f, "a", "", secretText(chunkBytes+1)) // Open reads all of a smaller file
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	_, content, err := f.Open(ctx, u.File.ID)

@@ -170,7 +170,10 @@ func (f *Files) answerSettle(ctx context.Context, id string) (isKeeper bool, err
 	}
 	isKeeper, err = f.settleHere(ctx, found[0], owner)
 	if isKeeper && found[0].holdings[f.cfg.Region].GetIsKept() { // otherwise keep has checked it
-		err = f.checkStays(ctx, id)
+		err = f.awaitKeep(ctx, found[0]) // verifies it, because the caller may give up the last intact copy
+		if err == nil {
+			err = f.checkStays(ctx, id) // the shared keep may have looked before this request
+		}
 	}
 	return isKeeper && err == nil, err
 }
@@ -218,12 +221,18 @@ func (f *Files) awaitKeep(ctx context.Context, x *findings) error {
 }
 
 // keep stores a file among those that this region keeps, from its cached copy or from another region. The file counts
-// toward its owner's quota here, but the quota never refuses it.
+// toward its owner's quota here, but the quota never refuses it. If the region has the file already, keep verifies it,
+// and replaces it only if it is unreadable.
 func (f *Files) keep(ctx context.Context, x *findings) error {
-	if _, kept, err := f.openIn(ctx, fileDir, x.id); err == nil { // another request has fetched it since x was found
+	former, kept, err := f.openIntact(ctx, fileDir, x.id)
+	if err == nil {
 		return errors.Join(kept.Close(), f.checkStays(ctx, x.id))
 	}
-	d, cached, err := f.openIn(ctx, copyDir, x.id)
+	if !errors.Is(err, ErrNotFound) && !isUnreadable(err) {
+		return err
+	}
+
+	d, cached, err := f.openIntact(ctx, copyDir, x.id)
 	var content io.ReadCloser = cached
 	if errors.Is(err, ErrNotFound) || isUnreadable(err) {
 		d.File, content, err = f.readRemote(ctx, f.sources(x), &filespb.ReadRequest{Id: x.id, IsUsed: true})
@@ -237,9 +246,9 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 		File:     d.File,
 		User:     x.owner(),
 		Uploaded: f.cfg.Now().UnixMilli(),
-		Convs:    sorted(x.convsFor(f.cfg.Region)),
+		Convs:    sorted(append(former.Convs, x.convsFor(f.cfg.Region)...)),
 	}
-	if err := f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {
+	if d.Checksums, err = f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {
 		return err
 	}
 	if x.holdings[f.cfg.Region] != nil { // it may replace damaged content, which was charged on another day

@@ -200,7 +200,7 @@ func (f *Files) ask(ctx context.Context, names []string, q *filespb.LocateReques
 
 func (f *Files) askRegion(ctx context.Context, name string, q *filespb.LocateRequest) (*filespb.LocateReply, error) {
 	if name == f.cfg.Region {
-		return f.answerLocate(ctx, q)
+		return f.answerLocate(ctx, q, f.holdings)
 	}
 	client, err := f.client(name)
 	if err != nil {
@@ -252,8 +252,10 @@ func (s survey) merge(ids []string) []*findings {
 	return all
 }
 
-// answerLocate returns what this region knows of some files.
-func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*filespb.LocateReply, error) {
+// answerLocate returns what this region knows of some files. inspect looks for them in the bucket.
+func (f *Files) answerLocate(
+	ctx context.Context, q *filespb.LocateRequest, inspect func(context.Context, []string) ([]*filespb.Holding, error),
+) (*filespb.LocateReply, error) {
 	r, err := f.startedRegion()
 	if err != nil {
 		return nil, err
@@ -270,13 +272,27 @@ func (f *Files) answerLocate(ctx context.Context, q *filespb.LocateRequest) (*fi
 	defer cancel()
 	bucket, err := f.BucketID(ctx)
 	if err == nil {
-		reply.Holdings, err = f.holdings(ctx, q.GetIds())
+		reply.Holdings, err = inspect(ctx, q.GetIds())
 	}
 	if err == nil {
 		reply.Forwarding, err = f.forwarding(ctx, q.GetIds()) // after the uses
 	}
 	reply.Generation, reply.StorageFailed = bootstrap.GetOrigin()+" "+bucket, err != nil // bucketError has logged it
 	return reply, nil
+}
+
+// describedHoldings is holdings without the files whose description is damaged. Other regions get these, because an
+// error would hold up all files of their request.
+func (f *Files) describedHoldings(ctx context.Context, ids []string) ([]*filespb.Holding, error) {
+	found, err := f.holdings(ctx, ids)
+	if !isDamage(err) {
+		return found, err
+	}
+	readable, why := f.withoutUnreadable(ctx, ids)
+	if why != nil && !isDamage(why) {
+		return nil, why
+	}
+	return f.holdings(ctx, readable)
 }
 
 // holdings returns the files in ids that are whole in the bucket. One with unreadable content doesn't count as kept,

@@ -4,6 +4,7 @@ import "github.com/prometheus/client_golang/prometheus"
 
 type metrics struct {
 	uploaded, fetched, failures prometheus.Counter
+	damaged                     prometheus.Counter
 	noPreview, refused          *prometheus.CounterVec // by reason
 	thumbnails                  *prometheus.CounterVec // by result
 	unsettled                   *prometheus.GaugeVec   // by task of the sweeper
@@ -33,6 +34,8 @@ func newMetrics() *metrics {
 		fetched: counter("parley_files_fetched_bytes_total",
 			"Bytes of files that this node fetched from other regions."),
 		failures: counter("parley_files_store_failures_total", "Failed requests to file storage."),
+		damaged: counter("parley_files_damaged_reads_total",
+			"Reads by this node that found a damaged object in file storage."),
 		noPreview: byReason("parley_files_previews_skipped_total",
 			"Images that this node stored without a preview because decoding was over budget.", "size", "time", "busy"),
 		refused: byReason("parley_files_uploads_refused_total",
@@ -46,7 +49,9 @@ func newMetrics() *metrics {
 }
 
 func (m *metrics) all() []prometheus.Collector {
-	return []prometheus.Collector{m.uploaded, m.fetched, m.failures, m.noPreview, m.refused, m.thumbnails, m.unsettled}
+	return []prometheus.Collector{
+		m.uploaded, m.fetched, m.failures, m.damaged, m.noPreview, m.refused, m.thumbnails, m.unsettled,
+	}
 }
 
 // Describe implements prometheus.Collector.

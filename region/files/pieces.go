@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"path"
@@ -18,8 +19,8 @@ import (
 // resumed elsewhere. The name of a piece therefore determines its range: a write never shortens what has arrived, and
 // pieces may overlap.
 
-// pieceName returns the name of the piece of an upload with some bytes from an offset on. Only a piece that could be
-// longer has its length in its name. Nodes of earlier versions ignore those, and ask the client for that range again.
+// pieceName returns the name of an encrypted piece with some bytes from an offset on. Only a piece that could be longer
+// has its length in its name. Nodes of earlier versions ignore those, and ask the client for that range again.
 func pieceName(d description, offset, bytes int64) string {
 	name := fmt.Sprintf("%s%s/"+pieceFormat, uploadDir, d.ID, offset)
 	if bytes < min(PieceBytes, d.Size-offset) {
@@ -28,11 +29,27 @@ func pieceName(d description, offset, bytes int64) string {
 	return name
 }
 
+// putPiece stores a piece. The name of an unencrypted one has its length and its checksum. Nodes that can't parse that
+// suffix use the size of the object, which is only right without encryption. Ciphertext is authenticated anyway.
+func (v vault) putPiece(ctx context.Context, d description, offset int64, data []byte) error {
+	primary, err := v.keys.Primary()
+	if err != nil {
+		return err
+	}
+	size := int64(len(data))
+	if primary != keyring.Plaintext {
+		return v.put(ctx, pieceName(d, offset, size), newBytes(data), size)
+	}
+	name := fmt.Sprintf("%s%s/"+pieceFormat+"-%d-%08x", uploadDir, d.ID, offset, size, checksumOf(data))
+	return v.bucket.Put(ctx, name, newBytes(data), size)
+}
+
 // piece is a stored part of an upload.
 type piece struct {
 	Stored // with the size of its plaintext
 
-	overlap int64 // how many of its first bytes the pieces before it have
+	overlap  int64  // how many of its first bytes the pieces before it have
+	checksum string // in hex, or ""
 }
 
 // received is the content of an upload up to its first gap.
@@ -54,17 +71,18 @@ func (f *Files) listPieces(ctx context.Context, d description) (r received, err 
 			continue
 		}
 		r.objects++
+		length, checksum, _ := strings.Cut(length, "-")
 		most, err := strconv.ParseInt(length, 10, 64)
 		if err != nil {
 			most = min(PieceBytes, d.Size-start)
 		}
 		if o.Bytes == keyring.EncryptedSize(most) {
 			o.Bytes = most
-		} else if o.Bytes > most { // it is damaged, so the client sends it again
+		} else if o.Bytes > most || (checksum != "" && o.Bytes < most) { // it is damaged, so the client sends it again
 			continue
 		}
 		if end := start + o.Bytes; start <= r.bytes && r.bytes < end {
-			r.pieces, r.bytes = append(r.pieces, piece{o, r.bytes - start}), end
+			r.pieces, r.bytes = append(r.pieces, piece{o, r.bytes - start, checksum}), end
 		}
 	}
 	return r, nil
@@ -78,47 +96,63 @@ type pieceReader struct {
 	ctx    context.Context // of the assembly that reads it
 	vault  vault
 	pieces []piece
-	open   Object // or nil
+
+	current piece
+	open    Object // of current, or nil
+	read    int64  // how many of its bytes
+	sum     uint32 // their checksum
 }
 
-// Read implements io.Reader.
-func (r *pieceReader) Read(p []byte) (int, error) {
-	for {
+// Read implements io.Reader. It removes a damaged piece, so that the client sends it again.
+func (r *pieceReader) Read(p []byte) (n int, err error) {
+	for n == 0 && err == nil && len(p) > 0 {
 		if r.open == nil {
-			if err := r.openNext(); err != nil {
-				return 0, err
-			}
-		}
-		n, err := r.open.Read(p)
-		if !errors.Is(err, io.EOF) {
-			return n, err
-		}
-		r.Close()
-		if n > 0 {
-			return n, nil
+			err = r.openNext()
+		} else {
+			n, err = r.readOpen(p)
 		}
 	}
+	if isDamage(err) {
+		r.vault.damage.report(r.current.Name, 0, err)
+		err = errors.Join(err, r.vault.bucket.Remove(r.ctx, r.current.Name))
+	}
+	return n, err
 }
 
-// openNext opens the next piece after its overlap, or returns io.EOF.
+// readOpen reads from the open piece, and drops its overlap. It returns the last bytes only if the piece is intact.
+func (r *pieceReader) readOpen(p []byte) (int, error) {
+	p = p[:min(int64(len(p)), r.current.Bytes-r.read)]
+	if _, err := io.ReadFull(r.open, p); err != nil {
+		return 0, fmt.Errorf("%s: %w", r.current.Name, err)
+	}
+	overlap := min(max(r.current.overlap-r.read, 0), int64(len(p)))
+	r.read += int64(len(p))
+	r.sum = crc32.Update(r.sum, castagnoli, p)
+
+	if r.read == r.current.Bytes {
+		r.Close()
+		if want := r.current.checksum; want != "" && want != fmt.Sprintf("%08x", r.sum) {
+			return 0, fmt.Errorf("%s: %w", r.current.Name, errChecksum)
+		}
+	}
+	return copy(p, p[overlap:]), nil
+}
+
+// openNext opens the next piece, or returns io.EOF.
 func (r *pieceReader) openNext() error {
 	if len(r.pieces) == 0 {
 		return io.EOF
 	}
-	next := r.pieces[0]
-	object, err := r.vault.open(r.ctx, next.Name, next.Bytes)
+	r.current = r.pieces[0]
+	object, err := r.vault.open(r.ctx, r.current.Name, r.current.Bytes)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.As(err, new(sizeError)): // a node of an earlier version has replaced it
 		return errPiecesChanged
 	case err != nil:
 		return err
-	case next.overlap > 0:
-		_, err = object.Seek(next.overlap, io.SeekStart)
-	}
-	if err != nil {
-		return errors.Join(err, object.Close())
 	}
 	r.open, r.pieces = object, r.pieces[1:]
+	r.read, r.sum = 0, 0
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -58,7 +59,7 @@ func TestUploadContinuesAcrossVersions(t *testing.T) {
 	folder := filepath.Join(dir, uploadDir, u.File.ID)
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "000000000000000"), []byte("he"), 0o600))
 	require.NoError(t, home.Append(t.Context(), "ann", u.File.ID, 2, []byte("llo")))
-	require.FileExists(t, filepath.Join(folder, "000000000000002"))
+	require.FileExists(t, filepath.Join(folder, fmt.Sprintf("000000000000002-3-%08x", checksumOf([]byte("llo")))))
 	_, err = home.Finish(t.Context(), "ann", u.File.ID)
 	require.NoError(t, err)
 }

@@ -8,14 +8,13 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/picture"
-	"github.com/parley-chat/parley/region/event"
 )
 
 // decodeTimeout bounds the time to read and decode an image, and decodeWait the time to wait for other images.
 const decodeTimeout, decodeWait = 5 * time.Second, 10 * time.Second
 
 // addPicture adds the size and the preview of a user's picture. One that cannot be decoded has no preview.
-func (f *Files) addPicture(ctx context.Context, user string, file *event.File) error {
+func (f *Files) addPicture(ctx context.Context, user string, file *description) error {
 	if !inlineTypes[file.Type] {
 		return nil
 	}
@@ -27,7 +26,7 @@ func (f *Files) addPicture(ctx context.Context, user string, file *event.File) e
 	if file.Type == "image/avif" { // there is no decoder
 		return nil
 	}
-	if !picture.IsDecodable(*file) {
+	if !picture.IsDecodable(file.File) {
 		f.metrics.noPreview.WithLabelValues("size").Inc()
 		return nil
 	}
@@ -40,8 +39,8 @@ func (f *Files) addPicture(ctx context.Context, user string, file *event.File) e
 }
 
 // measure returns the display size of a picture that this region keeps, or zeros.
-func (f *Files) measure(ctx context.Context, file event.File) (image.Point, error) {
-	content, err := f.vault().open(ctx, fileDir+file.ID, file.Size)
+func (f *Files) measure(ctx context.Context, file description) (image.Point, error) {
+	content, err := f.vault().openFile(ctx, fileDir+file.ID, file)
 	if err != nil {
 		return image.Point{}, err
 	}
@@ -57,11 +56,11 @@ func (f *Files) acquireDecoder(ctx context.Context, user string) bool {
 }
 
 // addPreview adds the preview of a picture, unless decoding it is over the budget. The caller holds a slot of decodes.
-func (f *Files) addPreview(ctx context.Context, file *event.File) error {
+func (f *Files) addPreview(ctx context.Context, file *description) error {
 	ctx, cancel := context.WithTimeout(ctx, decodeTimeout)
 	defer cancel()
 	data := make([]byte, file.Size)
-	readErr := f.readContent(ctx, fileDir+file.ID, data)
+	readErr := f.readContent(ctx, *file, data)
 	err := readErr
 	if err == nil {
 		file.Preview, err = picture.Preview(ctx, data)
@@ -79,8 +78,8 @@ func (f *Files) addPreview(ctx context.Context, file *event.File) error {
 }
 
 // readContent reads the content of a file into a buffer of its size.
-func (f *Files) readContent(ctx context.Context, name string, into []byte) error {
-	content, err := f.vault().open(ctx, name, int64(len(into)))
+func (f *Files) readContent(ctx context.Context, file description, into []byte) error {
+	content, err := f.vault().openFile(ctx, fileDir+file.ID, file)
 	if err != nil {
 		return err
 	}

@@ -42,9 +42,10 @@ func (f *Files) sources(x *findings) []string {
 // ErrNotFound only if all regions have answered.
 func (f *Files) readRemote(ctx context.Context, sources []string, q *filespb.ReadRequest) (event.File, *parts, error) {
 	failure := ErrNotFound
-	for _, name := range sources {
+	for i, name := range sources {
 		file, content, err := f.readFrom(ctx, name, q)
 		if err == nil {
+			f.addFallback(ctx, content, sources[i+1:], q)
 			return file, content, nil
 		}
 		// Any region may lack file storage, except the one in the ID.
@@ -53,6 +54,31 @@ func (f *Files) readRemote(ctx context.Context, sources []string, q *filespb.Rea
 		}
 	}
 	return event.File{}, nil, failure
+}
+
+// addFallback makes a stream continue from other regions if it fails, for example at a damaged chunk.
+func (f *Files) addFallback(ctx context.Context, content *parts, others []string, q *filespb.ReadRequest) {
+	ctx, cancel := context.WithCancel(ctx)
+	first := *content
+	content.cancel = func() {
+		first.cancel()
+		cancel()
+	}
+
+	remainder := &filespb.ReadRequest{Id: q.GetId(), Offset: q.GetOffset(), IsUsed: q.GetIsUsed()}
+	content.next = func() ([]byte, error) {
+		data, failure := first.next()
+		if failure == nil || errors.Is(failure, io.EOF) {
+			remainder.Offset += int64(len(data))
+			return data, failure
+		}
+		_, rest, err := f.readRemote(ctx, others, remainder)
+		if err != nil {
+			return nil, failure
+		}
+		content.next = func() ([]byte, error) { return rest.next() } // rest may fall back too, and ends with ctx
+		return nil, nil
+	}
 }
 
 // readFrom is readRemote for the region home.

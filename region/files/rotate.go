@@ -45,6 +45,7 @@ func (f *Files) Reencrypt(ctx context.Context, primary keyring.ID, report func(k
 	if err != nil {
 		return err
 	}
+	pass.vault.damage = f.damage
 	report(pass.Counts())
 	if len(pass.stale) > 0 { // a rewrite may undo a concurrent recordConvs
 		defer f.wasRewritten.Store(true)
@@ -75,7 +76,12 @@ func (c *Census) Count(ctx context.Context, b Bucket, keys *keyring.Keyring, pri
 	if c.current == nil || c.primary != primary {
 		*c = Census{primary: primary, seed: maphash.MakeSeed(), current: make(map[uint64]struct{})}
 	}
-	p := &Pass{vault: vault{b, keys}, primary: primary, counts: keyring.Counts{}, stale: map[string][]keyring.ID{}}
+	p := &Pass{
+		vault:   vault{bucket: b, keys: keys},
+		primary: primary,
+		counts:  keyring.Counts{},
+		stale:   map[string][]keyring.ID{},
+	}
 	current := make(map[uint64]struct{}, len(c.current))
 	counting, ctx := errgroup.WithContext(ctx)
 	counting.SetLimit(maxSettling)
@@ -239,7 +245,7 @@ func (p *Pass) rewriteFile(ctx context.Context, name string, done func(former ke
 	}
 	ctx, cancel = progress.WithTimeout(ctx, fileTimeout)
 	defer cancel()
-	if stored, err = v.open(ctx, name, d.Size); err != nil {
+	if stored, err = v.openFile(ctx, name, d); err != nil {
 		return err
 	}
 	return p.replace(ctx, name, stored, info, done)
@@ -254,7 +260,10 @@ func (p *Pass) rewriteOrphan(ctx context.Context, name string, done func(former 
 	if err != nil {
 		return err
 	}
-	return p.replace(ctx, name, content, name, done)
+	if err := p.replace(ctx, name, content, name, done); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
 }
 
 // replace writes an object again with the primary key, unless it has that, and closes content. If the object other is

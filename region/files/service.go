@@ -203,7 +203,7 @@ func (s *service) Locate(ctx context.Context, q *filespb.LocateRequest) (*filesp
 	if err := checkIDs(q.GetIds(), maxLocated); err != nil {
 		return nil, toStatus(err)
 	}
-	reply, err := s.files.answerLocate(ctx, q)
+	reply, err := s.files.answerLocate(ctx, q, s.files.describedHoldings)
 	return reply, toStatus(err)
 }
 

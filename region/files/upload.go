@@ -207,8 +207,7 @@ func (l localUploads) Append(ctx context.Context, user, id string, offset int64,
 	}
 	ctx, cancel := progress.WithTimeout(ctx, pieceTimeout)
 	defer cancel()
-	size := int64(len(data))
-	return l.bucketError(l.vault().put(ctx, pieceName(d, offset, size), newBytes(data), size))
+	return l.bucketError(l.vault().putPiece(ctx, d, offset, data))
 }
 
 // assemble checks a complete upload, and makes it a file.
@@ -229,11 +228,12 @@ func (l localUploads) assemble(ctx context.Context, user, id string) (Upload, er
 	if d.Type, err = l.typeOf(d.Type, head); err != nil {
 		return Upload{}, errors.Join(err, l.Remove(ctx, user, id))
 	}
-	if err := l.vault().put(ctx, fileDir+id, io.MultiReader(bytes.NewReader(head), content), d.Size); err != nil {
-		return Upload{}, l.bucketError(err)
+	d.Checksums, err = l.putContent(ctx, fileDir+id, io.MultiReader(bytes.NewReader(head), content), d.Size)
+	if err != nil {
+		return Upload{}, err
 	}
 	if strings.HasPrefix(d.Type, "image/") {
-		if err := l.addPicture(ctx, user, &d.File); err != nil {
+		if err := l.addPicture(ctx, user, &d); err != nil {
 			return Upload{}, err
 		}
 	}
@@ -263,6 +263,7 @@ func (f *Files) remember(d description) {
 	if len(f.recent) == maxRecent {
 		clear(f.recent)
 	}
+	d.Checksums = nil // they can be large
 	f.recent[d.ID] = d
 }
 

@@ -20,16 +20,17 @@ import (
 type vault struct {
 	bucket Bucket
 	keys   *keyring.Keyring
+	damage *damageTracker // nil for a backup
 }
 
-func (f *Files) vault() vault { return vault{f.cfg.Bucket, f.cfg.Keys} }
+func (f *Files) vault() vault { return vault{f.cfg.Bucket, f.cfg.Keys, f.damage} }
 
 // associatedData ties ciphertext to the name of its object. The name is the same in a backup.
 func associatedData(name string) string { return "files/" + name }
 
 // isUnreadable reports whether an error means that an object exists, but is damaged or needs another key.
 func isUnreadable(err error) bool {
-	return errors.Is(err, keyring.ErrCorrupt) || errors.Is(err, keyring.ErrMissingKey)
+	return isDamage(err) || errors.Is(err, keyring.ErrMissingKey)
 }
 
 // sizeError is the keyring.ErrCorrupt of content whose size doesn't fit its description.
@@ -79,18 +80,6 @@ type plaintext struct {
 	Object
 
 	key keyring.ID // with which it is stored
-}
-
-// verify authenticates all of an encrypted object, and returns to its start.
-func (p plaintext) verify() error {
-	if p.key == keyring.Plaintext {
-		return nil
-	}
-	if _, err := io.Copy(io.Discard, p); err != nil {
-		return err
-	}
-	_, err := p.Seek(0, io.SeekStart)
-	return err
 }
 
 // open returns content of a known size, or fs.ErrNotExist. It verifies the header and the end of ciphertext at once,
@@ -157,7 +146,7 @@ func (v vault) decrypt(name string, stored *source) (plaintext, error) {
 	if err != nil {
 		return plaintext{}, err
 	}
-	buffered := io.NewSectionReader(&chunks{name: name, content: content}, 0, content.Size())
+	buffered := io.NewSectionReader(&chunks{content: content}, 0, content.Size())
 	return plaintext{localObject{buffered, stored}, key}, nil
 }
 
@@ -212,15 +201,17 @@ func (s *source) ReadAt(into []byte, offset int64) (n int, err error) {
 	return n, nil
 }
 
-// chunkBytes is the unit in which content is encrypted.
+// chunkBytes is the unit in which content is encrypted and checksummed.
 const chunkBytes = 64 << 10
 
-// chunks keeps the latest decrypted chunk, so that small reads are cheap. It is not for concurrent reads.
+// chunks keeps the latest decrypted or verified chunk, so that small reads are cheap. It is not for concurrent reads.
 type chunks struct {
-	name    string
 	content *io.SectionReader
-	chunk   []byte
-	offset  int64 // of chunk
+	// check, if set, gets each chunk with the error of reading it, and returns the error for the reader.
+	check func(offset int64, chunk []byte, err error) error
+
+	chunk  []byte
+	offset int64 // of chunk
 }
 
 // ReadAt implements io.ReaderAt, for ranges within the content.
@@ -242,9 +233,15 @@ func (c *chunks) load(offset int64) error {
 		c.chunk = make([]byte, min(chunkBytes, c.content.Size()))
 	}
 	c.chunk, c.offset = c.chunk[:min(chunkBytes, c.content.Size()-offset)], offset
-	if n, err := c.content.ReadAt(c.chunk, offset); n < len(c.chunk) {
-		c.chunk = c.chunk[:0]
-		return fmt.Errorf("%s: %w", c.name, err)
+	n, err := c.content.ReadAt(c.chunk, offset)
+	if n == len(c.chunk) {
+		err = nil
 	}
-	return nil
+	if c.check != nil {
+		err = c.check(offset, c.chunk, err)
+	}
+	if err != nil {
+		c.chunk = c.chunk[:0]
+	}
+	return err
 }

@@ -24,7 +24,7 @@ func Verify(ctx context.Context, backup Bucket, keys *keyring.Keyring, ids []str
 	reading.SetLimit(maxSettling)
 	for i, id := range ids {
 		reading.Go(func() error {
-			results[i] = vault{backup, keys}.verifyBackedUp(ctx, id)
+			results[i] = vault{bucket: backup, keys: keys}.verifyBackedUp(ctx, id)
 			return nil
 		})
 	}

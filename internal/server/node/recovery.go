@@ -194,7 +194,7 @@ func (n *Node) openBackup(ctx context.Context, address string) (content fs.FS, r
 			return nil
 		}
 		n.log.Info("restoring the files that are missing from file storage", "to", bucket.String())
-		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket, n.keyring)
+		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket, n.keyring, n.log)
 		if err == nil {
 			n.log.Info("restored files", "files", restored)
 		}

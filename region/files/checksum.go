@@ -1,0 +1,123 @@
+package files
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"io"
+
+	"github.com/parley-chat/parley/region/keyring"
+)
+
+// A description has a checksum for each chunk of its file, and ends with a checksum of itself. With one checksum for
+// all content, damage would only show after it was served, and never in a download that resumes with a range.
+//
+// Each region computes the checksums of what it stores, and verifies what it sends. Earlier versions ignore both
+// fields, and drop them when they change a description. The file is then read like one that they have stored.
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// checksumOf returns the CRC-32C of some bytes.
+func checksumOf(data []byte) uint32 { return crc32.Checksum(data, castagnoli) }
+
+// checksums has the big-endian CRC-32C of each chunkBytes of a file's plaintext.
+type checksums []byte
+
+// verify checks the chunk at an offset, unless there are no checksums.
+func (c checksums) verify(offset int64, chunk []byte) error {
+	if len(c) == 0 {
+		return nil
+	}
+	at := int(offset / chunkBytes * crc32.Size)
+	if at+crc32.Size > len(c) || binary.BigEndian.Uint32(c[at:]) != checksumOf(chunk) {
+		return fmt.Errorf("%w in bytes %d to %d", errChecksum, offset, offset+int64(len(chunk))-1)
+	}
+	return nil
+}
+
+// checksummer computes the checksums of what is written to it.
+type checksummer struct {
+	sums checksums
+	left int // bytes until the last chunk is full
+}
+
+// Write implements io.Writer.
+func (c *checksummer) Write(data []byte) (int, error) {
+	for rest := data; len(rest) > 0; {
+		if c.left == 0 {
+			c.sums = binary.BigEndian.AppendUint32(c.sums, 0)
+			c.left = chunkBytes
+		}
+		n := min(len(rest), c.left)
+		last := c.sums[len(c.sums)-crc32.Size:]
+		binary.BigEndian.PutUint32(last, crc32.Update(binary.BigEndian.Uint32(last), castagnoli, rest[:n]))
+		c.left -= n
+		rest = rest[n:]
+	}
+	return len(data), nil
+}
+
+// openFile is open for the content of a described file. Its reads return no byte of a damaged chunk.
+func (v vault) openFile(ctx context.Context, name string, d description) (plaintext, error) {
+	content, err := v.open(ctx, name, d.Size)
+	if err != nil {
+		v.damage.report(name, 0, err)
+		return plaintext{}, err
+	}
+	if len(d.Checksums) == 0 && content.key == keyring.Plaintext {
+		return content, nil
+	}
+
+	check := func(offset int64, chunk []byte, err error) error {
+		if err == nil {
+			err = d.Checksums.verify(offset, chunk)
+		}
+		if err != nil {
+			err = fmt.Errorf("%s in %s: %w", name, v.bucket, err)
+			v.damage.report(name, offset, err)
+		}
+		return err
+	}
+	verified := &chunks{content: io.NewSectionReader(&source{Object: content.Object}, 0, d.Size), check: check}
+	content.Object = verifiedObject{io.NewSectionReader(verified, 0, d.Size), content.Object}
+	return content, nil
+}
+
+// verifiedObject is content whose reads detect damage.
+type verifiedObject localObject
+
+// verifyAll reads all of a file unless that can't detect damage. It doesn't move the offset.
+func verifyAll(content Object) error { return verifyRange(content, 0, content.Size()) }
+
+// verifyRange is verifyAll for a part of a file.
+func verifyRange(content Object, offset, length int64) error {
+	verified, ok := content.(verifiedObject)
+	if !ok {
+		return nil
+	}
+	_, err := io.Copy(io.Discard, io.NewSectionReader(verified, offset, length))
+	return err
+}
+
+// jsonChecksumField begins the last field of a description, which covers the bytes before it. No JSON string can
+// contain it, because quotes are escaped there.
+const jsonChecksumField = `,"CRC32C":`
+
+// jsonEnd returns the rest of a JSON object that begins with some fields.
+func jsonEnd(fields []byte) []byte {
+	return fmt.Appendf(nil, `%s"%08x"}`, jsonChecksumField, checksumOf(fields))
+}
+
+// addJSONChecksum adds a checksum to a JSON object that has at least one field.
+func addJSONChecksum(object []byte) []byte {
+	fields := object[:len(object)-1]
+	return append(fields, jsonEnd(fields)...)
+}
+
+// isJSONIntact reports whether a JSON object matches its checksum, or has none.
+func isJSONIntact(object []byte) bool {
+	at := bytes.LastIndex(object, []byte(jsonChecksumField))
+	return at < 0 || bytes.Equal(object[at:], jsonEnd(object[:at]))
+}
