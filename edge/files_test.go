@@ -255,3 +255,36 @@ func TestBadFilesAreRefused(t *testing.T) {
 	answer[*wire.Sent](ann, ann.id)
 	require.NoError(t, os.Rename(dir+"-away", dir))
 }
+
+func TestADamagedFileAndItsThumbnailAreNotServed(t *testing.T) {
+	n, dir := startWithFiles(t)
+	ann, _ := n.connect("ann")
+	conv, by := ann.room(), n.apiUser("ann")
+	sendDamaged := func(content string) (signed string) {
+		id := by.upload("a", "", content)
+		ann.send(&wire.Send{ID: 90, Conv: conv, Key: id, Kind: event.KindMessage, Files: []string{id}})
+		answer[*wire.Sent](ann, 90)
+		damaged := []byte(content)
+		damaged[len(damaged)-1] ^= 1
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "files", id), damaged, 0o600))
+		resp, _ := by.tus("GET", "/v1/conversations/"+conv.String()+"/files/"+id, "")
+		return resp.Header.Get("Location")
+	}
+	var wide bytes.Buffer
+	require.NoError(t, jpeg.Encode(&wide, image.NewGray(image.Rect(0, 0, 2880, 64)), nil))
+	large := wide.String() + strings.Repeat("x", 100<<10)
+
+	begun := sendDamaged(large)
+	r, err := http.NewRequestWithContext(t.Context(), "GET", by.url+begun, nil)
+	require.NoError(t, err)
+	resp, err := http.DefaultClient.Do(r)
+	require.NoError(t, err)
+	_, err = io.ReadAll(resp.Body)
+	require.ErrorIs(t, err, io.ErrUnexpectedEOF)
+	require.NoError(t, resp.Body.Close())
+
+	for _, path := range []string{begun, sendDamaged("pay 100"), sendDamaged(large) + "/thumbnail"} {
+		resp, _ := by.tus("GET", path, "")
+		require.Equal(t, http.StatusServiceUnavailable, resp.StatusCode, path)
+	}
+}

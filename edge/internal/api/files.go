@@ -153,6 +153,10 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	body, etag, isCacheable := io.ReadSeeker(content), id, !files.IsPrivate(r.PathValue("signature"))
 	if strings.HasSuffix(r.Pattern, "/thumbnail") {
 		small, err := h.files.Thumbnail(r.Context(), download.address, file, content)
+		if errors.Is(err, keyring.ErrCorrupt) {
+			writeError(w, refusalOf(err))
+			return
+		}
 		if err != nil { // the original stands in, but only for this request
 			isCacheable = false
 		} else if small != nil {
