@@ -17,6 +17,7 @@
 //	regiontest    a commit log for the tests of one component
 //	keyringtest   keyrings with fixed keys
 //	purgetest     searches a node's files for text
+//	damagetest    damages a node's files as a bad disk would
 //
 // These provide other services:
 //

@@ -1,0 +1,2 @@
+// Package damagetest damages files as a bad disk would.
+package damagetest
