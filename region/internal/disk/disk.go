@@ -20,6 +20,8 @@ const (
 	checkInterval = 500 * time.Millisecond
 	// retryInterval is the time between two attempts of a failed operation.
 	retryInterval = 100 * time.Millisecond
+	// attemptMemory is how long the error from ReportAttempt counts.
+	attemptMemory = 10 * time.Second
 	// reservePercent is the default reserve, in percent of the disk. It is limited to maxReserve bytes.
 	reservePercent = 2
 	maxReserve     = 1 << 30
@@ -55,13 +57,14 @@ type Disk struct {
 	stopped sync.WaitGroup
 	meter   meter
 
-	mu      sync.Mutex
-	free    uint64
-	reserve uint64
-	low     bool          // see IsLow
-	failing map[any]error // the latest error of each operation that is being repeated
-	err     error         // see Err
-	broken  chan struct{} // see Broken
+	mu       sync.Mutex
+	free     uint64
+	reserve  uint64
+	low      bool              // see IsLow
+	failing  map[any]error     // the latest error of each operation that is being repeated
+	forgetAt map[any]time.Time // for the errors from ReportAttempt
+	err      error             // see Err
+	broken   chan struct{}     // see Broken
 }
 
 // Watch starts to monitor a disk. Close ends it.
@@ -70,11 +73,12 @@ func Watch(cfg Config) (*Disk, error) {
 		cfg.FS = vfs.Default
 	}
 	d := &Disk{
-		cfg:     cfg,
-		reserve: cfg.Reserve,
-		stop:    make(chan struct{}),
-		failing: make(map[any]error),
-		broken:  make(chan struct{}),
+		cfg:      cfg,
+		reserve:  cfg.Reserve,
+		stop:     make(chan struct{}),
+		failing:  make(map[any]error),
+		forgetAt: make(map[any]time.Time),
+		broken:   make(chan struct{}),
 	}
 	if err := d.check(); err != nil {
 		return nil, fmt.Errorf("disk for %s: %w", cfg.Dir, err)
@@ -117,6 +121,12 @@ func (d *Disk) check() error {
 		}
 	}
 	d.low = d.free < d.reserve || (d.low && d.free < d.reserve+d.reserve/aboveReserveDivisor)
+	for key, at := range d.forgetAt {
+		if time.Now().After(at) {
+			delete(d.failing, key)
+			delete(d.forgetAt, key)
+		}
+	}
 	switch cause := d.causeLocked(); {
 	case cause != nil:
 		d.breakLocked(cause)
@@ -152,6 +162,8 @@ func explainError(dir string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
 		return fmt.Errorf("the disk for %s is full: %w", dir, err)
+	case errors.Is(err, syscall.EROFS):
+		return fmt.Errorf("the disk for %s is read-only: check the kernel's log and the mount: %w", dir, err)
 	case errors.Is(err, ErrHung):
 		return fmt.Errorf("the disk for %s is %w", dir, err)
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
@@ -173,7 +185,7 @@ func (d *Disk) Check() error {
 
 // Explain adds the state of the disk to an error that was caused by it.
 func Explain(dir string, err error) error {
-	if isTransient(err) {
+	if isTransient(err) || errors.Is(err, syscall.EROFS) || errors.Is(err, syscall.EIO) {
 		return explainError(dir, err)
 	}
 	return err
@@ -229,6 +241,14 @@ func (d *Disk) ReportResult(key any, err error) {
 	}
 	d.failing[key] = err
 	d.breakLocked(err)
+}
+
+// ReportAttempt is ReportResult for an operation that its owner may not repeat, so its error counts only for a while.
+func (d *Disk) ReportAttempt(key any, err error) {
+	d.mu.Lock()
+	d.forgetAt[key] = time.Now().Add(attemptMemory)
+	d.mu.Unlock()
+	d.ReportResult(key, err)
 }
 
 // isRepeated reports whether an operation is repeated after an error.

@@ -5,9 +5,12 @@ import (
 	"log/slog"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // sized is a disk that says how much is free.
@@ -44,4 +47,20 @@ func TestDiskWithoutSpaceIsTriedAgain(t *testing.T) {
 		require.ErrorContains(t, Explain("data", err), "the disk for data is full")
 	}
 	require.False(t, isTransient(syscall.EIO))
+}
+
+// Pebble may not repeat a failed compaction until its next flush, which can be days away.
+func TestErrorThatIsNotRepeatedIsForgotten(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		d, err := Watch(Config{FS: vfs.NewMem(), Logger: slog.New(slog.DiscardHandler)})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, d.Close()) }()
+		for range 3 {
+			d.ReportAttempt("compaction", syscall.EIO)
+			time.Sleep(attemptMemory - time.Second) // virtual time
+			require.ErrorIs(t, d.Err(), syscall.EIO)
+		}
+		time.Sleep(2 * time.Second) // virtual time
+		require.NoError(t, d.Err())
+	})
 }

@@ -1,5 +1,5 @@
 // Package disk monitors the disk that holds a voter's log, and retries file operations that fail because the disk is
-// full.
+// full. DamageError and the checksums in damage.go are for files whose content the disk has changed.
 //
 // # Guarantees
 //
