@@ -1,4 +1,4 @@
-// Package raftlog opens raft-wal, the Raft log on disk, and repairs it after a crash.
+// Package raftlog opens raft-wal, the Raft log on disk, repairs it after a crash, and detects damage.
 //
 // raft-wal 0.4.1 can refuse all appends with ErrSealed after a crash in two cases: the crash came after a segment was
 // full but before the metadata recorded that, or it tore the last write of the segment. Before raft-wal reads the log,
@@ -8,15 +8,18 @@
 //
 //   - A crash of the process or of the machine does not change or lose acknowledged entries. An unacknowledged write is
 //     kept completely or not at all. A crash during Open is harmless.
-//   - Open does not change a tail without an intact commit, or in an unknown file format. It returns an error.
+//   - Open verifies the metadata and every commit, and each read verifies its entry. Damage, which includes missing
+//     files and a lost end, is a *disk.DamageError. Open then changes no segment, and Salvage can read what is left.
+//   - Released versions can open the files, and the other way around.
 //   - After Purge, no file has the entries before the first one. A crash during Purge is harmless.
 //   - A closed log can be opened again, also by the same process.
 //
 // # Left to others
 //
-//   - Damage by the disk can look like a torn write. If it affects the newest entries, the log ends before them.
+//   - Damage to the newest entries looks like a torn write if the watermark is behind (watermark.go) and no intact
+//     commit follows. The log then ends before them.
 //   - An fsync of a file must also make its name durable, as on ext4, xfs and btrfs.
-//   - Nobody may use a log while it is closed: an append could block forever. A second Open waits for Close.
+//   - Nobody may use a log while it is closed: an append could block forever. Nobody may open it twice.
 //   - After a failed write, raft-wal refuses appends until the log is reopened. OpenReopening does that.
 //
 // # Ownership

@@ -1,7 +1,6 @@
 package raftlog
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math"
@@ -9,6 +8,8 @@ import (
 
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // Purge removes the entries before the first one from the files of the log. DeleteRange removes only whole segments,
@@ -18,19 +19,35 @@ func (l *ReopeningLog) Purge() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	// After a failure the metadata may name the copy already, so the log must be reopened before the next write.
-	return l.writeLocked(func(w *wal.WAL) error {
+	var damage error
+	err := l.writeLocked(func(w *wal.WAL) error {
 		if err := w.DeleteRange(math.MaxUint64, math.MaxUint64); err != nil { // only waits for a rotation in progress
+			return err
+		}
+		before, err := l.cfg.Meta.Load(l.dir)
+		if err != nil {
 			return err
 		}
 		cfg := l.cfg
 		cfg.rewritesHead = true
 		next, err := l.open(cfg)
+		if disk.DamageOf(err) != nil && l.lists(before) { // the log can still be written
+			damage = err
+			return nil
+		}
 		if err != nil {
 			return err
 		}
 		l.wal = next
 		return w.Close()
 	})
+	return l.report(errors.Join(err, damage))
+}
+
+// lists reports whether the metadata still has the segments of an earlier state.
+func (l *ReopeningLog) lists(earlier types.PersistentState) bool {
+	now, err := l.cfg.Meta.Load(l.dir)
+	return err == nil && slices.Equal(now.Segments, earlier.Segments)
 }
 
 // rewriteHead replaces the first segment with a copy that lacks its deleted entries, if it has any. raft-wal removes
@@ -46,7 +63,7 @@ func (r *repairingMetaStore) rewriteHead(state types.PersistentState) (types.Per
 	}
 	head := old
 	head.ID, head.BaseIndex, head.IndexStart = state.NextSegmentID, old.MinIndex, 0
-	w, err := r.filer.Create(head)
+	w, err := r.filer.Filer.Create(head) // without the watermark, because a crash may come before the copy is listed
 	if err == nil {
 		if err = w.Append(entries); err == nil && !old.SealTime.IsZero() {
 			head.IndexStart, err = w.ForceSeal()
@@ -56,6 +73,7 @@ func (r *repairingMetaStore) rewriteHead(state types.PersistentState) (types.Per
 	if err != nil {
 		return state, fmt.Errorf("copy the first segment: %w", err)
 	}
+	r.filer.expect(head, entries)
 	state.Segments = slices.Concat([]types.SegmentInfo{head}, state.Segments[1:])
 	state.NextSegmentID++
 	return state, r.CommitState(state)
@@ -63,25 +81,12 @@ func (r *repairingMetaStore) rewriteHead(state types.PersistentState) (types.Per
 
 // readSegment returns the entries of a segment that were not deleted.
 func (r *repairingMetaStore) readSegment(info types.SegmentInfo) (entries []types.LogEntry, err error) {
-	var file types.SegmentReader
-	last := info.MaxIndex
-	if info.SealTime.IsZero() {
-		tail, err := r.filer.RecoverTail(info)
-		if err != nil {
-			return nil, err
+	c, err := r.filer.verify(info)
+	for _, payload := range c.entries {
+		index := indexOf(payload)
+		if index >= info.MinIndex && (info.SealTime.IsZero() || index <= info.MaxIndex) {
+			entries = append(entries, types.LogEntry{Index: index, Data: payload})
 		}
-		file, last = tail, tail.LastIndex()
-	} else if file, err = r.filer.Open(info); err != nil {
-		return nil, err
 	}
-	defer func() { err = errors.Join(err, file.Close()) }()
-	for i := info.MinIndex; i <= last; i++ {
-		raw, err := file.GetLog(i)
-		if err != nil {
-			return nil, err
-		}
-		entries = append(entries, types.LogEntry{Index: i, Data: bytes.Clone(raw.Bs)})
-		_ = raw.Close() // returns the buffer to its pool
-	}
-	return entries, nil
+	return entries, err
 }

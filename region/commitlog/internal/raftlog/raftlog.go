@@ -10,9 +10,10 @@ import (
 	"github.com/hashicorp/go-hclog"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/fs"
-	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // Config configures a log.
@@ -26,6 +27,9 @@ type Config struct {
 	// open the log again. With nil, the log can be written again. It must not block, and may be nil. Only
 	// OpenReopening uses it.
 	ReportReopen func(error)
+	// ReportDamage is called with the damage that is found while the log is open. It may be nil. Only OpenReopening
+	// uses it.
+	ReportDamage func(*disk.DamageError)
 	// ObserveWrite is called with the time that it took to write and sync entries. It must not block. Only
 	// OpenReopening uses it.
 	ObserveWrite func(time.Duration)
@@ -38,7 +42,18 @@ type Config struct {
 	VFS  types.VFS
 	Meta types.MetaStore
 
-	rewritesHead bool // see ReopeningLog.Purge
+	rewritesHead bool       // see ReopeningLog.Purge
+	watermark    *watermark // outlasts a reopening, as Meta does
+}
+
+// setMeta sets the defaults of Meta and watermark.
+func (cfg *Config) setMeta() {
+	if cfg.watermark == nil {
+		cfg.watermark = &watermark{}
+	}
+	if cfg.Meta == nil {
+		cfg.Meta = &metaStore{watermark: cfg.watermark}
+	}
 }
 
 // Open opens the log in dir, which must exist. Closing the log also closes Meta. If Open fails, it has closed Meta.
@@ -53,15 +68,18 @@ func Open(dir string, cfg Config) (*wal.WAL, error) {
 		cfg.VFS = trackedFiles{cfg.VFS, cfg.Tracker}
 	}
 	cfg.VFS = atomicFiles{cfg.VFS}
-	if cfg.Meta == nil {
-		cfg.Meta = &metadb.BoltMetaDB{}
+	cfg.setMeta()
+	filer := &checkedFiler{
+		Filer:     segment.NewFiler(dir, cfg.VFS),
+		vfs:       cfg.VFS,
+		dir:       dir,
+		watermark: cfg.watermark,
+		verified:  make(map[uint64][]uint32),
 	}
-	filer := segment.NewFiler(dir, cfg.VFS)
 	log, err := wal.Open(dir,
 		wal.WithSegmentFiler(filer),
 		wal.WithMetaStore(&repairingMetaStore{
 			MetaStore:    cfg.Meta,
-			vfs:          cfg.VFS,
 			filer:        filer,
 			log:          cfg.Logger,
 			rewritesHead: cfg.rewritesHead,
@@ -89,11 +107,11 @@ func (w atomicFiles) Create(dir, name string, size uint64) (types.WritableFile, 
 	return f, err
 }
 
-// repairingMetaStore is a metadata store that repairs the tail in Load, which raft-wal calls before anything else.
+// repairingMetaStore is a metadata store that verifies the segments and repairs the tail in Load, which raft-wal calls
+// before anything else.
 type repairingMetaStore struct {
 	types.MetaStore
-	vfs   types.VFS
-	filer *segment.Filer
+	filer *checkedFiler
 	log   hclog.Logger
 
 	rewritesHead bool
@@ -105,8 +123,15 @@ func (r *repairingMetaStore) Load(dir string) (types.PersistentState, error) {
 	if err != nil || len(state.Segments) == 0 {
 		return state, err // raft-wal commits the state of a new log
 	}
+	var last contents
+	for _, info := range state.Segments {
+		if last, err = r.filer.verify(info); err != nil {
+			return types.PersistentState{}, err
+		}
+	}
+
 	if tail := state.Segments[len(state.Segments)-1]; tail.SealTime.IsZero() {
-		if state, err = r.repair(dir, state, tail); err != nil {
+		if state, err = r.repair(state, tail, last); err != nil {
 			return types.PersistentState{}, fmt.Errorf("repair the tail, segment %s: %w", segment.FileName(tail), err)
 		}
 	}
@@ -121,41 +146,29 @@ func (r *repairingMetaStore) Load(dir string) (types.PersistentState, error) {
 	return state, nil
 }
 
+// repair erases everything after the last intact commit of the tail, which was never acknowledged. It then syncs the
+// file: a process that was killed between write and fsync leaves commits that a power failure could still remove.
 func (r *repairingMetaStore) repair(
-	dir string, state types.PersistentState, tail types.SegmentInfo,
+	state types.PersistentState, tail types.SegmentInfo, c contents,
 ) (types.PersistentState, error) {
-	erased, err := cleanTail(r.vfs, dir, tail)
+	f, err := r.filer.vfs.OpenWriter(r.filer.dir, segment.FileName(tail))
 	if errors.Is(err, os.ErrNotExist) {
 		return state, nil // raft-wal creates the file
 	}
 	if err != nil {
 		return state, err
 	}
-	if erased > 0 {
+	if torn := c.used - c.end; torn > 0 {
 		r.log.Warn("truncated incomplete data that a crash left after the last commit",
-			"segment", segment.FileName(tail), "bytes", erased)
+			"segment", segment.FileName(tail), "bytes", torn)
+		_, err = f.WriteAt(make([]byte, torn), int64(c.end))
 	}
-	indexStart, last, err := r.findIndex(tail)
-	if err != nil || indexStart == 0 {
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil || c.indexStart == 0 {
 		return state, err
 	}
-	r.log.Info("completing a segment rotation that was interrupted by a crash", "sealed", segment.FileName(tail))
-	return withRotation(state, tail, indexStart, last), nil
-}
 
-// findIndex looks for the index that ends a complete segment file. It returns the position of the index in the file of
-// the tail, and the number of the last entry. The position is 0 if the file has no index, because it is not full.
-func (r *repairingMetaStore) findIndex(tail types.SegmentInfo) (indexStart, last uint64, err error) {
-	w, err := r.filer.RecoverTail(tail)
-	if err != nil {
-		return 0, 0, fmt.Errorf("recover: %w", err)
-	}
-	_, indexStart, err = w.Sealed()
-	last = w.LastIndex()
-	if err := errors.Join(err, w.Close()); err != nil {
-		return 0, 0, fmt.Errorf("look for the index: %w", err)
-	}
-	return indexStart, last, nil
+	r.log.Info("completing a segment rotation that was interrupted by a crash", "sealed", segment.FileName(tail))
+	return withRotation(state, tail, uint64(c.indexStart), c.last), nil
 }
 
 // withRotation marks the tail as sealed and adds the next segment, as raft-wal would have done. The file of the next

@@ -217,7 +217,7 @@ func TestCorruptedEntriesAreNotRepaired(t *testing.T) {
 			tail.data = bytes.ReplaceAll(tail.data, []byte("/"), []byte("|"))
 			damaged := bytes.Clone(tail.data)
 			_, err := open(t, d)
-			require.ErrorIs(t, err, raftlog.ErrBroken)
+			require.ErrorContains(t, err, ".wal is damaged")
 			require.Equal(t, damaged, tail.data)
 		}
 	})

@@ -8,8 +8,9 @@ import (
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
-	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
+
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // reopenEvery is the time between two attempts to reopen a log.
@@ -46,9 +47,7 @@ func (sharedMetaStore) Close() error { return nil }
 
 // OpenReopening opens the log in dir like Open, and opens it again after a failed write.
 func OpenReopening(dir string, cfg Config) (*ReopeningLog, error) {
-	if cfg.Meta == nil {
-		cfg.Meta = &metadb.BoltMetaDB{}
-	}
+	cfg.setMeta()
 	if cfg.ReportReopen == nil {
 		cfg.ReportReopen = func(error) {}
 	}
@@ -78,6 +77,14 @@ func (l *ReopeningLog) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return errors.Join(l.wal.Close(), l.cfg.Meta.Close())
+}
+
+// report passes damage to Config.ReportDamage, and returns err.
+func (l *ReopeningLog) report(err error) error {
+	if damage := disk.DamageOf(err); damage != nil && l.cfg.ReportDamage != nil {
+		l.cfg.ReportDamage(damage)
+	}
+	return err
 }
 
 // write runs an operation that changes the log. It fails while the log is being reopened.
@@ -215,7 +222,7 @@ func (l *ReopeningLog) LastIndex() (uint64, error) {
 func (l *ReopeningLog) GetLog(index uint64, e *raft.Log) error {
 	w, done := l.read()
 	defer done()
-	return w.GetLog(index, e)
+	return l.report(w.GetLog(index, e))
 }
 
 // IsMonotonic implements raft.MonotonicLogStore.
@@ -226,7 +233,7 @@ func (l *ReopeningLog) Set(key, value []byte) error {
 	return l.cfg.Retry(func() error {
 		w, done := l.read()
 		defer done()
-		return w.Set(key, value)
+		return l.report(w.Set(key, value))
 	})
 }
 
@@ -235,7 +242,7 @@ func (l *ReopeningLog) SetUint64(key []byte, value uint64) error {
 	return l.cfg.Retry(func() error {
 		w, done := l.read()
 		defer done()
-		return w.SetUint64(key, value)
+		return l.report(w.SetUint64(key, value))
 	})
 }
 

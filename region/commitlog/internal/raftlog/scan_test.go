@@ -2,10 +2,11 @@ package raftlog
 
 import (
 	"encoding/binary"
-	"hash/crc32"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // file builds the content of a segment file.
@@ -16,7 +17,7 @@ type file struct {
 
 func newFile() *file {
 	f := &file{data: make([]byte, fileHeader)}
-	binary.LittleEndian.PutUint32(f.data, fileMagic)
+	binary.LittleEndian.PutUint32(f.data, 0x58eb6b0d)
 	return f
 }
 
@@ -34,7 +35,7 @@ func (f *file) frame(kind byte, payload string) *file {
 func (f *file) commit() *file {
 	var head [frameHeader]byte
 	head[0] = frameCommit
-	binary.LittleEndian.PutUint32(head[4:], crc32.Checksum(f.data[f.from:], castagnoli))
+	binary.LittleEndian.PutUint32(head[4:], disk.Checksum(f.data[f.from:]))
 	f.data = append(f.data, head[:]...)
 	f.from = len(f.data)
 	return f
@@ -71,43 +72,50 @@ func TestCommittedFindsTheLastWholeCommit(t *testing.T) {
 		"remnants after a whole one": {append(newFile().frame(frameEntry, "one").commit().data,
 			frameCommit, 0, 0, 0, 9, 9, 9, 9, frameEntry, 0, 0, 0, 0, 0, 0, 0), one},
 	} {
-		got, err := lastCommit(tc.data)
-		require.NoError(t, err, name)
-		require.Equal(t, tc.want, got, name)
+		got := scan(tc.data, 1)
+		require.NoError(t, got.hole, name)
+		require.NoError(t, got.brokenTail, name)
+		require.Equal(t, tc.want, got.end, name)
 	}
 }
 
-func TestCorruptionIsReported(t *testing.T) {
+func TestOnlyDamageToTheLastCommitPassesForATornWrite(t *testing.T) {
 	f := newFile()
-	for range 5 {
-		f.frame(frameEntry, "entry").commit()
+	for _, payload := range []string{"\x01 pay", "\x02 100", "\x03 dollars"} {
+		f.frame(frameEntry, payload).commit()
 	}
-	whole := append([]byte(nil), f.data...)
-	for i := fileHeader; i < len(f.data); i++ {
-		if f.data[i] == frameCommit && f.data[i+1] == 0 && i%frameAlign == 0 {
-			f.data[i+4] ^= 1
+	last := len(f.data)
+	f.frame(frameEntry, "\x04 to").frame(frameEntry, "\x05 Ben").commit()
+
+	for bit := range 8 * len(f.data) {
+		f.data[bit/8] ^= 1 << (bit % 8)
+		got := scan(f.data, 1)
+		f.data[bit/8] ^= 1 << (bit % 8)
+		if bit/8 < last {
+			require.Error(t, got.hole, "bit %d", bit)
+			require.EqualValues(t, 5, got.last, "bit %d", bit)
+		} else {
+			require.NoError(t, got.hole, "bit %d", bit)
+			require.Equal(t, last, got.end, "bit %d", bit)
 		}
 	}
-	_, err := lastCommit(f.data)
-	require.ErrorIs(t, err, ErrBroken)
+}
 
-	whole[versionField] = 1
-	_, err = lastCommit(whole)
-	require.Error(t, err, "a header that is not covered any more, or another version")
+func TestCommitInsideATornEntryIsNoDamage(t *testing.T) {
+	forged := (&file{}).frame(frameEntry, "\x01").commit().data
+	got := scan(newFile().frame(frameEntry, "\x01").commit().frame(frameEntry, "\x02 quote:"+string(forged)).data, 1)
+	require.NoError(t, got.hole)
+	require.EqualValues(t, 1, got.last)
 }
 
 func FuzzCommitted(f *testing.F) {
 	f.Add(newFile().frame(frameEntry, "one").commit().frame(frameIndex, "12345678").commit().data)
 	f.Add(make([]byte, 100))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		end, err := lastCommit(data)
-		if err != nil {
-			return
-		}
+		end := scan(data, 1).end
 		require.LessOrEqual(t, end, len(data))
 		// What stands behind the end plays no part.
-		again, err := lastCommit(append(append([]byte(nil), data[:end]...), make([]byte, len(data)-end)...))
-		require.NoError(t, err)
+		again := scan(append(append([]byte(nil), data[:end]...), make([]byte, len(data)-end)...), 1).end
 		require.Equal(t, end, again)
 	})
 }
