@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // An archive packs the files of a directory into one stream. Numbers are big-endian.
@@ -23,8 +26,9 @@ type Archive struct {
 	// Size is the length of the archive in bytes.
 	Size int64
 
-	fs  vfs.FS
-	dir string
+	fs    vfs.FS
+	dir   string
+	blame func(error) error // see State.blameOriginal
 
 	mu        sync.Mutex
 	parts     []part
@@ -40,12 +44,20 @@ type part struct {
 }
 
 // Archive copies the current state into the new directory dir, and returns a reader of the copy. Files that the copy
-// shares with the state take no extra space.
+// shares with the state take no extra space. If a file is damaged, Archive or Read fails before any of it is returned.
 func (s *State) Archive(dir string) (*Archive, error) {
+	if err := s.damage.checkTables(); err != nil {
+		return nil, err
+	}
+	meta, err := s.Meta()
+	if err != nil {
+		return nil, err
+	}
 	if err := s.Checkpoint(dir); err != nil {
 		return nil, err
 	}
-	a := &Archive{fs: s.fs, dir: dir, Size: 1, parts: []part{{head: []byte{archiveVersion}}}}
+
+	a := &Archive{fs: s.fs, dir: dir, blame: s.blameOriginal, Size: 1, parts: []part{{head: []byte{archiveVersion}}}}
 	names, err := s.fs.List(dir)
 	for _, name := range names {
 		var info vfs.FileInfo
@@ -61,6 +73,10 @@ func (s *State) Archive(dir string) (*Archive, error) {
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("list the state's checkpoint: %w", err), a.Close())
+	}
+
+	if lost, err := checkFiles(s.fs, dir, meta.GetApplied()); err != nil || lost != nil {
+		return nil, errors.Join(a.blame(cmp.Or(err, lost)), a.Close())
 	}
 	return a, nil
 }
@@ -113,8 +129,7 @@ func (a *Archive) Read(p []byte) (int, error) {
 			continue
 		}
 		if a.file == nil {
-			var err error
-			if a.file, err = a.fs.Open(a.fs.PathJoin(a.dir, next.name)); err != nil {
+			if err := a.openFile(next.name); err != nil {
 				return 0, fmt.Errorf("read archive: %w", err)
 			}
 		}
@@ -126,6 +141,18 @@ func (a *Archive) Read(p []byte) (int, error) {
 		return n, nil
 	}
 	return 0, io.EOF
+}
+
+// openFile begins to read a file, after it has verified it if it is a table.
+func (a *Archive) openFile(name string) (err error) {
+	path := a.fs.PathJoin(a.dir, name)
+	if isTable(name) {
+		if err := verifyTable(a.fs, path); err != nil {
+			return a.blame(disk.Damaged(path, err))
+		}
+	}
+	a.file, err = a.fs.Open(path)
+	return err
 }
 
 func (a *Archive) closeFile() error {

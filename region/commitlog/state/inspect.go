@@ -26,18 +26,22 @@ func Inspect(archive io.Reader, dir, region string, read func(Reader) error) err
 	return errors.Join(read(Reader{r: db, region: region}), db.Close())
 }
 
-// openUnpacked opens the files of an archive for reading, and checks that they are a state of the region.
-func openUnpacked(fs vfs.FS, dir, region string, log *slog.Logger) (*pebble.DB, error) {
-	if err := checkManifest(fs, dir); err != nil {
-		return nil, err
-	}
-	db, err := pebble.Open(dir, &pebble.Options{
+func readOnlyOptions(fs vfs.FS, log *slog.Logger) *pebble.Options {
+	return &pebble.Options{
 		FS:       fs,
 		ReadOnly: true,
 		Logger:   pebbleLogger{log},
 		// By default, Pebble treats corruption as fatal. The read that detects it also returns an error.
 		EventListener: &pebble.EventListener{DataCorruption: func(pebble.DataCorruptionInfo) {}},
-	})
+	}
+}
+
+// openUnpacked opens the files of an archive for reading, and checks that they are a state of the region.
+func openUnpacked(fs vfs.FS, dir, region string, log *slog.Logger) (*pebble.DB, error) {
+	if err := checkManifest(fs, dir); err != nil {
+		return nil, err
+	}
+	db, err := pebble.Open(dir, readOnlyOptions(fs, log))
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,12 @@ import (
 // deletion by days.
 
 // Purge removes deleted and overwritten data from the files of the state. Any goroutine may call it.
-func (s *State) Purge(ctx context.Context) error { return lsm.Purge(ctx, engineOf(s).DB, s.fs, s.dir) }
+func (s *State) Purge(ctx context.Context) error {
+	if err := s.damage.checkTables(); err != nil {
+		return err
+	}
+	return lsm.Purge(ctx, engineOf(s).DB, s.fs, s.dir)
+}
 
 // recordDeletion records that the current entry deletes content, or carries content that is already deleted.
 func (t *txn) recordDeletion() {

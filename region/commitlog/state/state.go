@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/internal/disk"
 	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
@@ -38,7 +39,16 @@ type Config struct {
 	// ObserveFlush receives the error of each failed flush or compaction, and nil after each that succeeded. Pebble
 	// repeats a failed flush at once, and without limit. ObserveFlush must not block. It may be nil.
 	ObserveFlush func(error)
-	Logger       *slog.Logger
+	// ObserveDamage receives the damage that a read finds, before that read fails. It may be nil.
+	ObserveDamage func(*disk.DamageError)
+	// ObserveStall is called when Apply has to wait for a compaction that a damaged table may prevent forever. The
+	// state can continue once it is opened with that table as SuspectFile. ObserveStall may be nil.
+	ObserveStall func(*disk.DamageError)
+	// SuspectFile was found damaged earlier. If it is one of this state's tables, Open verifies it.
+	SuspectFile string
+	// MinApplied is an entry that the state on disk is known to include. Open refuses an older state as damaged.
+	MinApplied uint64
+	Logger     *slog.Logger
 }
 
 // State is the state of one shard.
@@ -49,6 +59,7 @@ type State struct {
 	fs           vfs.FS
 	dir          string
 	replacements *replaceCounter
+	damage       *damageLog
 	region       string
 	log          *slog.Logger
 	// version and bootstrapVersion copy the versions in meta and in its bootstrap, so that any goroutine may read them.
@@ -88,9 +99,13 @@ func newListener(cfg Config) *pebble.EventListener {
 		}
 	}
 	return &pebble.EventListener{
-		BackgroundError: report,
-		FlushEnd:        func(info pebble.FlushInfo) { reportSuccess(info.Err) },
-		CompactionEnd:   func(info pebble.CompactionInfo) { reportSuccess(info.Err) },
+		BackgroundError: func(err error) {
+			if !pebble.IsCorruptionError(err) { // see damageLog
+				report(err)
+			}
+		},
+		FlushEnd:      func(info pebble.FlushInfo) { reportSuccess(info.Err) },
+		CompactionEnd: func(info pebble.CompactionInfo) { reportSuccess(info.Err) },
 	}
 }
 
@@ -99,6 +114,11 @@ func Open(cfg Config) (*State, error) {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
 	}
+	damage, err := checkBeforeOpen(cfg)
+	if err != nil {
+		return nil, err
+	}
+
 	cache := pebble.NewCache(cacheBytes)
 	defer cache.Unref()
 	opts := &pebble.Options{
@@ -112,6 +132,11 @@ func Open(cfg Config) (*State, error) {
 		MaxOpenFiles:          cfg.MaxOpenFiles,
 		EventListener:         newListener(cfg),
 		Logger:                pebbleLogger{cfg.Logger},
+	}
+	damage.listen(opts.EventListener, cfg.ObserveStall)
+	if damage.checkTables() != nil {
+		opts.DisableConsistencyCheck = true
+		opts.L0StopWritesThreshold = damagedSublevels
 	}
 	for i := range opts.Levels {
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
@@ -129,6 +154,7 @@ func Open(cfg Config) (*State, error) {
 		fs:           cfg.FS,
 		dir:          cfg.Dir,
 		replacements: &replaceCounter{},
+		damage:       damage,
 		region:       cfg.Region,
 		log:          cfg.Logger,
 		convs:        make(map[event.Conv]*conversation),
@@ -181,7 +207,7 @@ func (s *State) Checkpoint(dir string) error {
 		return err
 	}
 	if err := engineOf(s).Checkpoint(dir); err != nil {
-		return fmt.Errorf("checkpoint to %s: %w", dir, err)
+		return fmt.Errorf("checkpoint to %s: %w", dir, s.damage.record(s.explainCheckpoint(err)))
 	}
 	return nil
 }

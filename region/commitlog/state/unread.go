@@ -70,9 +70,12 @@ func (r Reader) countUnread(
 			}
 			remaining--
 		}
+		if err := it.Error(); err != nil { // the next seek would clear it
+			return nil, err
+		}
 	}
-	if err := it.Error(); err != nil || len(skipped) == 0 {
-		return unread, err
+	if len(skipped) == 0 {
+		return unread, nil
 	}
 	// A mention must keep its badge, however much was said after it.
 	mentions, err := r.mentionsBetween(c.id, user, read, skipped, limit)
@@ -82,6 +85,9 @@ func (r Reader) countUnread(
 	for _, id := range mentions {
 		key := eventKey(c.id, id)
 		if limit.bytes <= 0 || !it.SeekGE(key) || !bytes.Equal(it.Key(), key) {
+			if err := it.Error(); err != nil {
+				return nil, err
+			}
 			continue
 		}
 		if err := countIfUnread(unread, it, user, limit); err != nil {

@@ -91,8 +91,16 @@ func (r Reader) complete(v *View, c *conversation, user string, limit *countLimi
 		return nil
 	}
 	var err error
-	v.LastMessage, err = r.latestWhere(c, isShownMessage)
+	v.LastMessage, err = preview(r.latestWhere(c, isShownMessage))
 	return err
+}
+
+// preview leaves a damaged event out of a View, so that it doesn't keep the conversation's members from signing in.
+func preview(e *event.Event, err error) (*event.Event, error) {
+	if DamageOf(err) != nil {
+		return nil, nil
+	}
+	return e, err
 }
 
 // isShownMessage reports whether an event is a message that isn't deleted and doesn't stay in a thread.
@@ -128,7 +136,10 @@ func (r Reader) addUserFields(v *View, c *conversation, user string, limit *coun
 		return err
 	}
 	v.Read = logpb.ToCursor(m.GetUpto())
-	if v.Unread, err = r.countUnread(c, user, v.Read, limit); err != nil {
+	v.Unread, err = r.countUnread(c, user, v.Read, limit)
+	if DamageOf(err) != nil { // see preview
+		v.Unread = &Unread{More: true}
+	} else if err != nil {
 		return err
 	}
 	if c.kind == event.ConvDM {
@@ -189,13 +200,13 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 		return err
 	}
 	if !c.lastListed.IsZero() {
-		if v.Last, err = r.withLatestEdit(v.ID, c.lastListed); err != nil {
+		if v.Last, err = preview(r.withLatestEdit(v.ID, c.lastListed)); err != nil {
 			return err
 		}
 	}
 	if v.Last != nil && v.Last.InThread {
 		isInRoom := func(e *event.Event) bool { return isListed(e, VersionCalls) && !e.InThread }
-		if v.LastInRoom, err = r.latestWhere(c, isInRoom); err != nil {
+		if v.LastInRoom, err = preview(r.latestWhere(c, isInRoom)); err != nil {
 			return err
 		}
 	}
