@@ -106,7 +106,7 @@ func TestLogWithMissingShardIsRefused(t *testing.T) {
 					err = l.WaitLeadership(t.Context())
 					require.NoError(t, l.Close())
 				}
-				require.Regexp(t, "want |is missing from ", err.Error())
+				require.Regexp(t, "is (missing|damaged).* from a backup", err.Error())
 			}
 		})
 	}

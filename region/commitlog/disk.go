@@ -6,8 +6,11 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/parley-chat/parley/region/commitlog/internal/raftlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // openState opens the state of the shard in dir.
@@ -17,11 +20,19 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 		Region:       cfg.Region,
 		FS:           cfg.FS,
 		MaxOpenFiles: cfg.MaxOpenFiles,
+		SuspectFile:  cfg.suspectFile,
 		Logger:       cfg.Logger,
+	}
+	if mark, _ := readMark(vfs.Default, filepath.Join(dir, "snapshots")); mark != nil { // openSnapshots reports errors
+		c.MinApplied = mark.Applied
+	}
+	if cfg.damage != nil {
+		c.ObserveDamage = cfg.damage.report
+		c.ObserveStall = cfg.damage.stop
 	}
 	if cfg.disk != nil {
 		c.FS = cfg.disk.Files()
-		c.ObserveFlush = func(err error) { cfg.disk.ReportResult(dir+" state", err) }
+		c.ObserveFlush = func(err error) { cfg.disk.ReportAttempt(dir+" state", err) }
 	}
 	return state.Open(c)
 }
@@ -34,9 +45,17 @@ func (cfg Config) openRaft(dir string) (*raftlog.ReopeningLog, error) {
 		ObserveWrite: cfg.ObserveWrite,
 	}
 	if cfg.disk != nil {
-		c.ReportReopen = func(err error) { cfg.disk.ReportResult(dir+" raft", err) }
+		c.ReportReopen = func(err error) {
+			cfg.disk.ReportResult(dir+" raft", err)
+			if damage := disk.DamageOf(err); damage != nil && cfg.damage != nil { // no attempt would succeed
+				cfg.damage.stop(damage)
+			}
+		}
 		c.Retry = cfg.disk.Retry
 		c.Tracker = cfg.disk
+	}
+	if cfg.damage != nil {
+		c.ReportDamage = cfg.damage.report
 	}
 	return raftlog.OpenReopening(filepath.Join(dir, "raft"), c)
 }

@@ -21,6 +21,9 @@ const (
 // CheckFitness returns an error while this voter cannot lead the shard. The voter may lead again as soon as the cause
 // is gone.
 func (s *Shard) CheckFitness() error {
+	if err := s.failure(); err != nil {
+		return err
+	}
 	if err := s.tail.failure(); err != nil {
 		return err
 	}

@@ -79,6 +79,7 @@ func (f fsm) apply(logs []*raft.Log) error {
 // applies them.
 func (f fsm) fail(err error) {
 	f.s.log.Error("cannot apply the commit log: this voter stops writing until it is restarted", "err", err)
+	f.s.damage.stopAfter(err)
 	f.s.tail.fail(err)
 	f.s.handOverLeadership()
 }

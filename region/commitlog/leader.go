@@ -98,7 +98,12 @@ func (l *Leader) Read(f func(LeaderView) error) error {
 		return &NotLeader{}
 	}
 	defer l.shard.release()
-	return f(l.LeaderView)
+
+	err := f(l.LeaderView)
+	if err != nil && l.shard.failure() != nil { // the next leader can answer
+		return fmt.Errorf("%w: %w", &NotLeader{}, err)
+	}
+	return err
 }
 
 // Done is closed when the leadership ends.

@@ -70,6 +70,10 @@ type Config struct {
 	// CheckFitness returns an error while this voter must not lead any shard. It is called several times a second and
 	// must not block. Nil means that the voter may always lead.
 	CheckFitness func() error
+	// OnFailure is called once if this voter can't continue, because a file is damaged or an I/O error has kept it from
+	// applying an entry. It leads no shard from then on, and its process should exit. OnFailure must not block. It may
+	// be nil.
+	OnFailure func(error)
 	// SegmentBytes is the size of Raft's preallocated files, of which an empty shard has one; 0 means 16 MiB.
 	SegmentBytes int
 	// SnapshotEvery is the number of entries after which the log is truncated to the last TrailingEntries. A voter
@@ -98,13 +102,16 @@ type Config struct {
 	FS     vfs.FS
 	RaftFS types.VFS
 
-	tick         *commitTick // shared by all shards
-	rebootstrap  bool        // see Recover
-	formerID     LogID       // of the log that is being recovered, for shards that have no data
-	isSparse     bool        // shards are never bootstrapped, and the log checks its own identity
-	mustExist    bool        // a shard without Raft's state fails with errLost
-	isOwnerKnown bool        // the folder names this node as its owner
-	disk         *disk.Disk  // the disk of Dir; nil during a recovery
+	tick         *commitTick    // shared by all shards
+	faults       *faults        // shared by all shards
+	damage       *damageHandler // of the shard that is being opened, or nil
+	suspectFile  string         // see state.Config
+	rebootstrap  bool           // see Recover
+	formerID     LogID          // of the log that is being recovered, for shards that have no data
+	isSparse     bool           // shards are never bootstrapped, and the log checks its own identity
+	mustExist    bool           // a shard without Raft's state fails with errLost
+	isOwnerKnown bool           // the folder names this node as its owner
+	disk         *disk.Disk     // the disk of Dir; nil during a recovery
 }
 
 // Peers connects a voter to the others.
@@ -175,6 +182,7 @@ func (cfg *Config) setDefaults() {
 		cfg.Load = newLoadMeter()
 	}
 	cfg.tick = &commitTick{observe: cfg.ObserveTick, load: cfg.Load}
+	cfg.faults = &faults{}
 	if cfg.ObserveLeaderless == nil {
 		cfg.ObserveLeaderless = func(int, time.Duration) {}
 	}
@@ -195,7 +203,7 @@ func Open(ctx context.Context, cfg Config) (*Log, error) {
 
 // openWith locks the folder of a log, and calls open to fill the Log.
 func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
-	defer func() { err = disk.Explain(cfg.Dir, err) }()
+	defer func() { err = addRemedy(disk.Explain(cfg.Dir, err), cfg.Dir, cfg.Peers == nil) }()
 	if err := event.CheckRegion(cfg.Region); err != nil {
 		return nil, err
 	}
@@ -227,6 +235,9 @@ func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
 		return nil, errors.Join(fmt.Errorf("%s: a recovery was interrupted: finish it with parley serve --recover, "+
 			"or empty the directory if the region is running without this node", cfg.Dir), err, l.Close())
 	}
+	if err := l.cfg.checkDamageRecord(); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
 	if err := open(l); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -236,6 +247,9 @@ func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
 // lockDir locks the directory of a log.
 func lockDir(dir string) (io.Closer, error) {
 	lock, err := pebble.LockDirectory(dir, vfs.Default)
+	if errors.As(err, new(*fs.PathError)) { // the file for the lock can't be created
+		return nil, err
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s is in use by another process: each node needs its own directory: %w", dir, err)
 	}
@@ -276,7 +290,7 @@ func (l *Log) open(ctx context.Context) (err error) {
 		return err
 	}
 	for i := range l.count {
-		s, err := openShard(ctx, l.cfg, i, l.count)
+		s, err := openOrSalvage(ctx, l.cfg, i, l.count)
 		if err != nil {
 			return fmt.Errorf("commit log shard %d: %w", i, err)
 		}
@@ -301,8 +315,7 @@ func loadShardCount(dir string, configured int) (int, error) {
 			return 0, err
 		}
 		if n < i && (isUsed || len(files) > 0) {
-			return 0, fmt.Errorf("%s is missing from %s: restore it, or empty the directory to start a new commit log",
-				shardDir(n), dir)
+			return 0, disk.Damaged(filepath.Join(dir, shardDir(n)), disk.ErrMissing)
 		}
 		n, isUsed = i+1, isUsed || len(files) > 0
 	}

@@ -10,6 +10,9 @@ import (
 	"strings"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/parley-chat/parley/internal/text/escape"
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // ownerFile is a file in the log's folder with the region and the node to which the log belongs.
@@ -35,11 +38,11 @@ func checkOwner(cfg Config) (known bool, err error) {
 	region, node, _ := strings.Cut(strings.TrimSpace(string(data)), " ")
 	node, isMarked := strings.CutSuffix(node, sparseMark)
 	if isMarked && !IsSparse(cfg.Dir) {
-		return false, fmt.Errorf("%s is missing from %s: empty the directory, and the node copies its shards again",
-			manifestFile, cfg.Dir)
+		return false, disk.Damaged(filepath.Join(cfg.Dir, manifestFile), disk.ErrMissing)
 	}
 	if region != cfg.Region || node != cfg.Node {
-		return false, notOwner(cfg, "node "+node+" in region "+region)
+		return false, fmt.Errorf("%w. If the configuration is right, %s is damaged: delete that file",
+			notOwner(cfg, escape.Line("node "+node+" in region "+region)), filepath.Join(cfg.Dir, ownerFile))
 	}
 	return true, nil
 }

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 
@@ -51,9 +50,9 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 	if err := makeDir(cfg.Dir); err != nil {
 		return err
 	}
-	lock, err := pebble.LockDirectory(cfg.Dir, vfs.Default)
+	lock, err := lockDir(cfg.Dir)
 	if err != nil {
-		return fmt.Errorf("%s is in use by another process: %w", cfg.Dir, err)
+		return disk.Explain(cfg.Dir, err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 	cfg.disk, err = disk.Watch(disk.Config{Dir: cfg.Dir, FS: cfg.FS, Reserve: cfg.ReserveBytes, Logger: cfg.Logger})
@@ -78,7 +77,7 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 			return err
 		}
 		for i := range r.Terms {
-			if err := cfg.replayShard(filepath.Join(cfg.Dir, shardDir(i))); err != nil {
+			if err := cfg.replayOrSalvage(filepath.Join(cfg.Dir, shardDir(i))); err != nil {
 				return fmt.Errorf("commit log shard %d: %w", i, err)
 			}
 		}
@@ -104,6 +103,9 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 		}
 	}
 	if err := writeOwner(cfg, false); err != nil {
+		return err
+	}
+	if err := forgiveDamage(cfg.Dir); err != nil {
 		return err
 	}
 	if confirm != nil {
@@ -185,7 +187,11 @@ func (cfg Config) hasLog() (bool, error) {
 		if files, err := os.ReadDir(dir); err != nil || len(files) == 0 {
 			continue
 		}
-		if found, err := cfg.hasEntries(dir); err != nil || found {
+		found, err := cfg.hasEntries(dir)
+		if disk.DamageOf(err) != nil {
+			return true, nil
+		}
+		if err != nil || found {
 			return found, err
 		}
 	}
@@ -237,6 +243,9 @@ func (cfg Config) checkShard(number, shards int) (term uint64, err error) {
 			b.GetShard(), b.GetShards(), number, shards)
 	}
 	log, err := cfg.openRaft(dir)
+	if isRaftDamage(err, dir) {
+		return 1, nil // as for a backup: the new bootstrap keeps the former voters out
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -249,6 +258,16 @@ func (cfg Config) checkShard(number, shards int) (term uint64, err error) {
 	cfg.Logger.Info("recovering a shard from this voter's data",
 		"shard", number, "last_entry", max(last, meta.GetApplied()), "term", term)
 	return term + 1, err
+}
+
+// replayOrSalvage is replayShard, but stops at the first damaged entry if Raft's files are damaged.
+func (cfg Config) replayOrSalvage(dir string) error {
+	err := cfg.replayShard(dir)
+	if isRaftDamage(err, dir) {
+		cfg.Logger.Warn("recovering from a damaged Raft log", "err", err)
+		_, err = cfg.salvage(dir, true)
+	}
+	return err
 }
 
 // replayShard applies all entries in the log of a shard, whether a majority had them or not.
@@ -287,18 +306,23 @@ func replay(log raft.LogStore, st *state.State) error {
 		if err := log.GetLog(i, &l); err != nil {
 			return err
 		}
-		if l.Type != raft.LogCommand {
-			continue
-		}
-		e := &logpb.Entry{}
-		if err := e.UnmarshalVT(l.Data); err != nil {
-			return err
-		}
-		if _, _, err := st.Apply([]state.Entry{{Index: i, Decoded: e}}); err != nil {
+		if err := replayEntry(&l, st); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func replayEntry(l *raft.Log, st *state.State) error {
+	if l.Type != raft.LogCommand {
+		return nil
+	}
+	e := &logpb.Entry{}
+	if err := e.UnmarshalVT(l.Data); err != nil {
+		return err
+	}
+	_, _, err := st.Apply([]state.Entry{{Index: l.Index, Decoded: e}})
+	return err
 }
 
 // rebootstrapShard replaces the log of a shard with a new one that continues the state, has this node as its only
@@ -327,7 +351,7 @@ func (cfg Config) resetLog(dir string, term uint64) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{"raft", "snapshots"} {
+	for _, name := range raftFolders {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}

@@ -3,7 +3,6 @@ package commitlog
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"path/filepath"
 	"sync"
@@ -64,6 +63,7 @@ type Shard struct {
 	tail              *tail
 	tick              *commitTick
 	disk              *disk.Disk
+	damage            *damageHandler
 	isSolo            bool          // there are no other voters
 	onlyCandidate     atomic.Bool   // see SetOnlyCandidate
 	transfers         atomic.Uint32 // see transferLeadership
@@ -111,6 +111,12 @@ func (s *Shard) release() { s.closing.RUnlock() }
 func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, error) {
 	dir := filepath.Join(cfg.Dir, shardDir(number))
 	cfg.Logger = cfg.Logger.With("shard", number)
+	cfg.damage = &damageHandler{cfg: &cfg}
+	if !cfg.rebootstrap {
+		if err := checkRaftExists(dir); err != nil {
+			return nil, err
+		}
+	}
 	for _, d := range []string{"raft", "state"} {
 		if err := makeDir(filepath.Join(dir, d)); err != nil {
 			return nil, err
@@ -142,6 +148,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 		observeLeaderless: cfg.ObserveLeaderless,
 		isBacklogFull:     cfg.IsBacklogFull,
 		disk:              cfg.disk,
+		damage:            cfg.damage,
 		isSolo:            cfg.Peers == nil,
 		leadershipChanged: make(chan struct{}),
 		hasRecords:        cfg.HasRecords,
@@ -212,7 +219,7 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 	}
 	s.snapshots = snapshots
 	if !s.mustRebootstrap { // after a recovery the log is empty, and its next entry follows the state
-		if err := checkLog(cfg, meta, store); err != nil {
+		if err := s.checkLog(meta); err != nil {
 			return err
 		}
 	}
@@ -227,6 +234,9 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 		if err := cfg.Peers.CheckCurrent(f); err != nil {
 			return err
 		}
+	}
+	if int(meta.GetBootstrap().GetShards()) > s.shards {
+		return disk.Damaged(filepath.Join(cfg.Dir, shardDir(s.shards)), disk.ErrMissing)
 	}
 	plan := BootstrapPlan{Voters: []string{cfg.Node}}
 	if cfg.Peers == nil {
@@ -263,10 +273,11 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 		return err
 	}
 	s.started.Store(s.raft)
-	if cfg.isOwnerKnown {
-		return nil
+	err = s.damage.start(s)
+	if err == nil && !cfg.isOwnerKnown {
+		err = checkVoter(cfg, s.raft.GetConfiguration().Configuration())
 	}
-	if err := checkVoter(cfg, s.raft.GetConfiguration().Configuration()); err != nil {
+	if err != nil {
 		return errors.Join(err, s.raft.Shutdown().Error())
 	}
 	return nil
@@ -310,16 +321,3 @@ func (s *Shard) bootstrappedAt() int64 { return s.logID().BootstrappedAt }
 
 // IsEmpty reports whether this voter has no entry of the log yet.
 func (s *Shard) IsEmpty() bool { return s.raft.LastIndex() == 0 }
-
-// checkLog returns an error if the log of the only voter ends before the last entry that the state has applied: new
-// entries would get the same indexes, and the state would skip them. With other voters, the missing entries come from
-// them.
-func checkLog(cfg Config, meta *logpb.Meta, log raft.LogStore) error {
-	last, err := log.LastIndex()
-	if err == nil && cfg.Peers == nil && meta.GetApplied() > last {
-		return fmt.Errorf(
-			"the state has applied entry %d, but the Raft log ends at %d: want the Raft log that belongs to this state",
-			meta.GetApplied(), last)
-	}
-	return err
-}

@@ -2,7 +2,6 @@ package commitlog
 
 import (
 	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // The files in the snapshots' folder, and the prefixes of temporary ones that a crash may leave there.
@@ -85,35 +85,41 @@ func openSnapshots(fs vfs.FS, dir string, st *state.State, log raft.LogStore, lo
 			}
 		}
 	}
-	if err := s.readMark(); err != nil {
-		return nil, fmt.Errorf("snapshots in %s: %w", dir, err)
+	if s.mark, err = readMark(fs, dir); err != nil {
+		return nil, err
 	}
 	if err := s.finishRestore(); err != nil {
 		// The state and the log are unchanged, and the leader sends another snapshot.
 		logger.Warn("cannot use a snapshot received before the restart: the leader will send another", "err", err)
 	}
 	if err := s.check(log); err != nil {
-		return nil, fmt.Errorf("snapshots in %s: %w", dir, err)
+		return nil, err
 	}
 	return s, nil
 }
 
 func (s *snapshots) path(name string) string { return s.fs.PathJoin(s.dir, name) }
 
-func (s *snapshots) readMark() error {
-	f, err := s.fs.Open(s.path(markFile))
+// readMark returns the mark in the snapshots' folder, or nil.
+func readMark(fs vfs.FS, dir string) (*flushMark, error) {
+	name := fs.PathJoin(dir, markFile)
+	f, err := fs.Open(name)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil
+		return nil, nil
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
+	data, err := io.ReadAll(f)
+	if err := errors.Join(err, f.Close()); err != nil {
+		return nil, err
+	}
+
 	m := &flushMark{}
-	if err := errors.Join(json.NewDecoder(f).Decode(m), f.Close()); err != nil {
-		return fmt.Errorf("read mark: %w", err)
+	if err := disk.UnmarshalChecked(data, m); err != nil {
+		return nil, disk.Damaged(name, err)
 	}
-	s.mark = m
-	return nil
+	return m, nil
 }
 
 // finishRestore restores the state from a snapshot that was received before a crash, but not restored.
@@ -133,7 +139,7 @@ func (s *snapshots) finishRestore() error {
 	return errors.Join(err, s.fs.RemoveAll(s.path(receivedFile)))
 }
 
-// check returns an error if the state is older than the mark. If the log ends before the mark, check deletes the log,
+// check returns an error if a truncated log has no mark. If the log ends before the mark, check deletes the log,
 // because Raft could not append to it. Raft itself deletes such a log after a restore, but a crash may come first.
 func (s *snapshots) check(log raft.LogStore) error {
 	first, err := log.FirstIndex()
@@ -142,17 +148,9 @@ func (s *snapshots) check(log raft.LogStore) error {
 	}
 	if s.mark == nil {
 		if first > 1 {
-			return fmt.Errorf("the Raft log starts at entry %d, but no snapshot mark covers the earlier entries", first)
+			return disk.Damaged(s.path(markFile), disk.ErrMissing)
 		}
 		return nil
-	}
-	meta, err := s.state.Meta()
-	if err != nil {
-		return err
-	}
-	if meta.GetApplied() < s.mark.Applied {
-		return fmt.Errorf("the state has applied entries up to %d, want %d: its files are missing or stale",
-			meta.GetApplied(), s.mark.Applied)
 	}
 	last, err := log.LastIndex()
 	if err != nil || last == 0 || last >= s.mark.Meta.Index {
@@ -251,7 +249,7 @@ func (s *snapshots) openReceived() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta := &raft.SnapshotMeta{}
 	line, err := r.ReadBytes('\n')
 	if err == nil {
-		err = json.Unmarshal(line, meta)
+		err = disk.UnmarshalChecked(line, meta)
 	}
 	info, statErr := f.Stat()
 	if err := errors.Join(err, statErr); err != nil {
@@ -291,7 +289,7 @@ func (s *snapshots) restore(content io.Reader) error {
 }
 
 func (s *snapshots) writeMarkLocked(m *flushMark) error {
-	data, err := json.Marshal(m)
+	data, err := disk.MarshalChecked(m)
 	if err != nil {
 		return err
 	}
@@ -355,7 +353,7 @@ func (s *sink) ID() string { return s.meta.ID }
 // Write stores a part of another voter's state.
 func (s *sink) Write(p []byte) (int, error) {
 	if s.file == nil {
-		head, err := json.Marshal(s.meta)
+		head, err := disk.MarshalChecked(s.meta)
 		if err != nil {
 			return 0, err
 		}

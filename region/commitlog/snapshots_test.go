@@ -103,6 +103,13 @@ func newVotersWith(t testing.TB, change func(name string, cfg *Config)) *voters 
 
 func (v *voters) start(name string) *Shard {
 	v.t.Helper()
+	l, err := Open(v.ctx, v.config(name))
+	require.NoError(v.t, err)
+	v.logs[name] = l
+	return l.Shards()[0]
+}
+
+func (v *voters) config(name string) Config {
 	cfg := Config{
 		Region: "us-east", Dir: filepath.Join(v.dir, name), Shards: 1, Node: name, Peers: voter{v, name},
 		SegmentBytes: segmentBytes, SnapshotEvery: 10, TrailingEntries: 1, Logger: slog.New(slog.DiscardHandler),
@@ -110,10 +117,7 @@ func (v *voters) start(name string) *Shard {
 	if v.change != nil {
 		v.change(name, &cfg)
 	}
-	l, err := Open(v.ctx, cfg)
-	require.NoError(v.t, err)
-	v.logs[name] = l
-	return l.Shards()[0]
+	return cfg
 }
 
 func (v *voters) stop(name string) {

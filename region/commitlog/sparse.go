@@ -2,13 +2,14 @@ package commitlog
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // manifestFile is the file in the directory of a sparse log that has its manifest.
@@ -48,11 +49,11 @@ func readManifest(dir string) (*manifest, error) {
 		return nil, err
 	}
 	m := &manifest{}
-	if err = json.Unmarshal(data, m); err == nil {
+	if err = disk.UnmarshalChecked(data, m); err == nil {
 		err = m.check()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s is corrupt: %w", name, err)
+		return nil, disk.Damaged(name, err)
 	}
 	return m, nil
 }
@@ -131,7 +132,7 @@ func (l *Log) becomeSparse(m *manifest) error {
 }
 
 func (m *manifest) write(dir string) error {
-	data, err := json.Marshal(m)
+	data, err := disk.MarshalChecked(m)
 	if err != nil {
 		return err
 	}

@@ -120,7 +120,7 @@ func TestSparseLogTellsLostShardsFromDroppedOnes(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(filepath.Join(dir, manifestFile), []byte(`{"shards":4}`), 0o600))
 	_, err = Open(t.Context(), configWith(dir, stubPeers{}))
-	require.ErrorContains(t, err, "shards.json is corrupt")
+	require.ErrorContains(t, err, "shards.json is damaged")
 	require.NoError(t, os.Remove(filepath.Join(dir, manifestFile)))
 	_, err = Open(t.Context(), configWith(dir, stubPeers{}))
 	require.ErrorContains(t, err, "shards.json is missing")

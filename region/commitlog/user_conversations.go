@@ -96,6 +96,10 @@ func (f *Feed) readRequested() {
 		q.mu.Unlock()
 		a, err := f.readConversations(user)
 		q.mu.Lock()
+		if state.DamageOf(err) != nil { // only this user's sign-in fails, not the feed that all clients share
+			delete(q.requested, user)
+			continue
+		}
 		q.results, q.err = append(q.results, a), err
 		f.signal()
 	}

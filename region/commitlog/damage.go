@@ -1,0 +1,219 @@
+package commitlog
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/internal/disk"
+)
+
+// A voter that finds damage in its files stops for good, because the other voters have the same data. It deletes
+// nothing, in case they turn out to be damaged too. A shard's only voter continues for as long as it can apply entries.
+
+// damageFile is a file in the log's folder with a damageRecord. A start doesn't read all of the state, so it wouldn't
+// find the damage again.
+const damageFile = "damaged"
+
+// damageRecord is the content of damageFile.
+type damageRecord struct {
+	File    string `json:"file"` // relative to the log's folder
+	Problem string `json:"problem"`
+	// IsOnlyVoter means that the voter may start. It then checks the file again.
+	IsOnlyVoter bool `json:"only_voter"`
+}
+
+func (r damageRecord) write(dir string) error {
+	data, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	return writeFile(filepath.Join(dir, damageFile), append(data, '\n'))
+}
+
+// readDamageRecord returns the damage that was recorded for the log in a folder, or nil.
+func readDamageRecord(dir string) (*damageRecord, error) {
+	data, err := os.ReadFile(filepath.Join(dir, damageFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	r := &damageRecord{}
+	if err := json.Unmarshal(data, r); err != nil {
+		r = &damageRecord{File: damageFile, Problem: err.Error()}
+	}
+	return r, nil
+}
+
+// checkDamageRecord returns the damage that keeps this voter out of service. For an only voter, it sets suspectFile.
+func (cfg *Config) checkDamageRecord() error {
+	r, err := readDamageRecord(cfg.Dir)
+	switch {
+	case r == nil:
+		return err
+	case !Exists(cfg.Dir): // the file has outlived its log
+		return os.Remove(filepath.Join(cfg.Dir, damageFile))
+	case r.IsOnlyVoter || cfg.Peers == nil:
+		cfg.suspectFile = filepath.Join(cfg.Dir, r.File)
+		return nil
+	}
+	return &disk.DamageError{File: filepath.Join(cfg.Dir, r.File), Err: errors.New(r.Problem)}
+}
+
+// forgiveDamage lets a voter start that a recovery has made the only one.
+func forgiveDamage(dir string) error {
+	r, err := readDamageRecord(dir)
+	if r == nil {
+		return err
+	}
+	r.IsOnlyVoter = true
+	return r.write(dir)
+}
+
+// addRemedy adds what an operator has to do if err is damage to the log in dir.
+func addRemedy(err error, dir string, isOnlyVoter bool) error {
+	if disk.DamageOf(err) == nil {
+		return err
+	}
+	restore := fmt.Sprintf(`recover the region from a backup, and keep %s. See "Damaged disks" in the manual`,
+		filepath.Join(dir, "files"))
+	if isOnlyVoter {
+		return fmt.Errorf("%w. No other voter has this data: %s", err, restore)
+	}
+	return fmt.Errorf("%w. While the other voters are healthy, move data_dir (%s) aside and restart the node. "+
+		"If there are none, %s", err, dir, restore)
+}
+
+// faults has what is wrong with the files of an open log. All shards share it.
+type faults struct {
+	tolerated atomic.Pointer[error] // see Log.Damage
+	failure   atomic.Pointer[error] // see Config.OnFailure
+
+	recording sync.Mutex // held while damageFile is written
+	recorded  *damageRecord
+}
+
+// Damage returns the damage despite which this voter continues, with its remedy, or nil.
+func (l *Log) Damage() error { return loadError(&l.cfg.faults.tolerated) }
+
+// failure returns why this voter is out of service, or nil.
+func (s *Shard) failure() error { return loadError(&s.damage.cfg.faults.failure) }
+
+func loadError(p *atomic.Pointer[error]) error {
+	if err := p.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// fail takes this voter out of service until it is restarted.
+func (cfg *Config) fail(err error) {
+	if cfg.faults.failure.CompareAndSwap(nil, &err) && cfg.OnFailure != nil {
+		cfg.OnFailure(err)
+	}
+}
+
+// tolerate makes damage known to the operator.
+func (cfg *Config) tolerate(err error) {
+	cfg.faults.tolerated.Store(&err)
+	cfg.Logger.Error("the commit log is damaged: continuing, because this is the region's only voter", "err", err)
+}
+
+// recordDamage writes damageFile, and reports whether that is news: the first damage, or a more serious kind.
+func (cfg *Config) recordDamage(damage *disk.DamageError, isOnlyVoter bool) bool {
+	f := cfg.faults
+	f.recording.Lock()
+	defer f.recording.Unlock()
+	if earlier := f.recorded; earlier != nil {
+		isFirstTable := filepath.Ext(damage.File) == ".sst" && filepath.Ext(earlier.File) != ".sst"
+		if !earlier.IsOnlyVoter || (isOnlyVoter && !isFirstTable) {
+			return false
+		}
+	}
+
+	file, _ := filepath.Rel(cfg.Dir, damage.File) // it is in that folder
+	f.recorded = &damageRecord{File: file, Problem: damage.Err.Error(), IsOnlyVoter: isOnlyVoter}
+	if err := f.recorded.write(cfg.Dir); err != nil {
+		cfg.Logger.Error("cannot record that the commit log is damaged: a restart would forget it", "err", err)
+	}
+	return true
+}
+
+// damageHandler acts on the damage in one shard's files.
+type damageHandler struct {
+	cfg   *Config
+	shard atomic.Pointer[Shard]            // nil until Raft has started, and so knows the voters
+	early atomic.Pointer[disk.DamageError] // found before that
+}
+
+// start returns the damage that was found so far, if it keeps the shard from starting.
+func (h *damageHandler) start(s *Shard) error {
+	h.shard.Store(s)
+	damage := h.early.Load()
+	if damage == nil {
+		return nil
+	}
+	if !s.isOnlyVoter() {
+		h.cfg.recordDamage(damage, false)
+		return damage
+	}
+	h.report(damage)
+	return nil
+}
+
+// report is called by the goroutine that has found damage, before its read fails.
+func (h *damageHandler) report(damage *disk.DamageError) {
+	h.early.CompareAndSwap(nil, damage)
+	s := h.shard.Load()
+	switch {
+	case s == nil:
+	case !s.isOnlyVoter():
+		h.stop(damage)
+	case h.cfg.recordDamage(damage, true):
+		h.cfg.tolerate(addRemedy(damage, h.cfg.Dir, true))
+	}
+}
+
+// stop takes the voter out of service, even if it is the only one.
+func (h *damageHandler) stop(damage *disk.DamageError) {
+	s := h.shard.Load()
+	isOnlyVoter := h.cfg.Peers == nil || (s != nil && s.isOnlyVoter())
+	h.cfg.recordDamage(damage, isOnlyVoter || s == nil) // if that is unknown, the next start decides
+	h.cfg.fail(addRemedy(damage, h.cfg.Dir, isOnlyVoter))
+	if s != nil {
+		s.cancelLeader()
+	}
+}
+
+// stopAfter stops the voter if the disk has kept it from applying an entry. After an I/O error, the next start tries
+// again.
+func (h *damageHandler) stopAfter(err error) {
+	if damage := state.DamageOf(err); damage != nil {
+		h.stop(damage)
+	} else if disk.IsIOError(err) {
+		h.cfg.fail(fmt.Errorf("cannot apply the commit log: %w", disk.Explain(h.cfg.Dir, err)))
+	}
+}
+
+// isOnlyVoter reports whether no other node has a vote in the shard, and this one has.
+func (s *Shard) isOnlyVoter() bool {
+	return hasOnlyVoter(s.raft.GetConfiguration().Configuration(), s.name)
+}
+
+func hasOnlyVoter(c raft.Configuration, name string) bool {
+	return len(c.Servers) > 0 && !slices.ContainsFunc(c.Servers, func(v raft.Server) bool {
+		return v.Suffrage == raft.Voter && string(v.ID) != name
+	})
+}
