@@ -27,6 +27,9 @@ To test the backup, run "parley backup check DIR". To restore it, run
 			if err != nil {
 				return err
 			}
+			for _, id := range b.DamagedFiles {
+				cmd.PrintErrf("warning: file %s is damaged, and is not in this backup: keep an earlier one\n", id)
+			}
 			return printf(cmd, "backed up %s to %s: %d KB\n", b.Region, dir, (b.Bytes+999)/1000)
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"strings"
 	"sync"
 
 	"github.com/parley-chat/parley/region/files"
@@ -46,8 +47,23 @@ func (*tarSink) List(context.Context, string) iter.Seq2[files.Stored, error] {
 	return func(func(files.Stored, error) bool) {}
 }
 
-// ReceiveFiles stores the archive of SendFiles in the folder of one backup, and returns the size of the files.
-func ReceiveFiles(ctx context.Context, from io.Reader, dir Folder, region string) (bytes int64, err error) {
+// damagedDir has an empty object in the archive for each file that is left out because it is damaged.
+const damagedDir = "damaged/"
+
+// ListingDamage is the sink of SendFiles for a receiver that has asked for the damaged files. An earlier version would
+// reject them.
+type ListingDamage struct{ files.Sink }
+
+// SkipDamaged implements files.DamageSink.
+func (s ListingDamage) SkipDamaged(ctx context.Context, id string) error {
+	return s.Put(ctx, damagedDir+id, strings.NewReader(""), 0)
+}
+
+// ReceiveFiles stores the archive of SendFiles in the folder of one backup, and returns the size of the files. It
+// calls onDamaged for each file that ListingDamage has listed.
+func ReceiveFiles(
+	ctx context.Context, from io.Reader, dir Folder, region string, onDamaged func(id string),
+) (bytes int64, err error) {
 	pool, err := dir.Files(region, true)
 	if err != nil {
 		return 0, err
@@ -63,6 +79,10 @@ func ReceiveFiles(ctx context.Context, from io.Reader, dir Folder, region string
 		}
 		if err != nil {
 			return 0, err
+		}
+		if id, isDamaged := strings.CutPrefix(header.Name, damagedDir); isDamaged {
+			onDamaged(id)
+			continue
 		}
 		if !files.IsBackupName(header.Name) {
 			return 0, fmt.Errorf("the node sent %q: want a file or its metadata", header.Name)

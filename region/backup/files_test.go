@@ -160,9 +160,9 @@ func TestFilesReachTheMachineThatAsks(t *testing.T) {
 	storage.add("us-east.1", "hello")
 	var stream bytes.Buffer
 	require.NoError(t, SendFiles(t.Context(), &stream, storage.copyFiles))
-	_, err := ReceiveFiles(t.Context(), bytes.NewReader(stream.Bytes()[:515]), dir, "us-east")
+	_, err := ReceiveFiles(t.Context(), bytes.NewReader(stream.Bytes()[:515]), dir, "us-east", nil)
 	require.ErrorIs(t, err, io.ErrUnexpectedEOF)
-	_, err = ReceiveFiles(t.Context(), &stream, dir, "us-east")
+	_, err = ReceiveFiles(t.Context(), &stream, dir, "us-east", nil)
 	require.NoError(t, err)
 	to := newFileStorage(t)
 	for _, want := range []int{1, 0} { // it may be repeated
@@ -185,7 +185,7 @@ func TestFilesReachTheMachineThatAsks(t *testing.T) {
 	require.NoError(t, SendFiles(t.Context(), &stream, func(ctx context.Context, to files.Sink) ([]string, error) {
 		return nil, to.Put(ctx, "files/../x", strings.NewReader(""), 0)
 	}))
-	_, err = ReceiveFiles(t.Context(), &stream, dir, "us-east")
+	_, err = ReceiveFiles(t.Context(), &stream, dir, "us-east", nil)
 	require.ErrorContains(t, err, "want a file or its metadata")
 }
 
@@ -201,7 +201,7 @@ func TestAManualBackupAmongScheduledOnesHasItsOwnFiles(t *testing.T) {
 	storage.add("us-east.2", "newer")
 	var stream bytes.Buffer
 	require.NoError(t, SendFiles(t.Context(), &stream, storage.copyFiles))
-	_, err = ReceiveFiles(t.Context(), &stream, dir+"/"+Folder(manual.Name), "us-east")
+	_, err = ReceiveFiles(t.Context(), &stream, dir+"/"+Folder(manual.Name), "us-east", nil)
 	require.NoError(t, err)
 	require.Equal(t, map[string]string{"us-east.2": "newer"}, restored(t, dir))
 }

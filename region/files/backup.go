@@ -29,6 +29,12 @@ type Sink interface {
 	List(ctx context.Context, prefix string) iter.Seq2[Stored, error]
 }
 
+// DamageSink is a Sink that also learns which files a backup leaves out because they are damaged.
+type DamageSink interface {
+	Sink
+	SkipDamaged(ctx context.Context, id string) error
+}
+
 // AcceptingUntil returns a backup to which BackUp begins to copy no file after a time. It finishes those that it has
 // begun, because a file that takes longer would otherwise never be copied.
 func AcceptingUntil(backup Bucket, end time.Time) Bucket { return closingBackup{backup, end} }
@@ -125,6 +131,9 @@ func (f *Files) copyMissing(ctx context.Context, to Sink, mayHold func(*logpb.Zo
 				f.logger.Error("cannot back up a damaged file", "file", id, "has_earlier_copy", hasCopy, "err", err)
 				if !hasCopy {
 					ids[i] = ""
+				}
+				if sink, ok := to.(DamageSink); ok {
+					return sink.SkipDamaged(ctx, id)
 				}
 			default:
 				return err

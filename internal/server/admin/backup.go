@@ -38,12 +38,15 @@ type copyRequest struct {
 	Shard int       `json:"shard"`
 	Zone  string    `json:"zone,omitempty"` // the zone or region in which the copy will be stored
 	Began time.Time `json:"began,omitzero"` // the same for all shards of a backup
+	// ListDamaged asks for the names of the files that are left out because they are damaged.
+	ListDamaged bool `json:"list_damaged,omitempty"`
 }
 
 // BackupResult describes a complete backup.
 type BackupResult struct {
-	Region string
-	Bytes  int64
+	Region       string
+	Bytes        int64
+	DamagedFiles []string // left out
 }
 
 // Backup downloads the region's commit log and files into the new directory dir, which is in the given zone or region,
@@ -73,9 +76,11 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 		return result, err
 	}
 	if info.HasFiles {
+		req.ListDamaged = true
+		onDamaged := func(id string) { result.DamagedFiles = append(result.DamagedFiles, id) }
 		body, err := c.download(ctx, copyFilesRoute, req)
 		if err == nil {
-			result.Bytes, err = backup.ReceiveFiles(ctx, body, backup.Folder(unfinished), info.Region)
+			result.Bytes, err = backup.ReceiveFiles(ctx, body, backup.Folder(unfinished), info.Region, onDamaged)
 			err = errors.Join(err, body.Close())
 		}
 		if err != nil {
@@ -89,7 +94,7 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 }
 
 // backupStall is how long a node may send nothing of a backup, and its operator read nothing. A node lists all files
-// before it sends the first one, and verifies each that is encrypted.
+// before it sends the first one, and verifies each before it sends it.
 const backupStall = 5 * time.Minute
 
 // download is post for a response that takes any time, but must not stall.
@@ -168,6 +173,9 @@ func (b *Backend) copyFiles(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	err = backup.SendFiles(r.Context(), backupWriter{w}, func(ctx context.Context, to files.Sink) ([]string, error) {
+		if req.ListDamaged {
+			to = backup.ListingDamage{Sink: to}
+		}
 		return b.Files.BackUp(ctx, to, place.MayHold)
 	})
 	if err != nil {
