@@ -57,6 +57,14 @@ func (c *Cluster) CheckDiskResponds() error {
 	return nil
 }
 
+// Damage returns the damage despite which this voter continues, or nil.
+func (c *Cluster) Damage() error {
+	if log := c.currentLog(); log != nil {
+		return log.Damage()
+	}
+	return nil
+}
+
 // TakeSegments returns how many TCP segments this node has sent to others in its region since the last call, and how
 // many of them were retransmissions.
 func (c *Cluster) TakeSegments() (sent, retransmitted uint64) { return c.segments.Take() }

@@ -82,6 +82,8 @@ type Disk struct {
 	// WaitMS is the mean wait for a slow disk, or the wait so far for a hung one. It is 0 for other disks.
 	WaitMS uint64 `json:"wait_ms,omitempty"`
 	Hung   bool   `json:"hung,omitempty"`
+	// Damage names a damaged file of the commit log, and the remedy. Only a region's only voter keeps running with it.
+	Damage string `json:"damage,omitempty"`
 }
 
 // Clock is the offset of a node's clock from the majority's clock. Without a majority, it is the offset from the
@@ -162,6 +164,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 			SlowPercent: d.GetSlowPercent(),
 			WaitMS:      d.GetWaitMs(),
 			Hung:        d.GetHung(),
+			Damage:      d.GetDamage(),
 		}
 	}
 	n.Search, n.Purge = decodeSearch(answer.GetSearch()), decodePurge(answer.GetPurge())

@@ -54,6 +54,8 @@ type Sources struct {
 	SlowPercent func() int
 	// DiskSpeed returns the speed of the log's disk. It may be nil.
 	DiskSpeed func() commitlog.DiskSpeed
+	// Damage returns the damage despite which the voter continues. It may be nil.
+	Damage func() error
 	// Backlog returns what the leader of a shard has not written to the database yet. It is nil for a region without
 	// a database.
 	Backlog func(ctx context.Context, shard int) (b store.Backlog, known bool)
@@ -252,6 +254,11 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 func (sources *Sources) diskOf(s *commitlog.Shard) *reportpb.Disk {
 	free, reserve := s.DiskSpace()
 	d := &reportpb.Disk{Free: free, Reserve: reserve, SlowPercent: uint32(sources.SlowPercent())}
+	if sources.Damage != nil {
+		if err := sources.Damage(); err != nil {
+			d.Damage = escape.Line(strings.ToValidUTF8(err.Error(), "?"))
+		}
+	}
 	if sources.DiskSpeed == nil {
 		return d
 	}

@@ -122,6 +122,7 @@ func (n *Node) commitLogGauges() *gauges {
 
 		diskFree    = g.add("parley_disk_free_bytes", "Free space on the disk that holds this voter's commit log.")
 		diskReserve = g.add("parley_disk_reserve_bytes", "Space to keep free on that disk (log.reserve_bytes).")
+		diskDamaged = g.add("parley_disk_damaged", "1 if this voter has found damage in its commit log, else 0.")
 		diskWait    = g.add("parley_disk_wait_seconds",
 			"Mean wait for that disk over about 30 seconds, without the longest one. If it hangs, the wait so far.")
 		clockOffset = g.add("parley_clock_offset_seconds",
@@ -155,6 +156,7 @@ func (n *Node) commitLogGauges() *gauges {
 				free, reserve := s.DiskSpace()
 				emit(diskFree, float64(free))
 				emit(diskReserve, float64(reserve))
+				emit(diskDamaged, boolValue(n.cluster.Damage() != nil))
 				speed := n.cluster.DiskSpeed()
 				emit(diskWait, max(speed.Sustained, speed.HungFor).Seconds())
 			}

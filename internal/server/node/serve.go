@@ -80,6 +80,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 		return err
 	}
 	n.metrics.registerDroppedLines(log.queue)
+	n.commitLog.OnFailure = func(err error) { stop(fmt.Errorf("%w: %w", errCommitLog, err)) }
 	n.recovery.doneFile = recovery.doneFile
 	n.checkBinary, n.restarts = opts.CheckBinary, make(chan string, 1)
 	r := &reloader{node: n, load: opts.Load, log: log, inUse: *cfg, certificates: certificates}
@@ -88,7 +89,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 		err = n.Start(ctx)
 	}
 	reloaded := stopReloading()
-	if err != nil && errors.Is(context.Cause(ctx), errDuplicate) {
+	if err != nil && hasFailed(ctx) {
 		err = context.Cause(ctx)
 	}
 	if err != nil {
@@ -120,13 +121,22 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 			isRestarting = true
 			return nil
 		case <-ctx.Done():
-			if errors.Is(context.Cause(ctx), errDuplicate) {
+			if hasFailed(ctx) {
 				return context.Cause(ctx)
 			}
 			log.Info("node stopping: sending its clients to other nodes", "reason", context.Cause(ctx))
 			return nil
 		}
 	}
+}
+
+// errCommitLog means that this node's voter can't continue.
+var errCommitLog = errors.New("commit log")
+
+// hasFailed reports whether the node has ended its own context, and must exit with the cause.
+func hasFailed(ctx context.Context) bool {
+	cause := context.Cause(ctx)
+	return errors.Is(cause, errDuplicate) || errors.Is(cause, errCommitLog)
 }
 
 const shutdownTimeout = 10 * time.Second

@@ -51,6 +51,7 @@ func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {
 		Self:               startingNode{},
 		Shards:             c.LocalShards,
 		DiskSpeed:          c.DiskSpeed,
+		Damage:             c.Damage,
 		Placement:          c.Placement,
 		Certificates:       n.loaded.certificateValidities,
 		CertificateProblem: n.loaded.acme.Problem,

@@ -109,6 +109,9 @@ func (l *problemList) addNode(n report.Node) {
 }
 
 func (l *problemList) addDisk(node string, d *report.Disk) {
+	if d.Damage != "" {
+		l.add(node, "%s", d.Damage)
+	}
 	if d.Free < d.Reserve {
 		l.add(node, "disk has %s free, less than the reserve of %s: free up space", size(d.Free), size(d.Reserve))
 	}

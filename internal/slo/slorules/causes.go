@@ -56,6 +56,7 @@ var pagePolicies = []pagePolicy{
 	{alert: "ParleyCertificateEnds", isGlobal: true},
 	{alert: "ParleyStoreNearLimit", isGlobal: true},
 	{alert: "ParleyDiskLow"},
+	{alert: "ParleyDiskDamaged"},
 	{alert: "ParleyLogRolledBack"},
 	{alert: "ParleyTwoCommitLogs"},
 	{alert: "ParleyRegionGone", causes: []cause{lasting("ParleyAllRegionsGone", everywhere)}},

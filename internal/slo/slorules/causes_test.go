@@ -37,7 +37,7 @@ func TestEachPagingAlertHasCausesOrSymptoms(t *testing.T) {
 	}
 	unrelated := []string{
 		"ParleySignInDown",    // nodes don't count the provider's failures as their own
-		"ParleyTwoCommitLogs", // each side keeps working
+		"ParleyDiskDamaged", "ParleyTwoCommitLogs", // each side keeps working
 	}
 	for _, p := range pagePolicies {
 		for _, c := range p.causes {

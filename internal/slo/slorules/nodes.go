@@ -269,6 +269,20 @@ func (w *writer) disks() []nodeAlert {
 				"Without them, or while another voter is down, this delays messages.",
 		},
 		{
+			name:        "ParleyDiskDamaged",
+			severity:    page,
+			expr:        "parley_disk_damaged == 1",
+			summary:     "The commit log on {{ $labels.node }} is damaged",
+			description: "It is the region's only voter, so some reads and all backups may fail.",
+		},
+		{
+			name:        "ParleyFileDamaged",
+			severity:    ticket,
+			expr:        "sum by (region) (increase(parley_files_damaged_reads_total[" + w.time(time.Hour) + "])) > 0",
+			summary:     "File storage in {{ $labels.region }} has a damaged file",
+			description: "Its downloads fail until it is replaced from another region or a backup.",
+		},
+		{
 			name:        "ParleyCommitSlow",
 			severity:    ticket,
 			expr:        slow("region", "parley_commit_seconds"),

@@ -1015,6 +1015,7 @@ type Disk struct {
 	SlowPercent   uint32                 `protobuf:"varint,220,opt,name=slow_percent,json=slowPercent,proto3" json:"slow_percent,omitempty"` // share of the latest writes of the log that took more than 100 ms
 	WaitMs        uint64                 `protobuf:"varint,221,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`                // see report.Disk
 	Hung          bool                   `protobuf:"varint,222,opt,name=hung,proto3" json:"hung,omitempty"`
+	Damage        string                 `protobuf:"bytes,223,opt,name=damage,proto3" json:"damage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1082,6 +1083,13 @@ func (x *Disk) GetHung() bool {
 		return x.Hung
 	}
 	return false
+}
+
+func (x *Disk) GetDamage() string {
+	if x != nil {
+		return x.Damage
+	}
+	return ""
 }
 
 type Shard struct {
@@ -1488,13 +1496,14 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\vCertificate\x12\x18\n" +
 	"\asetting\x18\x01 \x01(\tR\asetting\x12\x12\n" +
 	"\x04ends\x18\x02 \x01(\x03R\x04ends\x12\x16\n" +
-	"\x06starts\x18\x03 \x01(\x03R\x06starts\"\x87\x01\n" +
+	"\x06starts\x18\x03 \x01(\x03R\x06starts\"\xa0\x01\n" +
 	"\x04Disk\x12\x12\n" +
 	"\x04free\x18\x01 \x01(\x04R\x04free\x12\x18\n" +
 	"\areserve\x18\x02 \x01(\x04R\areserve\x12\"\n" +
 	"\fslow_percent\x18\xdc\x01 \x01(\rR\vslowPercent\x12\x18\n" +
 	"\await_ms\x18\xdd\x01 \x01(\x04R\x06waitMs\x12\x13\n" +
-	"\x04hung\x18\xde\x01 \x01(\bR\x04hung\"\x83\x03\n" +
+	"\x04hung\x18\xde\x01 \x01(\bR\x04hung\x12\x17\n" +
+	"\x06damage\x18\xdf\x01 \x01(\tR\x06damage\"\x83\x03\n" +
 	"\x05Shard\x12\x16\n" +
 	"\x06leader\x18\x01 \x01(\tR\x06leader\x12\x16\n" +
 	"\x06voters\x18\x02 \x03(\tR\x06voters\x12\x18\n" +

@@ -251,6 +251,14 @@ groups:
           description: Voters with much faster disks take over its shards. Without them, or while another voter is down, this delays messages.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydiskslow"
           summary: Disk writes on {{ $labels.node }} are taking {{ $value | humanizeDuration }}
+      - alert: ParleyFileDamaged
+        expr: sum by (region) (increase(parley_files_damaged_reads_total[1h])) > 0
+        labels:
+          severity: ticket
+        annotations:
+          description: Its downloads fail until it is replaced from another region or a backup.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyfiledamaged"
+          summary: File storage in {{ $labels.region }} has a damaged file
       - alert: ParleyCommitSlow
         expr: histogram_quantile(0.99, sum by (region, le) (rate(parley_commit_seconds_bucket[5m]))) > 0.1
         for: 5m
@@ -498,6 +506,14 @@ groups:
           description: A voter with more space takes over its shards. If there is none, new messages are rejected.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydisklow"
           summary: "{{ $labels.node }} has {{ $value | humanize1024 }}B of disk space left"
+      - alert: ParleyDiskDamaged
+        expr: parley_disk_damaged == 1
+        labels:
+          severity: page
+        annotations:
+          description: It is the region's only voter, so some reads and all backups may fail.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleydiskdamaged"
+          summary: The commit log on {{ $labels.node }} is damaged
       - alert: ParleyStoreNearLimit
         expr: max by (region, shard) (last_over_time(parley_store_lag_bytes[2m])) / max by (region, shard) (last_over_time(parley_store_limit_bytes[2m])) > 0.7
         for: 1m

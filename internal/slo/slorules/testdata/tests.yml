@@ -372,6 +372,21 @@ tests:
             value: 1
       - { expr: 'ALERTS{alertname="ParleyLogRolledBack"}', eval_time: 7m, exp_samples: [] }
 
+  - name: a damaged commit log pages at once, and a damaged file opens a ticket
+    interval: 1m
+    input_series:
+      - { series: 'parley_files_damaged_reads_total{region="us-east", node="us-east-1"}', values: '3x5' }
+      - { series: 'parley_files_damaged_reads_total{region="eu-west", node="eu-west-1"}', values: '0x1 1x3' }
+      - { series: 'parley_disk_damaged{region="us-east", node="us-east-1"}', values: '0x1 1x3' }
+      - { series: 'parley_disk_damaged{region="eu-west", node="eu-west-1"}', values: '0x5' }
+    promql_expr_test:
+      - expr: count by (severity, region) (ALERTS{alertname="ParleyFileDamaged", alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [ { labels: '{severity="ticket", region="eu-west"}', value: 1 } ]
+      - expr: count by (severity, node) (ALERTS{alertname="ParleyDiskDamaged", alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [ { labels: '{severity="page", node="us-east-1"}', value: 1 } ]
+
   - name: two commit logs page until one is emptied
     interval: 1m
     input_series:
