@@ -37,7 +37,8 @@ func TestEachPagingAlertHasCausesOrSymptoms(t *testing.T) {
 	}
 	unrelated := []string{
 		"ParleySignInDown",    // nodes don't count the provider's failures as their own
-		"ParleyDiskDamaged", "ParleyTwoCommitLogs", // each side keeps working
+		"ParleyDiskDamaged",   // the node keeps serving
+		"ParleyTwoCommitLogs", // each side keeps working
 	}
 	for _, p := range pagePolicies {
 		for _, c := range p.causes {

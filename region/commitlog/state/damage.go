@@ -27,8 +27,8 @@ import (
 
 const (
 	tableSuffix = ".sst"
-	// damageDelay is how long a read of a damaged block takes, because Pebble repeats its own reads at once, and without
-	// limit.
+	// damageDelay is how long a read of a damaged block takes, because Pebble repeats its own reads at once, and
+	// without limit.
 	damageDelay = 100 * time.Millisecond
 	// damagedSublevels is the depth of level 0 at which writes wait for a compaction if a table is known to be damaged.
 	// That compaction may never succeed.

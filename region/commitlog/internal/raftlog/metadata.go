@@ -26,7 +26,7 @@ const fileMode = 0o644
 type metadata struct {
 	types.PersistentState
 
-	// raft-wal's own store ignores these fields. An earlier version drops them, and the checksum, when it opens the log.
+	// raft-wal's store ignores these fields. An earlier version drops them, and the checksum, when it opens the log.
 	Revision uint64 // counts the changes
 	Stable   map[string][]byte
 }
