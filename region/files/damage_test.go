@@ -321,6 +321,17 @@ func TestADamagedDescriptionHoldsUpNoFileOfAnotherRegion(t *testing.T) {
 	w.requireKept(damaged, us, eu)
 }
 
+func TestAFileWithADamagedDescriptionRemainsInALeavingRegion(t *testing.T) {
+	w := newWorld(t)
+	file := w.sites[us].upload(secretText(10))
+	w.room(eu).send(file)
+	flipBit(t, w.sites[us].store, fileDir+file.ID+infoSuffix, 10)
+	w.setHomes(eu, "")
+	d, err := w.sites[eu].Depending(t.Context(), us, false)
+	require.NoError(t, err)
+	require.Equal(t, Dependence{Remaining: 1}, d)
+}
+
 // BenchmarkChecksums computes the checksums of a file, and reads it from a folder without and with them.
 func BenchmarkChecksums(b *testing.B) {
 	const size, name = 8 << 20, fileDir + "us-east.1"

@@ -168,7 +168,7 @@ func (c *dependenceCount) add(ctx context.Context, x *findings) error {
 	}
 	leaving, size := c.q.GetLeavingRegion(), int64(0)
 	for _, h := range x.holdings {
-		size = h.GetFile().GetSize()
+		size = max(size, h.GetFile().GetSize())
 	}
 	c.replyMu.Lock()
 	defer c.replyMu.Unlock()

@@ -281,8 +281,8 @@ func (f *Files) answerLocate(
 	return reply, nil
 }
 
-// describedHoldings is holdings without the files whose description is damaged. Other regions get these, because an
-// error would hold up all files of their request.
+// describedHoldings is holdings for other regions, where an error would hold up all files of the request. A file whose
+// description is damaged has only its ID, so that it counts as neither kept nor lost.
 func (f *Files) describedHoldings(ctx context.Context, ids []string) ([]*filespb.Holding, error) {
 	found, err := f.holdings(ctx, ids)
 	if !isDamage(err) {
@@ -292,7 +292,16 @@ func (f *Files) describedHoldings(ctx context.Context, ids []string) ([]*filespb
 	if why != nil && !isDamage(why) {
 		return nil, why
 	}
-	return f.holdings(ctx, readable)
+	if found, err = f.holdings(ctx, readable); err != nil {
+		return nil, err
+	}
+
+	for _, id := range ids {
+		if !slices.Contains(readable, id) {
+			found = append(found, &filespb.Holding{File: &logpb.File{Id: id}})
+		}
+	}
+	return found, nil
 }
 
 // holdings returns the files in ids that are whole in the bucket. One with unreadable content doesn't count as kept,
