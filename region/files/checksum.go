@@ -59,6 +59,23 @@ func (c *checksummer) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
+// matcher fails the last write of a file's content unless all of it has the wanted checksums.
+type matcher struct {
+	want checksums
+	left int64 // bytes of the file
+	got  checksummer
+}
+
+// Write implements io.Writer.
+func (m *matcher) Write(data []byte) (int, error) {
+	n, err := m.got.Write(data)
+	m.left -= int64(n)
+	if m.left <= 0 && !bytes.Equal(m.got.sums, m.want) {
+		return 0, fmt.Errorf("the replacement is damaged too: %w", errChecksum)
+	}
+	return n, err
+}
+
 // openFile is open for the content of a described file. Its reads return no byte of a damaged chunk.
 func (v vault) openFile(ctx context.Context, name string, d description) (plaintext, error) {
 	content, err := v.open(ctx, name, d.Size)

@@ -332,6 +332,24 @@ func TestAFileWithADamagedDescriptionRemainsInALeavingRegion(t *testing.T) {
 	require.Equal(t, Dependence{Remaining: 1}, d)
 }
 
+func TestARepairRejectsContentThatFailsTheKnownChecksums(t *testing.T) {
+	w, file, content := keptTwice(t)
+	ctx, name, home, standby := t.Context(), fileDir+file.ID, w.sites[us], w.sites[eu]
+	d, err := standby.describe(ctx, name)
+	require.NoError(t, err)
+	d.Checksums = nil // an earlier version has copied the file, with its damage
+	require.NoError(t, standby.write(ctx, name+infoSuffix, d))
+	flipBit(t, home.store, name, inSecondChunk)
+	flipBit(t, standby.store, name, inSecondChunk)
+
+	require.ErrorIs(t, home.repair(ctx, name), errChecksum)
+	home.requireError(file.ID, errChecksum)
+
+	flipBit(t, standby.store, name, inSecondChunk)
+	require.NoError(t, home.repair(ctx, name))
+	requireContent(t, home.Files, file.ID, content)
+}
+
 // BenchmarkChecksums computes the checksums of a file, and reads it from a folder without and with them.
 func BenchmarkChecksums(b *testing.B) {
 	const size, name = 8 << 20, fileDir + "us-east.1"

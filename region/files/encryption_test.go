@@ -544,7 +544,7 @@ func BenchmarkEncryption(b *testing.B) {
 			Logger: slog.New(slog.DiscardHandler),
 		})
 		write := func(b *testing.B) {
-			sums, err := f.putContent(b.Context(), fileDir+id, strings.NewReader(content), size)
+			sums, err := f.putContent(b.Context(), fileDir+id, strings.NewReader(content), size, nil)
 			require.NoError(b, err)
 			require.NoError(b, f.write(b.Context(), fileDir+id+infoSuffix, description{File: event.File{Size: size}, Checksums: sums}))
 		}

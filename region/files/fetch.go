@@ -159,7 +159,7 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 	if file.Size > f.cfg.CopyBytes {
 		return file, nil
 	}
-	sums, err := f.putContent(ctx, copyDir+x.id, content, file.Size)
+	sums, err := f.putContent(ctx, copyDir+x.id, content, file.Size, nil)
 	if err != nil {
 		return event.File{}, err
 	}
@@ -189,10 +189,18 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 }
 
 // putContent writes the content of a file, and returns its checksums. If it comes from another region, that region's
-// failure is not one of the bucket.
-func (f *Files) putContent(ctx context.Context, name string, content io.Reader, size int64) (checksums, error) {
+// failure is not one of the bucket. If its checksums are known already, other content is rejected: an earlier version
+// sends files without verifying them.
+func (f *Files) putContent(
+	ctx context.Context, name string, content io.Reader, size int64, known checksums,
+) (checksums, error) {
 	var written checksummer
-	err := f.vault().put(ctx, name, io.TeeReader(content, &written), size)
+	checked := io.TeeReader(content, &written)
+	if len(known) > 0 {
+		checked = io.TeeReader(checked, &matcher{want: known, left: size})
+	}
+
+	err := f.vault().put(ctx, name, checked, size)
 	if err == nil {
 		return written.sums, nil
 	}

@@ -248,7 +248,7 @@ func (f *Files) keep(ctx context.Context, x *findings) error {
 		Uploaded: f.cfg.Now().UnixMilli(),
 		Convs:    sorted(append(former.Convs, x.convsFor(f.cfg.Region)...)),
 	}
-	if d.Checksums, err = f.putContent(ctx, fileDir+x.id, content, d.Size); err != nil {
+	if d.Checksums, err = f.putContent(ctx, fileDir+x.id, content, d.Size, former.Checksums); err != nil {
 		return err
 	}
 	if x.holdings[f.cfg.Region] != nil { // it may replace damaged content, which was charged on another day

@@ -228,7 +228,7 @@ func (l localUploads) assemble(ctx context.Context, user, id string) (Upload, er
 	if d.Type, err = l.typeOf(d.Type, head); err != nil {
 		return Upload{}, errors.Join(err, l.Remove(ctx, user, id))
 	}
-	d.Checksums, err = l.putContent(ctx, fileDir+id, io.MultiReader(bytes.NewReader(head), content), d.Size)
+	d.Checksums, err = l.putContent(ctx, fileDir+id, io.MultiReader(bytes.NewReader(head), content), d.Size, nil)
 	if err != nil {
 		return Upload{}, err
 	}
