@@ -103,11 +103,17 @@ func (t *damageTracker) remember(name string, offset int64) (isNew bool) {
 	return isNew
 }
 
+// find returns where an object was last found damaged.
+func (t *damageTracker) find(name string) (chunk damagedChunk, isKnown bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	chunk, isKnown = t.found[name]
+	return chunk, isKnown
+}
+
 // recheck reads the chunk of some content that was damaged before, if any, and forgets damage that is gone.
 func (t *damageTracker) recheck(name string, content Object) error {
-	t.mu.Lock()
-	chunk, isKnown := t.found[name]
-	t.mu.Unlock()
+	chunk, isKnown := t.find(name)
 	if !isKnown {
 		return nil
 	}
@@ -121,6 +127,18 @@ func (t *damageTracker) recheck(name string, content Object) error {
 	t.mu.Unlock()
 	t.logger.Info("a damaged file is readable again", "object", name)
 	return nil
+}
+
+// keepsDamaged reports whether this node has found a kept file damaged, and the file is still there and damaged.
+func (f *Files) keepsDamaged(ctx context.Context, id string) bool {
+	if _, isKnown := f.damage.find(fileDir + id); !isKnown {
+		return false
+	}
+	_, content, err := f.openIn(ctx, fileDir, id)
+	if err == nil {
+		_ = content.Close() // it was only read
+	}
+	return isDamage(err)
 }
 
 // repairDamaged repairs the files that this node has found damaged, one at a time, until ctx ends.

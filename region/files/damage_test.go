@@ -350,6 +350,16 @@ func TestARepairRejectsContentThatFailsTheKnownChecksums(t *testing.T) {
 	requireContent(t, home.Files, file.ID, content)
 }
 
+func TestAFormerKeeperGivesUpItsDamagedFile(t *testing.T) {
+	w, file, content := keptTwice(t)
+	flipBit(t, w.sites[us].store, fileDir+file.ID, inSecondChunk)
+	w.setHomes(eu, "")
+	w.sites[us].requireError(file.ID, errChecksum)
+	w.work()
+	w.requireKept(file, eu)
+	requireContent(t, w.sites[us].Files, file.ID, content)
+}
+
 // BenchmarkChecksums computes the checksums of a file, and reads it from a folder without and with them.
 func BenchmarkChecksums(b *testing.B) {
 	const size, name = 8 << 20, fileDir + "us-east.1"

@@ -85,7 +85,8 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 	}
 	_, err = f.settleHere(ctx, x, owner)
 	keepers, errs := f.keepers(x, owner), []error{err}
-	isSurplus := x.holdings[f.cfg.Region].GetIsKept() && len(keepers) > 0 && !slices.Contains(keepers, f.cfg.Region)
+	isStored := x.holdings[f.cfg.Region].GetIsKept() || f.keepsDamaged(ctx, x.id)
+	isSurplus := isStored && len(keepers) > 0 && !slices.Contains(keepers, f.cfg.Region)
 	// A region that does not answer may know a message by which this one is a keeper.
 	mayDrop := isSurplus && len(x.failures) == 0 && !slices.ContainsFunc(keepers, x.isUnsupported) && f.canHandOver(ctx)
 	isDone = len(x.failures) == 0 || (x.isUsed() && !isSurplus)
