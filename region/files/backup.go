@@ -192,7 +192,7 @@ func (f *Files) copyFile(ctx context.Context, to Sink, d description, hasContent
 		}
 	}
 
-	info, err := f.vault().openByHeader(ctx, name+infoSuffix)
+	info, err := f.vault().openDescription(ctx, name+infoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return ErrNotFound
 	}

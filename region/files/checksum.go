@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
+	"io/fs"
 
 	"github.com/parley-chat/parley/region/keyring"
 )
@@ -131,6 +134,21 @@ func jsonEnd(fields []byte) []byte {
 func addJSONChecksum(object []byte) []byte {
 	fields := object[:len(object)-1]
 	return append(fields, jsonEnd(fields)...)
+}
+
+// openDescription returns a description as it is stored, verified and in memory, or fs.ErrNotExist. A bad disk may
+// return other bytes with each read, so a copy must be made of the very bytes that were verified.
+func (v vault) openDescription(ctx context.Context, name string) (plaintext, error) {
+	var data json.RawMessage
+	key, err := v.readJSON(ctx, name, &data)
+	if errors.Is(err, ErrNotFound) {
+		return plaintext{}, fs.ErrNotExist
+	}
+	if err != nil {
+		return plaintext{}, err
+	}
+	content := io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))
+	return plaintext{localObject{content, io.NopCloser(content)}, key}, nil
 }
 
 // isJSONIntact reports whether a JSON object matches its checksum, or has none.

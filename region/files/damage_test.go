@@ -360,6 +360,48 @@ func TestAFormerKeeperGivesUpItsDamagedFile(t *testing.T) {
 	requireContent(t, w.sites[us].Files, file.ID, content)
 }
 
+// misreadingBucket flips a bit in one read of an object.
+type misreadingBucket struct {
+	Bucket
+
+	name      string
+	goodReads int // before that one
+}
+
+func (b *misreadingBucket) Open(ctx context.Context, name string) (Object, error) {
+	object, err := b.Bucket.Open(ctx, name)
+	if err != nil || name != b.name {
+		return object, err
+	}
+	data, err := io.ReadAll(object)
+	if b.goodReads == 0 {
+		data[10] ^= 1
+	}
+	b.goodReads--
+	return localObject{io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))), object}, err
+}
+
+func TestAMisreadDescriptionIsNeitherBackedUpNorRewritten(t *testing.T) {
+	for goodReads := range 4 {
+		ctx, b, backup := t.Context(), &misreadingBucket{Bucket: newFolder(t)}, newFolder(t)
+		f := newEncrypted(t, b, 0)
+		id := mustUpload(t, f, secretText(10))
+		require.NoError(t, b.Remove(ctx, unsentDir+id))
+
+		b.name, b.goodReads = fileDir+id+infoSuffix, goodReads
+		ids, err := f.BackUp(ctx, backup, nil)
+		require.NoError(t, err)
+		for _, verified := range Verify(ctx, backup, nil, ids) {
+			require.NoError(t, verified.Err)
+		}
+
+		b.goodReads = goodReads
+		_, _ = reencrypt(t, f, 1) // fails if it uses the bad read
+		b.name = ""
+		requireContent(t, f, id, secretText(10))
+	}
+}
+
 // BenchmarkChecksums computes the checksums of a file, and reads it from a folder without and with them.
 func BenchmarkChecksums(b *testing.B) {
 	const size, name = 8 << 20, fileDir + "us-east.1"

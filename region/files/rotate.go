@@ -236,7 +236,7 @@ func (p *Pass) rewriteFile(ctx context.Context, name string, done func(former ke
 	if err != nil {
 		return err
 	}
-	stored, err := v.openByHeader(small, info)
+	stored, err := v.openDescription(small, info)
 	if err == nil {
 		err = p.replace(small, info, stored, name, done)
 	}
