@@ -73,8 +73,13 @@ func flushOutput(cmd *cobra.Command) {
 		}
 	}
 	flushing.Wait()
+}
 
-	if stderr.restore != nil {
+// handOverOutput prepares the output for a process that replaces this one. An exit must not restore a blocked standard
+// error, because a panic's stack trace may follow.
+func handOverOutput(cmd *cobra.Command) {
+	flushOutput(cmd)
+	if stderr := streamOf(cmd.ErrOrStderr()); stderr.restore != nil {
 		stderr.restore()
 	}
 }

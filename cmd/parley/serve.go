@@ -72,7 +72,7 @@ The node logs to standard error. On Ctrl-C or SIGTERM, it sends its clients to o
 			}
 			err = node.Serve(cmd.Context(), cfg, opts)
 			if errors.Is(err, node.ErrRestart) {
-				return launcher.Launch(func() { flushOutput(cmd) })
+				return launcher.Launch(func() { handOverOutput(cmd) })
 			}
 			if err != nil && cfg.Log.Format == config.LogJSON {
 				return &loggedError{err}
