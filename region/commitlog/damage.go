@@ -179,6 +179,7 @@ func (h *damageHandler) report(damage *disk.DamageError) {
 	s := h.shard.Load()
 	switch {
 	case s == nil:
+	case s.stopped.Err() != nil: // the files may be on their way out
 	case !s.isOnlyVoter():
 		h.stop(damage)
 	case h.cfg.recordDamage(damage, true):

@@ -172,3 +172,17 @@ func (v *voters) sayAroundNeedle() {
 	v.said = append(v.said, needle)
 	v.say(90)
 }
+
+func TestShardThatIsDroppedDuringACopyIsNotDamaged(t *testing.T) {
+	withVoters(t, func(t *testing.T, v *voters) {
+		leader := v.lead("n1")
+		backup, err := leader.Copy()
+		require.NoError(t, err)
+		require.NoError(t, v.logs["n1"].DropShard(0))
+
+		_, err = io.Copy(io.Discard, backup)
+		require.ErrorIs(t, err, os.ErrNotExist)
+		require.NoError(t, backup.Close())
+		require.NoError(t, leader.shard.failure())
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"sync"
 
@@ -147,7 +148,11 @@ func (a *Archive) Read(p []byte) (int, error) {
 func (a *Archive) openFile(name string) (err error) {
 	path := a.fs.PathJoin(a.dir, name)
 	if isTable(name) {
-		if err := verifyTable(a.fs, path); err != nil {
+		err := verifyTable(a.fs, path)
+		if errors.Is(err, os.ErrNotExist) { // the copy was removed with its shard
+			return err
+		}
+		if err != nil {
 			return a.blame(disk.Damaged(path, err))
 		}
 	}
