@@ -110,6 +110,9 @@ func (f fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err := f.s.tail.failure(); err != nil {
 		return nil, err
 	}
+	if err := f.s.state.CheckTables(); err != nil && f.snapshots.markIndex() == 0 && !f.s.IsDiskLow() {
+		return nil, fmt.Errorf("keeping the whole Raft log, from which the state can be rebuilt: %w", err)
+	}
 	if f.snapshots.isSending() {
 		return nil, raft.ErrNothingNewToSnapshot // a voter that receives a copy needs the log from the last snapshot on
 	}

@@ -132,6 +132,12 @@ func TestOnlyVoterServesAroundADamagedTable(t *testing.T) {
 		require.NoError(t, v.leader().shard.state.Flush())
 	}
 	require.Empty(t, v.failures)
+
+	require.Error(t, v.leader().shard.Purge(t.Context(), Deletion{Entry: 100}))
+	v.stop("n1")
+	require.NoError(t, os.RemoveAll(v.path("state")))
+	v.start("n1")
+	v.holds(v.leader().Reader)
 }
 
 func TestCopyFailsIfAFileIsDamagedWhileTheStateIsOpen(t *testing.T) {

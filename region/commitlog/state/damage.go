@@ -80,6 +80,9 @@ func (d *damageLog) checkTables() error {
 	return nil
 }
 
+// CheckTables returns an error if a table of the state is known to be damaged.
+func (s *State) CheckTables() error { return s.damage.checkTables() }
+
 // listen makes Pebble report damage instead of ending the process. The read that has found it fails.
 func (d *damageLog) listen(to *pebble.EventListener, observeStall func(*disk.DamageError)) {
 	to.DataCorruption = func(info pebble.DataCorruptionInfo) {
