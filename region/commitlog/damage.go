@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/hashicorp/raft"
 
@@ -173,7 +174,21 @@ func (h *damageHandler) start(s *Shard) error {
 	return nil
 }
 
-// report is called by the goroutine that has found damage, before its read fails.
+// observe is called by a goroutine whose read of a file is about to fail. An I/O error may pass, so it only makes
+// other voters lead for a while.
+func (h *damageHandler) observe(err error) {
+	switch damage, s := disk.DamageOf(err), h.shard.Load(); {
+	case damage != nil:
+		h.report(damage)
+	case s == nil || !errors.Is(err, syscall.EIO):
+	case !s.isOnlyVoter():
+		s.disk.ReportAttempt(s.dir+" read", err)
+	case h.cfg.faults.tolerated.Load() == nil:
+		h.cfg.tolerate(disk.Explain(h.cfg.Dir, err))
+	}
+}
+
+// report stops the voter, or alerts if it is the only one.
 func (h *damageHandler) report(damage *disk.DamageError) {
 	h.early.CompareAndSwap(nil, damage)
 	s := h.shard.Load()

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -184,5 +185,27 @@ func TestShardThatIsDroppedDuringACopyIsNotDamaged(t *testing.T) {
 		require.ErrorIs(t, err, os.ErrNotExist)
 		require.NoError(t, backup.Close())
 		require.NoError(t, leader.shard.failure())
+	})
+}
+
+func TestVoterWhoseReadsFailLetsOthersLeadForAWhile(t *testing.T) {
+	withVoters(t, func(t *testing.T, v *voters) {
+		v.sayAroundNeedle()
+		v.lead("n1")
+		v.stop("n1")
+		var isFailing atomic.Bool
+		v.change = func(_ string, cfg *Config) { cfg.FS = failingReads(&isFailing) }
+		v.start("n1")
+		n1 := v.lead("n1")
+
+		isFailing.Store(true)
+		_, _, err := n1.Page(v.conv, state.Query{Limit: 1000})
+		require.Error(t, err)
+		require.ErrorContains(t, n1.shard.CheckFitness(), "is failing")
+		v.holds(v.leader().Reader)
+
+		isFailing.Store(false)
+		eventually(t, "the voter recovers", func() bool { return n1.shard.CheckFitness() == nil })
+		v.holds(v.lead("n1").Reader)
 	})
 }

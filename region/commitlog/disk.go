@@ -27,7 +27,7 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 		c.MinApplied = mark.Applied
 	}
 	if cfg.damage != nil {
-		c.ObserveDamage = cfg.damage.report
+		c.ObserveReadError = cfg.damage.observe
 		c.ObserveStall = cfg.damage.stop
 	}
 	if cfg.disk != nil {
@@ -55,7 +55,7 @@ func (cfg Config) openRaft(dir string) (*raftlog.ReopeningLog, error) {
 		c.Tracker = cfg.disk
 	}
 	if cfg.damage != nil {
-		c.ReportDamage = cfg.damage.report
+		c.ReportError = cfg.damage.observe
 	}
 	return raftlog.OpenReopening(filepath.Join(dir, "raft"), c)
 }

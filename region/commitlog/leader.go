@@ -100,7 +100,7 @@ func (l *Leader) Read(f func(LeaderView) error) error {
 	defer l.shard.release()
 
 	err := f(l.LeaderView)
-	if err != nil && l.shard.failure() != nil { // the next leader can answer
+	if err != nil && cmp.Or(l.shard.failure(), l.shard.disk.Err()) != nil { // the next leader can answer
 		return fmt.Errorf("%w: %w", &NotLeader{}, err)
 	}
 	return err

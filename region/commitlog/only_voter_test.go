@@ -176,12 +176,7 @@ func TestVoterThatCannotReadWhatAnEntryNeedsStopsUntilItIsRestarted(t *testing.T
 	v := newOnlyVoter(t)
 	v.stop("n1")
 	var isFailing atomic.Bool
-	v.files = errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if op.Kind == errorfs.OpFileReadAt && isFailing.Load() {
-			return syscall.EIO
-		}
-		return nil
-	}))
+	v.files = failingReads(&isFailing)
 	v.start("n1")
 	leader := v.leader()
 
@@ -219,4 +214,26 @@ func TestDamagedListOfShardsDeletesNoShard(t *testing.T) {
 	_, err = Open(t.Context(), configWith(dir, stubPeers{}))
 	require.ErrorContains(t, err, name+" is damaged")
 	require.DirExists(t, filepath.Join(dir, "shard-1"))
+}
+
+// failingReads returns a file system whose reads of tables fail while a test says so.
+func failingReads(isFailing *atomic.Bool) vfs.FS {
+	return errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpFileReadAt && isFailing.Load() {
+			return syscall.EIO
+		}
+		return nil
+	}))
+}
+
+func TestTableThatIsTruncatedWhileItIsOpenIsDamaged(t *testing.T) {
+	t.Parallel()
+	v := newOnlyVoter(t)
+	v.stop("n1")
+	v.start("n1")
+	v.say(1)
+	name := damagetest.Truncate.InTable(t, v.path("state/*.sst"), needle)
+
+	require.NoError(t, v.leader().Append(t.Context(), say(v.conv, "ann", "key", needle), func(state.Result, error) {}))
+	require.ErrorContains(t, <-v.failures, name+" is damaged")
 }

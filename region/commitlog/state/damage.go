@@ -52,22 +52,25 @@ func tableDamage(info pebble.DataCorruptionInfo) *disk.DamageError {
 
 // damageLog reports the damage of a state, and remembers a damaged table. Pebble can't compact such a table away.
 type damageLog struct {
-	observe func(*disk.DamageError) // may be nil
+	observe func(error) // may be nil
 	table   atomic.Pointer[disk.DamageError]
 }
 
-// record reports err if it is damage, and returns it.
+// record reports the error of a read, and returns it.
 func (d *damageLog) record(err error) error {
-	damage := disk.DamageOf(err)
-	if damage == nil {
-		return err
-	}
-	if isTable(damage.File) {
+	if damage := disk.DamageOf(err); damage != nil && isTable(damage.File) {
 		d.table.CompareAndSwap(nil, damage)
 	}
-	if d.observe != nil {
-		d.observe(damage)
+	if err != nil && d.observe != nil {
+		d.observe(err)
 	}
+	return err
+}
+
+// recordAndWait is record for a read that may be Pebble's own: see damageDelay.
+func (d *damageLog) recordAndWait(err error) error {
+	_ = d.record(err)
+	<-time.After(damageDelay)
 	return err
 }
 
@@ -86,14 +89,51 @@ func (s *State) CheckTables() error { return s.damage.checkTables() }
 // listen makes Pebble report damage instead of ending the process. The read that has found it fails.
 func (d *damageLog) listen(to *pebble.EventListener, observeStall func(*disk.DamageError)) {
 	to.DataCorruption = func(info pebble.DataCorruptionInfo) {
-		_ = d.record(tableDamage(info))
-		<-time.After(damageDelay)
+		_ = d.recordAndWait(tableDamage(info))
 	}
 	to.WriteStallBegin = func(info pebble.WriteStallBeginInfo) {
 		if damage := d.table.Load(); damage != nil && observeStall != nil && strings.HasPrefix(info.Reason, "L0") {
 			observeStall(damage)
 		}
 	}
+}
+
+// watchedFiles reports the failed reads of tables that Pebble doesn't count as corruption: those of a file that was
+// truncated while it was open, and I/O errors.
+type watchedFiles struct {
+	vfs.FS
+	damage *damageLog
+}
+
+// Open implements vfs.FS.
+func (w watchedFiles) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
+	file, err := w.FS.Open(name, opts...)
+	if err != nil || !isTable(name) {
+		return file, err
+	}
+	return watchedTable{file, name, w.damage}, nil
+}
+
+// Unwrap implements vfs.FS.
+func (w watchedFiles) Unwrap() vfs.FS { return w.FS }
+
+// watchedTable is a table of watchedFiles.
+type watchedTable struct {
+	vfs.File
+	name   string
+	damage *damageLog
+}
+
+// ReadAt implements vfs.File.
+func (t watchedTable) ReadAt(p []byte, offset int64) (int, error) {
+	n, err := t.File.ReadAt(p, offset)
+	if n == len(p) {
+		return n, err
+	}
+	if errors.Is(err, io.EOF) {
+		err = disk.Damaged(t.name, errors.New("it is truncated"))
+	}
+	return n, t.damage.recordAndWait(err)
 }
 
 func isTable(name string) bool { return strings.HasSuffix(name, tableSuffix) }
@@ -123,7 +163,7 @@ func checkBeforeOpen(cfg Config) (*damageLog, error) {
 		return nil, err
 	}
 
-	d := &damageLog{observe: cfg.ObserveDamage}
+	d := &damageLog{observe: cfg.ObserveReadError}
 	_ = d.record(lost)
 	if name := cfg.SuspectFile; isTable(name) && cfg.FS.PathDir(name) == cfg.Dir {
 		if err := verifyTable(cfg.FS, name); !errors.Is(err, fs.ErrNotExist) { // checkFiles knows whether it must exist

@@ -39,8 +39,8 @@ type Config struct {
 	// ObserveFlush receives the error of each failed flush or compaction, and nil after each that succeeded. Pebble
 	// repeats a failed flush at once, and without limit. ObserveFlush must not block. It may be nil.
 	ObserveFlush func(error)
-	// ObserveDamage receives the damage that a read finds, before that read fails. It may be nil.
-	ObserveDamage func(*disk.DamageError)
+	// ObserveReadError receives the error from reading a file, such as damage, before that read fails. It may be nil.
+	ObserveReadError func(error)
 	// ObserveStall is called when Apply has to wait for a compaction that a damaged table may prevent forever. The
 	// state can continue once it is opened with that table as SuspectFile. ObserveStall may be nil.
 	ObserveStall func(*disk.DamageError)
@@ -100,7 +100,7 @@ func newListener(cfg Config) *pebble.EventListener {
 	}
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
-			if !pebble.IsCorruptionError(err) { // see damageLog
+			if DamageOf(err) == nil { // see damageLog
 				report(err)
 			}
 		},
@@ -123,7 +123,7 @@ func Open(cfg Config) (*State, error) {
 	defer cache.Unref()
 	opts := &pebble.Options{
 		Cache:                 cache,
-		FS:                    cfg.FS,
+		FS:                    watchedFiles{cfg.FS, damage},
 		DisableWAL:            true, // Raft's log replaces Pebble's
 		FormatMajorVersion:    pebble.FormatTableFormatV6,
 		MemTableSize:          memtableBytes,

@@ -12,8 +12,6 @@ import (
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
-
-	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // Config configures a log.
@@ -27,9 +25,9 @@ type Config struct {
 	// open the log again. With nil, the log can be written again. It must not block, and may be nil. Only
 	// OpenReopening uses it.
 	ReportReopen func(error)
-	// ReportDamage is called with the damage that is found while the log is open. It may be nil. Only OpenReopening
-	// uses it.
-	ReportDamage func(*disk.DamageError)
+	// ReportError is called with the errors of reads, votes and purges, which include damage. It may be nil. Only
+	// OpenReopening uses it.
+	ReportError func(error)
 	// ObserveWrite is called with the time that it took to write and sync entries. It must not block. Only
 	// OpenReopening uses it.
 	ObserveWrite func(time.Duration)

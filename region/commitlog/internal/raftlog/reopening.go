@@ -9,8 +9,6 @@ import (
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/types"
-
-	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // reopenEvery is the time between two attempts to reopen a log.
@@ -79,10 +77,10 @@ func (l *ReopeningLog) Close() error {
 	return errors.Join(l.wal.Close(), l.cfg.Meta.Close())
 }
 
-// report passes damage to Config.ReportDamage, and returns err.
+// report passes an error to Config.ReportError, and returns it.
 func (l *ReopeningLog) report(err error) error {
-	if damage := disk.DamageOf(err); damage != nil && l.cfg.ReportDamage != nil {
-		l.cfg.ReportDamage(damage)
+	if err != nil && l.cfg.ReportError != nil {
+		l.cfg.ReportError(err)
 	}
 	return err
 }
