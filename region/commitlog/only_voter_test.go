@@ -237,3 +237,20 @@ func TestTableThatIsTruncatedWhileItIsOpenIsDamaged(t *testing.T) {
 	require.NoError(t, v.leader().Append(t.Context(), say(v.conv, "ann", "key", needle), func(state.Result, error) {}))
 	require.ErrorContains(t, <-v.failures, name+" is damaged")
 }
+
+func TestSalvageContinuesAfterAFullDisk(t *testing.T) {
+	t.Parallel()
+	v := newOnlyVoter(t)
+	v.stop("n1")
+	damagetest.FlipBit.AtText(t, v.path("raft/*.wal"), needle)
+	cfg, drive := v.config("n1"), newDrive()
+	drive.use(&cfg)
+	cfg.FS = nil // only Raft's new segment doesn't fit
+	drive.full.Store(true)
+	_, err := Open(t.Context(), cfg)
+	require.ErrorIs(t, err, syscall.ENOSPC)
+
+	v.start("n1")
+	v.holds(v.leader().Reader)
+	require.NoFileExists(t, v.path(salvagedFile))
+}

@@ -341,7 +341,14 @@ func (cfg Config) rebootstrapShard(ctx context.Context, number, shards int, term
 }
 
 // resetLog replaces the log of a shard with an empty one that starts after the last entry in the state.
-func (cfg Config) resetLog(dir string, term uint64) (err error) {
+func (cfg Config) resetLog(dir string, term uint64) error {
+	if err := cfg.createRaftFiles(dir, term); err != nil {
+		return err
+	}
+	return errors.Join(os.RemoveAll(filepath.Join(dir, salvagedFile)), syncDir(dir))
+}
+
+func (cfg Config) createRaftFiles(dir string, term uint64) (err error) {
 	st, err := cfg.openState(dir)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -36,6 +37,9 @@ func isRaftDamage(err error, dir string) bool {
 // openOrSalvage is openShard, but replaces the damaged Raft files of a voter without others if that loses nothing.
 func openOrSalvage(ctx context.Context, cfg Config, number, shards int) (*Shard, error) {
 	dir := filepath.Join(cfg.Dir, shardDir(number))
+	if err := cfg.finishSalvage(dir); err != nil {
+		return nil, err
+	}
 	s, damage := openShard(ctx, cfg, number, shards)
 	if cfg.Peers != nil || !isRaftDamage(damage, dir) {
 		return s, damage
@@ -45,11 +49,35 @@ func openOrSalvage(ctx context.Context, cfg Config, number, shards int) (*Shard,
 	if err != nil {
 		return nil, fmt.Errorf("%w, and %w", damage, err)
 	}
-	if err := cfg.resetLog(dir, term+1); err != nil {
+	if err := writeFile(filepath.Join(dir, salvagedFile), strconv.AppendUint(nil, term+1, 10)); err != nil {
+		return nil, err
+	}
+	if err := cfg.finishSalvage(dir); err != nil {
 		return nil, err
 	}
 	cfg.tolerate(fmt.Errorf("%w. The node has replaced the file, and lost nothing: check the disk", damage))
 	return openShard(ctx, cfg, number, shards)
+}
+
+// salvagedFile is in the folder of a shard whose state is complete, until resetLog has created Raft's new files. It has
+// their term.
+const salvagedFile = "salvaged"
+
+// finishSalvage creates Raft's new files for the shard in dir, if it has a salvagedFile.
+func (cfg Config) finishSalvage(dir string) error {
+	name := filepath.Join(dir, salvagedFile)
+	data, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	term, err := strconv.ParseUint(string(data), 10, 64)
+	if err != nil {
+		return disk.Damaged(name, err)
+	}
+	return cfg.resetLog(dir, term)
 }
 
 // salvage applies the entries that the state of the shard in dir lacks, up to the first damaged one, and moves Raft's

@@ -88,7 +88,9 @@ func openSnapshots(fs vfs.FS, dir string, st *state.State, log raft.LogStore, lo
 	if s.mark, err = readMark(fs, dir); err != nil {
 		return nil, err
 	}
-	if err := s.finishRestore(); err != nil {
+	if err := s.finishRestore(); disk.IsIOError(err) {
+		return nil, err
+	} else if err != nil {
 		// The state and the log are unchanged, and the leader sends another snapshot.
 		logger.Warn("cannot use a snapshot received before the restart: the leader will send another", "err", err)
 	}
@@ -136,6 +138,9 @@ func (s *snapshots) finishRestore() error {
 		err = errors.Join(err, content.Close())
 	}
 	s.received = nil
+	if disk.IsIOError(err) { // the state may have been replaced, so the next start must write the mark
+		return err
+	}
 	return errors.Join(err, s.fs.RemoveAll(s.path(receivedFile)))
 }
 

@@ -115,6 +115,14 @@ func TestWriteThatWasNotAcknowledgedMayBeTorn(t *testing.T) {
 	require.Equal(t, want, got)
 }
 
+func TestTruncationIsDamageEvenWithoutAWatermark(t *testing.T) {
+	dir := t.TempDir()
+	extend(t, openUnchecked, dir, add(1, 9, 1)...)
+	name := damagetest.Truncate.AtText(t, filepath.Join(dir, "*.wal"), "5/1")
+	_, err := openChecked(dir)
+	require.ErrorContains(t, err, name+" is damaged")
+}
+
 // BenchmarkChecking compares appending and reading an entry with and without checksums and the watermark.
 func BenchmarkChecking(b *testing.B) {
 	for name, open := range map[string]opener{

@@ -156,7 +156,11 @@ func (r *repairingMetaStore) repair(
 	if err != nil {
 		return state, err
 	}
-	if torn := c.used - c.end; torn > 0 {
+	if synced := r.filer.watermark.get().Entry; synced > 0 && c.last > synced {
+		// After a failed fsync, Linux may keep a commit in its cache without ever writing it.
+		_, err = f.WriteAt(c.lastCommit, int64(c.end-len(c.lastCommit)))
+	}
+	if torn := c.used - c.end; torn > 0 && err == nil {
 		r.log.Warn("truncated incomplete data that a crash left after the last commit",
 			"segment", segment.FileName(tail), "bytes", torn)
 		_, err = f.WriteAt(make([]byte, torn), int64(c.end))

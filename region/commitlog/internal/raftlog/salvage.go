@@ -54,7 +54,7 @@ func Salvage(dir string) (Remains, error) {
 	}
 
 	r.Last = max(c.last, mark.Entry)
-	if len(c.entries) == 0 || c.brokenTail != nil { // the watermark may be behind
+	if isEndLost := c.brokenTail != nil || c.isCutOff; isEndLost || (len(c.entries) == 0 && mark.Entry == 0) {
 		r.Last = math.MaxUint64
 	}
 	return r, nil

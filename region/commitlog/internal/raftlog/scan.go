@@ -32,6 +32,8 @@ type contents struct {
 	entries    [][]byte // the payloads; after a hole, their indexes have a gap
 	last       uint64   // the index of the last entry, or the one before the segment's first
 	end        int      // where the last intact commit ends, or 0
+	lastCommit []byte   // the bytes of that commit
+	isCutOff   bool     // the file ends in the middle of a later commit
 	used       int      // where the last byte that isn't zero ends, and at least end
 	indexStart int      // where the payload of the index frame begins; 0 unless the file is sealed
 
@@ -69,11 +71,13 @@ func scan(data []byte, base uint64) contents {
 			c.last = indexOf(payload)
 		}
 		c.indexStart = next.indexStart
+		c.lastCommit = data[at:next.end]
 		c.end = next.end
 		at = next.end
 	}
 
 	c.used = max(c.used, c.end)
+	c.isCutOff = c.end > 0 && c.used > c.end && len(data) < c.used+2*frameHeader
 	if torn := readCommit(data, c.end); torn.end > 0 && readCommit(data, torn.end).end > 0 {
 		c.brokenTail = fmt.Errorf("checksum mismatch in several commits from byte %d, after entry %d", c.end, c.last)
 	}

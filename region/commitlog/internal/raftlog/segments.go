@@ -56,6 +56,8 @@ func (f *checkedFiler) verify(info types.SegmentInfo) (contents, error) {
 	case err != nil:
 	case c.last < wantLast:
 		err = fmt.Errorf("it is intact up to entry %d, but had entries up to %d", c.last, wantLast)
+	case c.isCutOff && len(data) < int(info.SizeLimit): // a torn write leaves the preallocated size
+		err = errors.New("it is truncated")
 	case isSealed && uint64(c.indexStart) != info.IndexStart:
 		err = fmt.Errorf("it has no intact index at byte %d", info.IndexStart)
 	case c.last+1-info.BaseIndex != uint64(len(c.entries)):
