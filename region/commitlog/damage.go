@@ -29,8 +29,9 @@ const damageFile = "damaged"
 type damageRecord struct {
 	File    string `json:"file"` // relative to the log's folder
 	Problem string `json:"problem"`
-	// IsOnlyVoter means that the voter may start. It then checks the file again.
-	IsOnlyVoter bool `json:"only_voter"`
+	// IsOnlyVoter means that the voter may start. It then checks Files again.
+	IsOnlyVoter bool     `json:"only_voter"`
+	Files       []string `json:"files"` // File, and those that were found earlier
 }
 
 func (r damageRecord) write(dir string) error {
@@ -58,7 +59,7 @@ func readDamageRecord(dir string) (*damageRecord, error) {
 	return r, nil
 }
 
-// checkDamageRecord returns the damage that keeps this voter out of service. For an only voter, it sets suspectFile.
+// checkDamageRecord returns the damage that keeps this voter out of service. For an only voter, it sets suspectFiles.
 func (cfg *Config) checkDamageRecord() error {
 	r, err := readDamageRecord(cfg.Dir)
 	switch {
@@ -67,7 +68,9 @@ func (cfg *Config) checkDamageRecord() error {
 	case !Exists(cfg.Dir): // the file has outlived its log
 		return os.Remove(filepath.Join(cfg.Dir, damageFile))
 	case r.IsOnlyVoter || cfg.Peers == nil:
-		cfg.suspectFile = filepath.Join(cfg.Dir, r.File)
+		for _, file := range r.Files {
+			cfg.suspectFiles = append(cfg.suspectFiles, filepath.Join(cfg.Dir, file))
+		}
 		return nil
 	}
 	return &disk.DamageError{File: filepath.Join(cfg.Dir, r.File), Err: errors.New(r.Problem)}
@@ -88,8 +91,8 @@ func addRemedy(err error, dir string, isOnlyVoter bool) error {
 	if disk.DamageOf(err) == nil {
 		return err
 	}
-	restore := fmt.Sprintf(`recover the region from a backup, and keep %s. See "Damaged disks" in the manual`,
-		filepath.Join(dir, "files"))
+	restore := fmt.Sprintf(`see "Damaged disks" in the manual. If the file can't be repaired, `+
+		"recover the region from a backup, and keep %s", filepath.Join(dir, "files"))
 	if isOnlyVoter {
 		return fmt.Errorf("%w. No other voter has this data: %s", err, restore)
 	}
@@ -103,7 +106,7 @@ type faults struct {
 	failure   atomic.Pointer[error] // see Config.OnFailure
 
 	recording sync.Mutex // held while damageFile is written
-	recorded  *damageRecord
+	recorded  damageRecord
 }
 
 // Damage returns the damage despite which this voter continues, with its remedy, or nil.
@@ -132,20 +135,23 @@ func (cfg *Config) tolerate(err error) {
 	cfg.Logger.Error("the commit log is damaged: continuing, because this is the region's only voter", "err", err)
 }
 
-// recordDamage writes damageFile, and reports whether that is news: the first damage, or a more serious kind.
+// recordDamage writes damageFile, and reports whether that is news: another file, or the voter must now stop.
 func (cfg *Config) recordDamage(damage *disk.DamageError, isOnlyVoter bool) bool {
 	f := cfg.faults
 	f.recording.Lock()
 	defer f.recording.Unlock()
-	if earlier := f.recorded; earlier != nil {
-		isFirstTable := filepath.Ext(damage.File) == ".sst" && filepath.Ext(earlier.File) != ".sst"
-		if !earlier.IsOnlyVoter || (isOnlyVoter && !isFirstTable) {
-			return false
-		}
+	file, _ := filepath.Rel(cfg.Dir, damage.File) // it is in that folder
+	isFinal := f.recorded.File != "" && !f.recorded.IsOnlyVoter
+	if isFinal || (isOnlyVoter && slices.Contains(f.recorded.Files, file)) {
+		return false
 	}
 
-	file, _ := filepath.Rel(cfg.Dir, damage.File) // it is in that folder
-	f.recorded = &damageRecord{File: file, Problem: damage.Err.Error(), IsOnlyVoter: isOnlyVoter}
+	f.recorded = damageRecord{
+		File:        file,
+		Problem:     damage.Err.Error(),
+		IsOnlyVoter: isOnlyVoter,
+		Files:       append(f.recorded.Files, file),
+	}
 	if err := f.recorded.write(cfg.Dir); err != nil {
 		cfg.Logger.Error("cannot record that the commit log is damaged: a restart would forget it", "err", err)
 	}

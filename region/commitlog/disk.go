@@ -20,7 +20,7 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 		Region:       cfg.Region,
 		FS:           cfg.FS,
 		MaxOpenFiles: cfg.MaxOpenFiles,
-		SuspectFile:  cfg.suspectFile,
+		SuspectFiles: cfg.suspectFiles,
 		Logger:       cfg.Logger,
 	}
 	if mark, _ := readMark(vfs.Default, filepath.Join(dir, "snapshots")); mark != nil { // openSnapshots reports errors

@@ -105,7 +105,7 @@ type Config struct {
 	tick         *commitTick    // shared by all shards
 	faults       *faults        // shared by all shards
 	damage       *damageHandler // of the shard that is being opened, or nil
-	suspectFile  string         // see state.Config
+	suspectFiles []string       // see state.Config
 	rebootstrap  bool           // see Recover
 	formerID     LogID          // of the log that is being recovered, for shards that have no data
 	isSparse     bool           // shards are never bootstrapped, and the log checks its own identity

@@ -165,7 +165,10 @@ func checkBeforeOpen(cfg Config) (*damageLog, error) {
 
 	d := &damageLog{observe: cfg.ObserveReadError}
 	_ = d.record(lost)
-	if name := cfg.SuspectFile; isTable(name) && cfg.FS.PathDir(name) == cfg.Dir {
+	for _, name := range cfg.SuspectFiles {
+		if !isTable(name) || cfg.FS.PathDir(name) != cfg.Dir {
+			continue
+		}
 		if err := verifyTable(cfg.FS, name); !errors.Is(err, fs.ErrNotExist) { // checkFiles knows whether it must exist
 			_ = d.record(disk.Damaged(name, err))
 		}

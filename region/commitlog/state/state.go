@@ -42,10 +42,10 @@ type Config struct {
 	// ObserveReadError receives the error from reading a file, such as damage, before that read fails. It may be nil.
 	ObserveReadError func(error)
 	// ObserveStall is called when Apply has to wait for a compaction that a damaged table may prevent forever. The
-	// state can continue once it is opened with that table as SuspectFile. ObserveStall may be nil.
+	// state can continue once it is opened with that table in SuspectFiles. ObserveStall may be nil.
 	ObserveStall func(*disk.DamageError)
-	// SuspectFile was found damaged earlier. If it is one of this state's tables, Open verifies it.
-	SuspectFile string
+	// SuspectFiles were found damaged earlier. Open verifies those that are tables of this state.
+	SuspectFiles []string
 	// MinApplied is an entry that the state on disk is known to include. Open refuses an older state as damaged.
 	MinApplied uint64
 	Logger     *slog.Logger
