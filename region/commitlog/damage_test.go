@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -69,7 +70,7 @@ func TestDamageOnOneVoterChangesNoAcknowledgedMessage(t *testing.T) {
 						names := damagetest.Glob(t, filepath.Join(dir, pattern))
 						name := names[random.IntN(len(names))]
 						t.Log(name, "at", kind.Anywhere(t, name, random))
-						return filepath.Dir(name)
+						return filepath.Join(dir, strings.Split(pattern, "*")[0])
 					})
 				})
 			})
@@ -107,7 +108,7 @@ func damageOneVoter(t *testing.T, v *voters, damage func(dir string) string) boo
 		if err = readCopy(l.Shard(0)); err == nil {
 			v.holds(v.leader().Reader) // the damage was harmless
 		} else {
-			require.Error(t, l.Shard(0).CheckFitness(), err)
+			require.Error(t, l.Shard(0).CheckFitness(), "after %v", err)
 			v.stop("n1")
 		}
 	}

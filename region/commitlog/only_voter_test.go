@@ -1,8 +1,14 @@
 package commitlog
 
 import (
+	"bytes"
+	"encoding/base64"
+	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -13,7 +19,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/damagetest"
+	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // onlyVoter is n1 without other voters.
@@ -140,19 +148,30 @@ func TestOnlyVoterServesAroundADamagedTable(t *testing.T) {
 	v.holds(v.leader().Reader)
 }
 
-func TestCopyFailsIfAFileIsDamagedWhileTheStateIsOpen(t *testing.T) {
+func TestCopyIsWholeOrFailsIfAFileIsDamagedWhileTheStateIsOpen(t *testing.T) {
 	t.Parallel()
 	for _, pattern := range []string{"*.sst", "MANIFEST-*"} {
 		for _, kind := range damagetest.Kinds {
 			v := newOnlyVoter(t)
-			s := v.leader().shard
-			require.NoError(t, readCopy(s))
-			require.NoError(t, s.state.Flush())
-			for _, name := range damagetest.Glob(t, v.path("state/"+pattern)) {
-				kind.At(t, name, 20)
+			v.stop("n1") // ends the compactions, which would replace the files
+			v.start("n1")
+			kind.At(t, slices.Max(damagetest.Glob(t, v.path("state/"+pattern))), 20)
+
+			var content []byte
+			backup, err := v.logs["n1"].Shard(0).state.Archive(v.path("copy"))
+			if err == nil {
+				content, err = io.ReadAll(backup)
+				require.NoError(t, backup.Close())
 			}
-			require.Error(t, readCopy(s), "%s: %s", pattern, kind)
-			require.ErrorContains(t, v.logs["n1"].Damage(), strings.Trim(pattern, "*"), kind)
+			if err != nil {
+				require.ErrorContains(t, v.logs["n1"].Damage(), strings.Trim(pattern, "*"), "%s: %v", kind, err)
+				continue
+			}
+			// Pebble may have replaced the file in time.
+			require.NoError(t, state.Inspect(bytes.NewReader(content), t.TempDir(), "us-east", func(r state.Reader) error {
+				v.holds(r)
+				return nil
+			}))
 		}
 	}
 }
@@ -253,4 +272,25 @@ func TestSalvageContinuesAfterAFullDisk(t *testing.T) {
 	v.start("n1")
 	v.holds(v.leader().Reader)
 	require.NoFileExists(t, v.path(salvagedFile))
+}
+
+func TestOnlyVoterServesAroundAMissingTable(t *testing.T) {
+	slowtest.Mark(t, "check-disk")
+	v := newOnlyVoter(t)
+	random, noise := rand.NewChaCha8([32]byte{}), make([]byte, event.MaxText/4*3)
+	count := (14 << 20) / event.MaxText // several tables
+	for i := range count {
+		_, _ = random.Read(noise) // never fails
+		v.said = append(v.said, base64.StdEncoding.EncodeToString(noise))
+		v.do(say(v.conv, "ann", strconv.Itoa(i), v.said[len(v.said)-1]))
+	}
+	require.NoError(t, v.leader().shard.state.Purge(t.Context())) // compacts them
+	v.stop("n1")
+	name := damagetest.Delete.InTable(t, v.path("state/*.sst"), v.said[len(v.said)-count/2])
+
+	require.Error(t, readCopy(v.start("n1")))
+	require.ErrorContains(t, v.logs["n1"].Damage(), name+" is missing")
+	v.say(1)
+	require.NoError(t, v.leader().shard.state.Flush())
+	require.NoError(t, v.leader().shard.CheckFitness())
 }

@@ -200,7 +200,9 @@ func TestVoterWithASlowDiskOnlyFollows(t *testing.T) {
 				"-e", "inject=fsync,fdatasync:delay_enter=500000", "-p", strconv.Itoa(r.nodes[0].Process.Pid))
 			strace.Cancel = func() error { return strace.Process.Signal(os.Interrupt) }
 			out, _ := strace.CombinedOutput()
-			assert.Error(r.t, ctx.Err(), "strace has ended: %s", out)
+			if ctx.Err() == nil {
+				r.t.Errorf("strace has ended: %s", out)
+			}
 			<-ctx.Done()
 		},
 		"it stalls for 3 s in every 10": func(ctx context.Context, r diskRegion) {

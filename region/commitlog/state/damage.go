@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -204,11 +205,11 @@ func checkFiles(files vfs.FS, dir string, minApplied uint64) (lost, err error) {
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
-	hasUnlisted, lost := compareTables(db, files, dir, names)
+	lost = compareTables(db, files, dir)
 	if disk.IsIOError(lost) {
 		return nil, lost
 	}
-	if lost != nil && hasUnlisted {
+	if lost != nil && checkManifest(files, dir) != nil {
 		return nil, &disk.DamageError{File: manifest, Err: fmt.Errorf("it doesn't match the tables: %s", lost.Error())}
 	}
 
@@ -262,23 +263,31 @@ func checkOptions(files vfs.FS, dir string, names []string) error {
 	return nil
 }
 
-// compareTables returns an error for a table in the manifest that is missing or has another size. It also reports
-// whether one of the named files is a table that the manifest doesn't list.
-func compareTables(db *pebble.DB, files vfs.FS, dir string, names []string) (hasUnlisted bool, lost error) {
-	levels, lost := db.SSTables()
-	isListed := make(map[string]bool)
+// unknownTable matches Pebble's error for a missing table, which has the table's number nowhere else.
+var unknownTable = regexp.MustCompile(`^file (\d+) .* unknown`)
+
+// compareTables returns an error for a table in the manifest that is missing or has another size.
+func compareTables(db *pebble.DB, files vfs.FS, dir string) error {
+	levels, err := db.SSTables()
+	if err != nil {
+		number := "*"
+		if match := unknownTable.FindStringSubmatch(err.Error()); match != nil {
+			number = match[1]
+		}
+		return disk.Damaged(files.PathJoin(dir, number+tableSuffix), err)
+	}
+
 	for _, table := range slices.Concat(levels...) {
-		name := table.BackingSSTNum.String() + tableSuffix
-		isListed[name] = true
-		info, err := files.Stat(files.PathJoin(dir, name))
+		name := files.PathJoin(dir, table.BackingSSTNum.String()+tableSuffix)
+		info, err := files.Stat(name)
 		if err == nil && !table.Virtual && uint64(info.Size()) != table.Size {
 			err = fmt.Errorf("it has %d bytes, want %d", info.Size(), table.Size)
 		}
-		if lost == nil {
-			lost = disk.Damaged(files.PathJoin(dir, name), err)
+		if err != nil {
+			return disk.Damaged(name, err)
 		}
 	}
-	return slices.ContainsFunc(names, func(name string) bool { return isTable(name) && !isListed[name] }), lost
+	return nil
 }
 
 // blameOriginal records damage in a copy of the state as damage of the state's own file, and returns it.

@@ -136,6 +136,7 @@ func Open(cfg Config) (*State, error) {
 	damage.listen(opts.EventListener, cfg.ObserveStall)
 	if damage.checkTables() != nil {
 		opts.DisableConsistencyCheck = true
+		opts.DisableTableStats = true // Pebble would try to load them forever
 		opts.L0StopWritesThreshold = damagedSublevels
 	}
 	for i := range opts.Levels {
