@@ -250,8 +250,8 @@ func TestTableThatIsTruncatedWhileItIsOpenIsDamaged(t *testing.T) {
 	v := newOnlyVoter(t)
 	v.stop("n1")
 	v.start("n1")
-	v.say(1)
-	name := damagetest.Truncate.InTable(t, v.path("state/*.sst"), needle)
+	v.leader()
+	name := damagetest.Truncate.InTable(t, v.path("state/*.sst"), needle) // the idempotency keys aren't cached yet
 
 	require.NoError(t, v.leader().Append(t.Context(), say(v.conv, "ann", "key", needle), func(state.Result, error) {}))
 	require.ErrorContains(t, <-v.failures, name+" is damaged")
