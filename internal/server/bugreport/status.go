@@ -24,6 +24,7 @@ var statusFields = map[string]rule{
 	"nodes.certificates.setting":         keep,
 	"nodes.gossip_problems":              keep,
 	"nodes.why":                          keepPhrases,
+	"nodes.disk.damage":                  keepPhrases,
 	"nodes.search.why":                   keepPhrases,
 	"nodes.purge.why":                    keepPhrases,
 	"nodes.failed_notifications":         keepPhrases,
@@ -90,7 +91,8 @@ var phrases = []string{
 	"starting", "waiting for the region's voters", "no leader", "cut off", "not visible to the other nodes",
 	"stopped or partitioned", "stopped or unreachable", "hung", "overloaded", "no node is responding", "no response",
 	"gossip key differs", "clock", "disk", "older version", "earlier version", "does not support this command",
-	"commit log", "database", "duplicate node", "too large", "too slow",
+	"commit log", "database", "duplicate node", "too large", "too slow", "is damaged", "is missing",
+	"not responding",
 	// From the operating system and libraries.
 	"timed out", "timeout", "deadline exceeded", "canceled", "interrupt", "connection refused", "connection reset",
 	"no route to host", "no such host", "broken pipe", "EOF", "TLS handshake", "certificate", "expired",
