@@ -327,7 +327,7 @@ check-kubernetes: ## test the Helm chart against a real API server and controlle
 	$(SLOW) check-kubernetes
 
 .PHONY: check-disk
-check-disk: ## test full, hung, slow and damaged disks, and a low file descriptor limit (6 minutes, as root on Linux)
+check-disk: ## test full, hung, slow and damaged disks, and a low file descriptor limit (10 minutes, as root on Linux)
 	$(SLOW) check-disk -timeout 20m
 	.ci/check-disk
 
