@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/programtest"
@@ -44,10 +43,16 @@ func Run(m *testing.M) int {
 // Database returns the URL of a new, empty database on the server that the tests share.
 func Database(t testing.TB) string {
 	t.Helper()
+	return Shared(t).Database(t)
+}
+
+// Shared returns the server that the tests share, which they must not stop.
+func Shared(t testing.TB) *Server {
+	t.Helper()
 	needPostgres(t)
 	shared.Do(func() { shared.server, shared.err = start(context.Background()) })
 	require.NoError(t, shared.err)
-	return shared.server.Database(t)
+	return shared.server
 }
 
 // New returns a server for one test alone.
@@ -90,17 +95,4 @@ func (s *Server) Run(t testing.TB, name string, args ...string) {
 	t.Helper()
 	out, err := s.Command(name, args...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
-}
-
-// Replace gives a database the name of another one, which it removes. Clients of the latter lose their connections.
-func (s *Server) Replace(t testing.TB, old, replacement string) {
-	t.Helper()
-	name := func(url string) string {
-		c, err := pgx.ParseConfig(url)
-		require.NoError(t, err)
-		return c.Database
-	}
-	s.Run(t, "psql", s.URL("postgres"), "--set=ON_ERROR_STOP=1",
-		"-c", "DROP DATABASE "+name(old)+" WITH (FORCE)", "-c",
-		"ALTER DATABASE "+name(replacement)+" RENAME TO "+name(old))
 }

@@ -1,0 +1,64 @@
+package storetest
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+)
+
+// Refuse closes the connections to a database, and refuses new ones until Accept.
+func (s *Server) Refuse(t testing.TB, url string) {
+	t.Helper()
+	name := nameOf(t, url)
+	s.administer(t, "ALTER DATABASE %s ALLOW_CONNECTIONS false", name)
+	s.administer(t, "SELECT pg_terminate_backend(pid)::text FROM pg_stat_activity WHERE datname = '%s'", name)
+}
+
+// Accept undoes Refuse.
+func (s *Server) Accept(t testing.TB, url string) {
+	t.Helper()
+	s.administer(t, "ALTER DATABASE %s ALLOW_CONNECTIONS true", nameOf(t, url))
+}
+
+// Dump backs a database up with pg_dump, in place of its previous dump.
+func (s *Server) Dump(t testing.TB, url string) {
+	t.Helper()
+	s.Run(t, "pg_dump", "--format=custom", "--no-sync", "--file="+nameOf(t, url)+".dump", url)
+}
+
+// Restore replaces a database with its latest Dump. Its clients lose their connections.
+func (s *Server) Restore(t testing.TB, url string) {
+	t.Helper()
+	restored := s.Database(t)
+	s.Run(t, "pg_restore", "--single-transaction", "--dbname="+restored, nameOf(t, url)+".dump")
+	s.Replace(t, url, restored)
+}
+
+// Replace gives a database the name of another one, which it removes. Clients of the latter lose their connections.
+func (s *Server) Replace(t testing.TB, old, replacement string) {
+	t.Helper()
+	s.Drop(t, old)
+	s.administer(t, "ALTER DATABASE %s RENAME TO %s", nameOf(t, replacement), nameOf(t, old))
+}
+
+// Drop removes a database. Its clients lose their connections.
+func (s *Server) Drop(t testing.TB, url string) {
+	t.Helper()
+	s.administer(t, "DROP DATABASE %s WITH (FORCE)", nameOf(t, url))
+}
+
+// administer runs a statement about other databases.
+func (s *Server) administer(t testing.TB, format string, names ...any) {
+	t.Helper()
+	_, err := queryStrings(s.URL("postgres"), fmt.Sprintf(format, names...))
+	require.NoError(t, err)
+}
+
+func nameOf(t testing.TB, url string) string {
+	t.Helper()
+	c, err := pgx.ParseConfig(url)
+	require.NoError(t, err)
+	return c.Database
+}
