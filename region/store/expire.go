@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -21,11 +22,15 @@ const (
 	expirePage = 200
 )
 
-var expireJob = job.Job{
-	Name:     "database_retention",
-	Failure:  "cannot delete expired messages from the database: retrying",
-	Interval: 12 * time.Hour,
-	Delay:    10 * time.Minute,
+// expireJob returns the schedule of expireRound.
+func expireJob() job.Job {
+	interval := time.Duration(knob.DatabaseExpirySeconds.Or(12*60*60)) * time.Second
+	return job.Job{
+		Name:     "database_retention",
+		Failure:  "cannot delete expired messages from the database: retrying",
+		Interval: interval,
+		Delay:    min(interval, 10*time.Minute),
+	}
 }
 
 // expireRound removes the content of the expired events below the history starts of the shard's conversations.

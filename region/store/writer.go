@@ -73,7 +73,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 				background.Go(func() {
 					w.retry(ctx, "cannot copy older events to the database: retrying", w.copyOlderEvents)
 				})
-				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob, w.expireRound, "shard", i) })
+				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob(), w.expireRound, "shard", i) })
 				background.Go(func() { w.checkBacklog(ctx) })
 				if i == 0 {
 					background.Go(func() { rotation.Run(ctx, 0, s.rotate) })
