@@ -138,10 +138,10 @@ DATABASE ?=
 BLIND    ?=
 
 .PHONY: simulate
-simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=file; DATABASE=1 adds PostgreSQL)
+simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=file; DATABASE=0 or 1 for all seeds)
 	@cd internal/test/simulation && GOGC=400 REQUIRE_PROGRAMS=1 $(CURDIR)/.ci/in-memory \
 	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
-	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database) $(if $(BLIND),-blind)
+	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database $(DATABASE)) $(if $(BLIND),-blind)
 
 .PHONY: check-races
 check-races: ## use the race detector for the packages that the gate tests without it
@@ -157,7 +157,7 @@ check-scale: ## measure a region with 20,000 users, or with USERS
 	$(SLOW) check-scale -timeout 30m $(if $(USERS),-users $(USERS))
 
 .PHONY: check-simulation
-check-simulation: ## run the simulation's scenarios that need PostgreSQL, and a few fixed seeds with it
+check-simulation: ## test whole regions with PostgreSQL in real time, also while it hangs
 	$(SLOW) check-simulation
 
 # NEW_SEEDS=1 starts from random seeds instead of those in the patches, and saves the ones that find the bugs.

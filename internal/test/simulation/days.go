@@ -33,9 +33,6 @@ type expiry struct {
 // passDays stops all nodes for over a week, and starts them with the cuts still in place. They then drop the rows that
 // the other side hasn't read, so that the links must reconcile, and the messages that have expired.
 func passDays(c *call) error {
-	if c.scenario.HasDatabase {
-		return errNotSent // skipping days requires virtual time
-	}
 	c.wait(chores) // the age of a row counts from the first compaction that sees it
 	for _, region := range c.world.Regions {
 		region.Stop()

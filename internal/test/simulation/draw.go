@@ -36,6 +36,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawSequels()
 	d.drawNarrowLinks(seed)
 	d.drawPinnedRoom(seed)
+	d.drawDatabaseFaults(seed)
 	d.drawJourney(seed)
 	d.drawRemoval(seed)
 	return d.s

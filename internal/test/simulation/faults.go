@@ -192,6 +192,7 @@ func (r *run) correctClocks(region *worldtest.Region) {
 // repair heals the network, corrects the clocks, and starts all nodes with their database.
 func (r *run) repair() {
 	r.checkNarrowLinks()
+	r.repairDatabase()
 	r.world.Heal()
 	clear(r.faults.cuts)
 	r.faults.isNarrow = false
@@ -238,10 +239,11 @@ func (r *run) isWhole(region *worldtest.Region) bool {
 
 var errFaulty = errors.New("a fault is still there")
 
-// hasOutage reports whether a link is cut or about to be, or a region isn't whole.
+// hasOutage reports whether a link is cut or about to be, a region isn't whole, or the database is down.
 func (r *run) hasOutage() bool {
 	isBroken := func(region *worldtest.Region) bool { return !r.isWhole(region) }
-	return len(r.faults.cuts) > 0 || r.faults.interruption != nil || slices.ContainsFunc(r.world.Regions, isBroken)
+	isCut := len(r.faults.cuts) > 0 || r.faults.interruption != nil
+	return isCut || r.database.isDown || slices.ContainsFunc(r.world.Regions, isBroken)
 }
 
 // settle waits until all regions have everything. That is impossible during a fault.
@@ -265,6 +267,12 @@ func (r *run) settle() error {
 	r.checkDeliveries(r.authority())
 	r.checkZone()
 	r.reportLasting(func(ctx context.Context) []Violation { return append(r.checkStores(ctx), r.checkNames(ctx)...) })
+	if r.hasReported(Violation{Promise: exactlyOnce, Case: lostByRestore}) {
+		panic(errHarness) // most requests about its conversation now fail, which would only repeat the violation
+	}
+	if r.scenario.HasDatabase {
+		r.database.written = r.now
+	}
 	return nil
 }
 
@@ -335,7 +343,7 @@ func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 		isElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
 			return other != lost && c.hasCopy(c.ctx, other, d)
 		})
-		isInDatabase := c.scenario.HasDatabase && d.end <= c.settledBefore(c.now, c.now)
+		isInDatabase := d.end < c.database.written
 		if !isInDatabase && !slices.Contains(from.decisions, d) {
 			d.isAtRisk = d.isAtRisk || !isElsewhere
 			d.marksAtRisk = append(d.marksAtRisk, servedNowhereElse...)

@@ -31,6 +31,7 @@ type audit struct {
 
 	ctx        context.Context
 	authority  *authority
+	tables     tables       // nil without a database
 	seen       observations // with the regions' commit logs as witnesses
 	violations []Violation
 }
@@ -259,9 +260,8 @@ func (a *audit) onlyDemotes(s *stored, known event.Cursor) bool {
 
 // checkFormerReplicas checks that no copy has content that is gone, or a member who has left.
 func (a *audit) checkFormerReplicas(c *copies) {
-	isDeleted := slices.ContainsFunc(c.all, func(s *stored) bool { return s.Settings.IsDeleted() })
 	for _, s := range c.all {
-		if isDeleted && !s.Settings.IsDeleted() {
+		if c.isDeleted() && !s.Settings.IsDeleted() {
 			a.breaks(deletedForGood, "a deleted room is stored", c, s.region, "")
 		}
 		for _, p := range a.postsIn(c.name) {

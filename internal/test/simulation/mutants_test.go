@@ -41,6 +41,7 @@ const (
 var (
 	seedLine     = regexp.MustCompile(`(?m)^Seed: (\d+)$`)
 	scenarioLine = regexp.MustCompile(`(?m)^Scenario: (\S+)$`)
+	databaseLine = regexp.MustCompile(`(?m)^Database: yes$`)
 	patchedFile  = regexp.MustCompile(`(?m)^\+\+\+ b/(\S+)`)
 	packageLine  = regexp.MustCompile(`(?m)^package \w+$`)
 	catchLine    = regexp.MustCompile(`(?m)^caught by seed (\d+).*$`)
@@ -126,14 +127,18 @@ func TestSimulationFindsMutants(t *testing.T) {
 			})
 		}
 	})
-	stakes, opts := make(map[Stake]int), Options{Known: knownSignatures(t, false)}
-	for _, seed := range slices.DeleteFunc(seeds, func(seed uint64) bool { return seed == 0 }) {
+	stakes, opts := make(map[Stake]int), Options{Known: knownSignatures(t)}
+	for i, seed := range seeds {
+		if seed == 0 {
+			continue
+		}
+		s := Draw(seed, databaseLine.MatchString(readFile(t, patches[i])))
 		t.Run(fmt.Sprint("without/", seed), func(t *testing.T) {
-			countStakes(stakes, requireOnlyKnown(t, Draw(seed, false), opts))
+			countStakes(stakes, requireOnlyKnown(t, s, opts))
 		})
 	}
 	for seed := uint64(1); len(stakes) < len(Stakes) && seed <= enoughHistories; seed++ {
-		countStakes(stakes, requireOnlyKnown(t, Draw(seed, false), opts))
+		countStakes(stakes, requireOnlyKnown(t, Draw(seed, usesDatabase(seed)), opts))
 	}
 	reportStakes(t, stakes, true)
 }
@@ -160,6 +165,9 @@ func hunt(t *testing.T, binary, name, patch string) (seed uint64) {
 		first = fmt.Sprint(1 + rand.Uint64N(1e9))
 	}
 	hunter := exec.CommandContext(t.Context(), binary, "-test.run=^TestHunt$", "-test.timeout=0", "-hunt="+first)
+	if databaseLine.MatchString(text) {
+		hunter.Args = append(hunter.Args, "-database=1")
+	}
 	hunter.Env = append(os.Environ(), "MUTANT="+name)
 	output, err := hunter.CombinedOutput()
 	require.NoError(t, err, "%s", output)
@@ -178,9 +186,9 @@ func TestHunt(t *testing.T) {
 	if *huntFrom == 0 {
 		t.Skip("run make check-mutants")
 	}
-	known := knownSignatures(t, false)
+	known := knownSignatures(t)
 	for seed := *huntFrom; cpuTime(t) < huntBudget; seed++ {
-		for _, v := range Run(t, Draw(seed, false), Options{Known: known}).Violations {
+		for _, v := range Run(t, Draw(seed, *withDatabase == "1"), Options{Known: known}).Violations {
 			if !slices.Contains(known, v.Signature()) {
 				fmt.Printf("caught by seed %d, history %d, after %v of CPU time: %v\n",
 					seed, seed-*huntFrom+1, cpuTime(t).Round(time.Second), v)

@@ -12,7 +12,7 @@ import (
 // because bandwidth doesn't change which requests collide.
 func (d *drawer) drawNarrowLinks(seed uint64) {
 	own := &drawer{rand: rand.New(rand.NewPCG(seed, 3))} //nolint:gosec // a seed must reproduce its scenario
-	if d.s.HasDatabase || !own.chance(15) {              // a database needs real time
+	if !own.chance(15) {
 		return
 	}
 	var steps []Step

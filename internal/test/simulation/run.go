@@ -54,8 +54,8 @@ type Result struct {
 	Stakes map[Stake]bool
 }
 
-// Run executes the steps of a scenario, repairs all faults, and checks the promises. It uses virtual time unless the
-// scenario has a database. A violation doesn't fail the test.
+// Run executes the steps of a scenario in virtual time, repairs all faults, and checks the promises. A violation
+// doesn't fail the test.
 func Run(t *testing.T, s *Scenario, opts Options) Result {
 	t.Helper()
 	for name, value := range s.Limits {
@@ -67,16 +67,18 @@ func Run(t *testing.T, s *Scenario, opts Options) Result {
 	if s.has("days") {
 		knob.RetentionSpeed.Turn(retentionSpeed)
 		defer knob.RetentionSpeed.Turn(0)
+		knob.DatabaseExpirySeconds.Turn(10)
+		defer knob.DatabaseExpirySeconds.Turn(0)
 	}
-	var r *run
+
+	r := newRun(s, opts)
 	if s.HasDatabase {
-		t.Run("world", func(t *testing.T) { r = play(t, s, opts) }) // so that the world ends before Run returns
-	} else {
-		worldtest.InVirtualTime(t, func(t *testing.T) { r = play(t, s, opts) })
+		r.database.server = storetest.Shared(t)
+		r.database.url = r.database.server.Database(t)
+		defer r.database.server.Drop(t, r.database.url)
 	}
-	if r == nil {
-		t.SkipNow() // the database is missing, which the subtest has reported
-	}
+	worldtest.InVirtualTime(t, r.play)
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.result
@@ -90,6 +92,7 @@ type run struct {
 	scenario *Scenario
 	opts     Options
 	world    *worldtest.World
+	database database
 	now      int // the index of the current step
 
 	users       []User // users with a token
@@ -141,14 +144,13 @@ func newRun(s *Scenario, opts Options) *run {
 	}
 }
 
-func play(t *testing.T, s *Scenario, opts Options) (r *run) {
+func (r *run) play(t *testing.T) {
 	t.Helper()
-	r = newRun(s, opts)
-	cfg := r.worldConfig(t)
 	r.t = harnessReporter{TB: t, run: r}
 	defer recoverFromHarness()
-	r.world = worldtest.New(r.t, cfg)
-	for _, u := range s.Users {
+
+	r.world = worldtest.New(r.t, r.worldConfig())
+	for _, u := range r.scenario.Users {
 		r.world.Region(u.Home).SignIn(u.Name).Close()
 		r.users = append(r.users, u)
 		r.session(u.Name, u.Home)
@@ -157,18 +159,18 @@ func play(t *testing.T, s *Scenario, opts Options) (r *run) {
 		r.takeSnapshot(region, nil)
 	}
 	r.world.WaitLinked()
-	for _, step := range s.Steps {
+
+	for _, step := range r.scenario.Steps {
 		r.take(step)
 	}
+
 	r.take(Step{Verb: "repair"})
 	r.repairAll()
 	r.finishErasures()
 	r.checkPromises()
-	return r
 }
 
-func (r *run) worldConfig(t *testing.T) worldtest.Config {
-	t.Helper()
+func (r *run) worldConfig() worldtest.Config {
 	s := r.scenario
 	cfg := worldtest.Config{
 		Regions:        s.Regions,
@@ -182,14 +184,14 @@ func (r *run) worldConfig(t *testing.T) worldtest.Config {
 			if s.has("travel") {
 				c.Homes.Period = state.DaysPerPeriod * travelDay
 			}
-			c.Log.Keep = time.Second // so that the log trims what the database has
+			c.Log.Keep = s.keep()
 		},
 	}
 	if s.Zone != nil {
 		cfg.Zones = map[string][]string{zoneName: s.Zone}
 	}
 	if s.HasDatabase {
-		cfg.Database = storetest.Database(t)
+		cfg.Database = r.database.url + "&pool_max_conns=4" // the default grows with the machine's CPUs
 	}
 	return cfg
 }

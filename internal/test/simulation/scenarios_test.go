@@ -10,12 +10,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
-// everyRequest is the scenario that TestEveryCommandIsDrawnOrExcluded runs.
-var everyRequest = filepath.Join("testdata", "every_request.txt")
+// These scenarios have their own tests.
+var (
+	everyRequest   = filepath.Join("testdata", "every_request.txt")
+	databaseFaults = filepath.Join("testdata", "database_faults.txt")
+)
 
 // requireOnlyKnown runs a scenario, and fails the test if it breaks a promise in a way that isn't listed.
 func requireOnlyKnown(t *testing.T, s *Scenario, opts Options) Result {
@@ -30,12 +31,11 @@ func requireOnlyKnown(t *testing.T, s *Scenario, opts Options) Result {
 	return result
 }
 
-// runFiles runs the scenarios in testdata that have a database, or those that have none. One in testdata/known has to
-// break the promises that it lists, so that it can't stay there once its fault is fixed.
-func runFiles(t *testing.T, hasDatabase bool) {
-	t.Helper()
+// A scenario in testdata/known has to break the promises that it lists, so that it can't stay there once its fault is
+// fixed.
+func TestScenariosInTestdata(t *testing.T) {
 	for _, file := range scenarioFiles(t) {
-		if s := readScenario(t, file); s.HasDatabase == hasDatabase && file != everyRequest {
+		if s := readScenario(t, file); file != everyRequest && file != databaseFaults {
 			t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
 				require.Equal(t, filepath.Base(filepath.Dir(file)) == "known", len(s.Breaks) > 0,
 					`want a line "breaks" in the scenarios in testdata/known, and in no others`)
@@ -52,26 +52,31 @@ func runFiles(t *testing.T, hasDatabase bool) {
 // runSeeds runs the scenarios of seeds, which may cause the known failures.
 func runSeeds(t *testing.T, hasDatabase bool, seeds ...uint64) {
 	t.Helper()
-	opts := Options{Known: knownSignatures(t, hasDatabase)}
+	opts := Options{Known: knownSignatures(t)}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { requireOnlyKnown(t, Draw(seed, hasDatabase), opts) })
 	}
 }
 
-func TestScenariosInTestdata(t *testing.T) { runFiles(t, false) }
-
 func TestFixedSeedsKeepThePromises(t *testing.T) { runSeeds(t, false, 1, 2, 3, 4) }
 
-func TestScenariosWithADatabase(t *testing.T) {
-	slowtest.Mark(t, "check-simulation")
-	runFiles(t, true)
-	runSeeds(t, true, 1, 2)
+func TestFixedSeedsKeepThePromisesWithADatabase(t *testing.T) { runSeeds(t, true, 5, 7, 9) }
+
+func TestDatabaseSurvivesAnOutageAndARestore(t *testing.T) {
+	result := requireOnlyKnown(t, readScenario(t, databaseFaults), Options{})
+
+	for _, v := range databaseVerbs {
+		assert.True(t, result.Acknowledged[v.name], "%s has no successful step with the verb %s", databaseFaults, v.name)
+	}
+	for _, stake := range []Stake{stakeTrimmed, stakeRestored, stakeDeleted, stakeExpired} {
+		assert.True(t, result.Stakes[stake], stake)
+	}
 }
 
-// excludedCommands are the commands of the commit log that no verb causes in virtual time, with the reasons.
+// excludedCommands are the commands of the commit log that everyRequest doesn't cause, with the reasons.
 var excludedCommands = map[string]string{
-	"trim_content": "needs a database, so only make simulate DATABASE=1 causes it",
-	"backlog_full": "needs a database that is down, or a full disk",
+	"trim_content": "needs a database, as the scenarios with one have",
+	"backlog_full": "needs a database that is down for long, or a full disk",
 
 	"empty_room": "needs a deleted room with over 1,000 events",
 
@@ -124,6 +129,9 @@ func TestEveryInvariantOfRegionsHasACheck(t *testing.T) {
 func TestEveryCommandIsDrawnOrExcluded(t *testing.T) {
 	result := requireOnlyKnown(t, readScenario(t, everyRequest), Options{})
 	for _, name := range verbNames() {
+		if findVerb(name).topic == topicDatabase {
+			continue // see TestDatabaseSurvivesAnOutageAndARestore
+		}
 		assert.True(t, result.Acknowledged[name], "%s has no successful step with the verb %s", everyRequest, name)
 	}
 	requireFacts(t, result)

@@ -241,7 +241,7 @@ func (d *drawer) failOver(room *drawnConv) bool {
 // passDays cuts a member's home off for over a week, sometimes with a retention period for the room.
 func (d *drawer) passDays(room *drawnConv) bool {
 	home := d.homes[oneOf(d, d.membersOf(room)...)]
-	if home == "" || d.s.HasDatabase {
+	if home == "" {
 		return false
 	}
 	if d.chance(50) {

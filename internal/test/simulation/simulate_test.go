@@ -17,13 +17,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/internal/tools/pgserver"
 )
 
 // These are the flags of make simulate.
 var (
 	duration     = flag.Duration("for", 0, "try new seeds for this long")
 	firstSeed    = flag.Uint64("seed", 0, "the first seed; 0 for a random one")
-	withDatabase = flag.Bool("database", false, "use PostgreSQL, and real time")
+	withDatabase = flag.String("database", "", "1 to use PostgreSQL with all seeds, or 0 with none; by default, odd seeds use it")
 	scenarioFile = flag.String("scenario", "", "run this file instead of seeds")
 	failuresDir  = flag.String("failures", "", "the directory for the shrunken scenarios of new failures")
 	isBlind      = flag.Bool("blind", false, "treat known failures as new")
@@ -31,7 +32,8 @@ var (
 
 // TestSimulate is make simulate.
 func TestSimulate(t *testing.T) {
-	known := knownSignatures(t, *withDatabase)
+	require.Contains(t, []string{"", "0", "1"}, *withDatabase, "DATABASE: want 0 or 1")
+	known := knownSignatures(t)
 	switch {
 	case *scenarioFile != "":
 		result := Run(t, readScenario(t, *scenarioFile), Options{})
@@ -51,6 +53,14 @@ func TestSimulate(t *testing.T) {
 	}
 }
 
+// usesDatabase reports whether a search runs a seed with PostgreSQL.
+func usesDatabase(seed uint64) bool {
+	if *withDatabase != "" {
+		return *withDatabase == "1"
+	}
+	return seed%2 == 1 && pgserver.CheckInstalled() == nil
+}
+
 // failure is the violations with one signature.
 type failure struct {
 	count     int
@@ -63,10 +73,13 @@ func search(t *testing.T, known []string) map[string]*failure {
 	t.Helper()
 	first, began := cmp.Or(*firstSeed, 1+rand.Uint64N(1e9)), time.Now()
 	fmt.Println("first seed:", first)
+	if !usesDatabase(1) {
+		fmt.Println("no history uses PostgreSQL")
+	}
 	failures, seen, seed := make(map[string]*failure), slices.Clone(known), first
 	stakes, succeeded := make(map[Stake]int), make(map[string]bool)
 	for ; seed == first || time.Since(began) < *duration; seed++ {
-		s := Draw(seed, *withDatabase)
+		s := Draw(seed, usesDatabase(seed))
 		writeScenario(t, "latest", s) // a panic in a node ends the process
 		result := Run(t, s, Options{Known: seen})
 		countStakes(stakes, result)
@@ -95,11 +108,10 @@ func search(t *testing.T, known []string) map[string]*failure {
 // enoughHistories is how many histories a search needs before it may expect all stakes and all verbs.
 const enoughHistories = 300
 
-// untestedVerbs returns the verbs that have never succeeded, apart from those that a search with a database leaves out.
+// untestedVerbs returns the verbs that have never succeeded, apart from those that a search without PostgreSQL leaves out.
 func untestedVerbs(succeeded map[string]bool) []string {
 	return slices.DeleteFunc(verbNames(), func(name string) bool {
-		needsVirtualTime := name == "days" || name == "narrow"
-		return succeeded[name] || (needsVirtualTime && *withDatabase)
+		return succeeded[name] || (findVerb(name).topic == topicDatabase && !usesDatabase(1))
 	})
 }
 
@@ -113,7 +125,9 @@ func countStakes(counts map[Stake]int, result Result) {
 func reportStakes(t *testing.T, counts map[Stake]int, needsAll bool) {
 	t.Helper()
 	for _, stake := range Stakes {
-		if fmt.Printf("%6d with %v\n", counts[stake], stake); needsAll && counts[stake] == 0 {
+		fmt.Printf("%6d with %v\n", counts[stake], stake)
+		isPossible := usesDatabase(1) || (stake != stakeTrimmed && stake != stakeRestored)
+		if needsAll && isPossible && counts[stake] == 0 {
 			t.Errorf("no history had %q, so that promise is untested", stake)
 		}
 	}
@@ -175,14 +189,11 @@ func scenarioFiles(t *testing.T) []string {
 	return append(passing, failing...)
 }
 
-// knownSignatures returns the violations that a scenario in testdata is known to cause. Those that need a database
-// count only with one.
-func knownSignatures(t *testing.T, hasDatabase bool) (all []string) {
+// knownSignatures returns the violations that a scenario in testdata is known to cause.
+func knownSignatures(t *testing.T) (all []string) {
 	t.Helper()
 	for _, file := range scenarioFiles(t) {
-		if s := readScenario(t, file); hasDatabase || !s.HasDatabase {
-			all = append(all, s.Breaks...)
-		}
+		all = append(all, readScenario(t, file).Breaks...)
 	}
 	return all
 }

@@ -28,6 +28,8 @@ var (
 	stakeConcurrentValues = newStake(regionsAgree, "two sides of a cut set different values")
 	stakeLateAnswer       = newStake(exactlyOnce, "a client repeated a message until a fault had ended")
 	stakeDuplicate        = newStake(exactlyOnce, "two regions accepted the same message")
+	stakeTrimmed          = newStake(exactlyOnce, "only the database had a message")
+	stakeRestored         = newStake(exactlyOnce, "a restored dump lacked a message")
 	stakeResumed          = newStake(inOrder, "a client received events after it had reconnected")
 	stakeContested        = newStake(decisionsStand, "a value must stand despite a void decision")
 	stakeRace             = newStake(restrictionsWin, "a restriction met a concurrent grant")

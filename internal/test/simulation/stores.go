@@ -43,6 +43,11 @@ func (c *copies) in(region string) *stored {
 	return nil
 }
 
+// isDeleted reports whether any region has deleted the room for good.
+func (c *copies) isDeleted() bool {
+	return slices.ContainsFunc(c.all, func(s *stored) bool { return s.Settings.IsDeleted() })
+}
+
 // isComplete reports whether a copy has all events up to its heads.
 func (s *stored) isComplete() bool { return s.snapshot.GetComplete() }
 
@@ -66,9 +71,14 @@ func (s *stored) hasMember(user string) bool {
 	return slices.ContainsFunc(s.members, func(m event.Member) bool { return m.User == user })
 }
 
-// checkStores checks the invariants for each conversation.
+// checkStores checks the invariants and the database's tables for each conversation.
 func (r *run) checkStores(ctx context.Context) []Violation {
-	a := &audit{run: r, ctx: ctx, authority: r.authority(), seen: make(observations)}
+	rows, err := r.readTables(ctx)
+	if err != nil {
+		return []Violation{{Promise: workFinishes, Case: "request fails", Detail: err.Error()}}
+	}
+
+	a := &audit{run: r, ctx: ctx, authority: r.authority(), tables: rows, seen: make(observations)}
 	for name := range r.convs {
 		c, err := r.readCopies(ctx, name)
 		if err != nil {
@@ -77,6 +87,7 @@ func (r *run) checkStores(ctx context.Context) []Violation {
 		for _, x := range invariants {
 			x.check(a, c)
 		}
+		a.checkTables(c)
 	}
 	return append(a.violations, r.checkFacts(a.authority, a.seen)...)
 }

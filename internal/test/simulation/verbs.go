@@ -42,12 +42,14 @@ const (
 	topicClocks    topic = "clocks"
 	topicRecovery  topic = "recovery"
 	topicBandwidth topic = "bandwidth" // see drawNarrowLinks
+	topicDatabase  topic = "database"  // see drawDatabaseFaults
 	topicSequels   topic = "sequels"   // see drawSequels and drawRemoval
 )
 
 // verbs lists all verbs.
 var verbs = slices.Concat(
-	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, travelVerbs, faultVerbs)
+	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, travelVerbs, faultVerbs,
+	databaseVerbs)
 
 func findVerb(name string) *verb {
 	if i := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name }); i >= 0 {

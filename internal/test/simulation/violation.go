@@ -62,10 +62,19 @@ func (v Violation) String() string { return v.Signature() + ": " + v.Detail }
 func (r *run) report(v Violation) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !slices.ContainsFunc(r.result.Violations, func(w Violation) bool { return w.Signature() == v.Signature() }) {
+	if !slices.ContainsFunc(r.result.Violations, v.resembles) {
 		r.result.Violations = append(r.result.Violations, v)
 	}
 }
+
+// hasReported reports whether the run has a violation with the same signature as v.
+func (r *run) hasReported(v Violation) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.result.Violations, v.resembles)
+}
+
+func (v Violation) resembles(other Violation) bool { return v.Signature() == other.Signature() }
 
 // harnessReporter turns a failure of the harness, such as a node that doesn't start, into a violation. The scenario can
 // then be shrunk like any other.

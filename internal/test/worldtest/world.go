@@ -42,7 +42,7 @@ type Config struct {
 	Standbys map[string]string
 	// Zones has the regions of each zone.
 	Zones map[string][]string
-	// Database is the URL of an empty database that all regions share. It needs real time.
+	// Database is the URL of an empty database that all regions share. Start its server outside virtual time.
 	Database string
 	// EntryVersions has the initial Region.EntryVersion of some regions.
 	EntryVersions map[string]uint32

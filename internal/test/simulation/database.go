@@ -1,0 +1,126 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/internal/test/storetest"
+)
+
+// PostgreSQL runs outside the bubble of virtual time, whose clock stands still while a node waits for a real socket. To
+// the nodes, every statement therefore takes no time. A silent connection or a held lock would stop the clock for good,
+// so package scenarios tests those in real time.
+
+// These are the values of log.keep. They are short, so that most content is only in the database.
+const (
+	keepWithoutDumps = time.Second
+	keepWithDumps    = 30 * time.Second
+)
+
+// database is the history database that all regions of a run share. Its server is nil if the scenario has none.
+type database struct {
+	server *storetest.Server
+	url    string
+
+	isDown bool
+	// written is the number of steps whose decisions the database certainly has.
+	written int
+	// dumped and restored are the latest dump that was taken, and the latest that was restored. Both may be nil.
+	dumped, restored *dump
+}
+
+// dump is a backup of the database.
+type dump struct {
+	step    int
+	takenAt time.Time
+	written int // as in database
+}
+
+var databaseVerbs = []verb{
+	{"database-outage", topicDatabase, 0, byNobody, nil, func(c *call) error {
+		if !c.scenario.HasDatabase {
+			return errNotSent
+		}
+
+		c.database.server.Refuse(c.t, c.database.url)
+		c.database.isDown = true
+		return nil
+	}},
+	{"dump", topicDatabase, 0, byNobody, nil, func(c *call) error {
+		if !c.scenario.HasDatabase || c.database.isDown {
+			return errNotSent
+		}
+
+		c.database.server.Dump(c.t, c.database.url)
+		c.database.dumped = &dump{step: c.now, takenAt: time.Now(), written: c.database.written}
+		return nil
+	}},
+	{"restore", topicDatabase, 0, byNobody, nil, restoreDump},
+}
+
+// keep returns the scenario's log.keep.
+func (s *Scenario) keep() time.Duration {
+	if s.has("restore") {
+		return keepWithDumps
+	}
+	return keepWithoutDumps
+}
+
+// restoreDump replaces the database with its latest dump while the nodes run, which also ends an outage. That must lose
+// nothing, so the step is skipped if the dump is older than log.keep, or if a commit log was lost since.
+func restoreDump(c *call) error {
+	from := c.database.dumped
+	if from == nil || time.Since(from.takenAt) >= keepWithDumps || c.hasRecovery(from.step, c.now) {
+		return errNotSent
+	}
+
+	c.database.server.Restore(c.t, c.database.url)
+	c.database.isDown = false
+	c.database.written = from.written
+	c.database.restored = from
+
+	for _, p := range c.posts {
+		c.noteIf(p.start > from.step && p.isSafe(), stakeRestored)
+	}
+	return nil
+}
+
+// repairDatabase ends an outage of the database.
+func (r *run) repairDatabase() {
+	if r.database.isDown {
+		r.database.server.Accept(r.t, r.database.url)
+		r.database.isDown = false
+	}
+}
+
+// drawDatabaseFaults adds outages and restores to a scenario with a database, on top of its other faults. Each begins
+// after a "settle", and ends before the regions next catch up. It has its own random source.
+func (d *drawer) drawDatabaseFaults(seed uint64) {
+	if !d.s.HasDatabase {
+		return
+	}
+	d.rand = rand.New(rand.NewPCG(seed, 6)) //nolint:gosec // as in Draw
+	outages := oneOf(d, 0, 30)
+	restores := oneOf(d, 0, 0, 30)
+
+	var steps, ending []Step
+	for _, step := range d.s.Steps {
+		if slices.Contains([]string{"repair", "settle", "check", "days"}, step.Verb) {
+			steps = append(steps, ending...)
+			ending = nil
+		}
+		steps = append(steps, step)
+
+		switch {
+		case step.Verb != "settle":
+		case d.chance(outages):
+			steps = append(steps, Step{Verb: "database-outage"})
+			ending = []Step{{Verb: "repair"}}
+		case d.chance(restores):
+			steps = append(steps, Step{Verb: "dump"})
+			ending = []Step{{Verb: "restore"}}
+		}
+	}
+	d.s.Steps = slices.Concat(steps, ending)
+}

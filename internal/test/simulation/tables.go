@@ -1,0 +1,182 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/parley-chat/parley/region/event"
+)
+
+// tables is what the database has, by region and conversation. The records of a region are under the zero conversation.
+type tables map[partitionKey]partition
+
+type partitionKey struct {
+	region string
+	conv   event.Conv
+}
+
+// partition is the rows that one region has for a conversation.
+type partition []tableRow
+
+// tableRow is a row of any table.
+type tableRow struct {
+	table string
+	key   string // an event's ID or a username, if the table has those
+	text  string
+}
+
+const selectAllRows = `
+	SELECT region, conv, 'events', origin || '/' || seq, text FROM events
+	UNION ALL SELECT region, conv, 'conversations', '', name FROM conversations
+	UNION ALL SELECT region, conv, 'members', member, role FROM members
+	UNION ALL SELECT region, conv, 'marks', member, '' FROM marks
+	UNION ALL SELECT region, '00000000-0000-0000-0000-000000000000', 'records', '', encode(item, 'escape') FROM records`
+
+// readTables returns nil if the scenario has no database.
+func (r *run) readTables(ctx context.Context) (tables, error) {
+	if !r.scenario.HasDatabase {
+		return nil, nil
+	}
+	conn, err := pgx.Connect(ctx, r.database.url)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close(ctx)
+
+	var (
+		all = make(tables)
+		key partitionKey
+		row tableRow
+	)
+	rows, _ := conn.Query(ctx, selectAllRows) // ForEachRow returns the error
+	_, err = pgx.ForEachRow(rows, []any{&key.region, &key.conv, &row.table, &row.key, &row.text}, func() error {
+		all[key] = append(all[key], row)
+		return nil
+	})
+	return all, err
+}
+
+// textOf returns the text of an event, or "" if the partition lacks the event or its content.
+func (p partition) textOf(id event.ID) string {
+	for _, row := range p {
+		if row.table == "events" && row.key == id.String() {
+			return row.text
+		}
+	}
+	return ""
+}
+
+// mentions reports whether any row contains a text, which may be "" for none.
+func (p partition) mentions(text string) bool {
+	return text != "" && slices.ContainsFunc(p, func(row tableRow) bool { return strings.Contains(row.text, text) })
+}
+
+func (p partition) members() (users []string) {
+	for _, row := range p {
+		if row.table == "members" {
+			users = append(users, row.key)
+		}
+	}
+	return users
+}
+
+// checkTables checks each region's rows for a conversation. Those of a removed region are the operator's to delete.
+func (a *audit) checkTables(c *copies) {
+	if a.tables == nil {
+		return
+	}
+
+	for _, region := range a.world.Regions {
+		rows := a.tables[partitionKey{region.Name, c.id}]
+		if len(rows) > 0 && !a.mayStore(region.Name, c.conversation) {
+			a.breaks(staysInZone, "in the database", c, region.Name, "has a row in "+rows[0].table)
+		}
+		a.checkNothingRemains(c, region.Name, rows)
+
+		if s := c.in(region.Name); s != nil && s.isOpen() {
+			a.checkEventsAreWritten(c, s, rows)
+		}
+	}
+
+	for _, s := range c.replicas {
+		a.checkReplicaIsWritten(c, s, a.tables[partitionKey{s.region, c.id}])
+	}
+}
+
+// checkEventsAreWritten checks that a region's partition has the content of the events in its commit log, above all
+// the content that the log has trimmed.
+func (a *audit) checkEventsAreWritten(c *copies, s *stored, rows partition) {
+	for _, e := range s.events {
+		p := a.posts[e.Key]
+		if p == nil || !p.is(e) || e.IsDeleted() || (!e.Stored && !s.NeedsReplica) {
+			continue
+		}
+		a.noteIf(e.Stored, stakeTrimmed)
+
+		detail := fmt.Sprintf("lacks %q", p.step)
+		restored := a.database.restored
+		switch {
+		case rows.textOf(e.ID()) == p.frame.Text:
+		case !e.Stored:
+			a.breaks(storesAreRight, "not in the database", c, s.region, detail)
+		case restored != nil && e.Stamp.TS < restored.takenAt.UnixMilli():
+			a.breaks(exactlyOnce, lostByRestore, c, s.region, detail)
+		default:
+			a.breaks(exactlyOnce, "trimmed, but not in the database", c, s.region, detail)
+		}
+	}
+}
+
+// lostByRestore is the Case for content that is dated before a restored dump, but has reached its region later.
+const lostByRestore = "trimmed before a recent dump could have it"
+
+// checkReplicaIsWritten checks that a replica's partition has its members, and the messages from before it began.
+func (a *audit) checkReplicaIsWritten(c *copies, s *stored, rows partition) {
+	var members []string
+	for _, m := range s.members {
+		members = append(members, m.User)
+	}
+	if have, want := describeSet(rows.members()), describeSet(members); have != want {
+		a.breaks(storesAreRight, "members in the database", c, s.region, fmt.Sprintf("has %q, want %q", have, want))
+	}
+
+	for _, p := range a.postsIn(c.name) {
+		if s.HistoryStart.Covers(p.cursor()) && !a.mayLack(p) && !rows.mentions(p.frame.Text) {
+			a.breaks(storesAreRight, "older history isn't in the database", c, s.region, fmt.Sprintf("lacks %q", p.step))
+		}
+	}
+}
+
+// checkNothingRemains checks that a region's partition has no content that was deleted, erased or expired, and that its
+// records have none that is pinned elsewhere.
+func (a *audit) checkNothingRemains(c *copies, region string, rows partition) {
+	records := a.tables[partitionKey{region: region}]
+	for _, d := range a.decisions {
+		if d.room != c.name {
+			continue
+		}
+		detail := fmt.Sprintf("has %q", d.step)
+		if !a.mayStore(region, c.conversation) && records.mentions(d.content) {
+			a.breaks(staysInZone, "in the database", c, region, detail)
+		}
+		if c.isDeleted() && rows.mentions(d.content) {
+			a.breaks(deletedForGood, "a deleted room is in the database", c, region, detail)
+		}
+	}
+
+	s := c.in(region)
+	for _, p := range a.postsIn(c.name) {
+		if mustBeGone, _ := a.isGone(p); !mustBeGone || rows.textOf(p.id) == "" {
+			continue
+		}
+		what := "in the database"
+		if s != nil && !s.NeedsReplica && s.HistoryStart.Covers(p.cursor()) {
+			what = "in the older history of a former replica"
+		}
+		a.breaks(deletedForGood, what, c, region, fmt.Sprintf("has %q", p.step))
+	}
+}
