@@ -14,6 +14,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/parleytest"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -46,7 +47,7 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 	for _, want := range []string{
 		`parley_shard_votes{node="us-east-1",region="us-east",shard="0"} 1`,
 		`parley_shard_applied_index{node="us-east-1",region="us-east",shard="0"} `,
-		`parley_shard_entry_version{node="us-east-1",region="us-east",shard="0"} 7`,
+		`parley_shard_entry_version{node="us-east-1",region="us-east",shard="0"} ` + fmt.Sprint(state.Version),
 		`parley_disk_free_bytes{node="us-east-1",region="us-east"} `,
 		`parley_disk_reserve_bytes{node="us-east-1",region="us-east"} `,
 		`parley_disk_write_seconds_bucket{node="us-east-1",region="us-east",le="+Inf"} `,

@@ -5,7 +5,7 @@ package state
 // Voters with different binaries must apply an entry identically. So every effect on the state that is new since a
 // release has a constant below, and applies only to entries from that version on (txn.version). The constants of a
 // released version never change.
-const Version = 7
+const Version = 8
 
 // Versions 1 to 3 are released.
 const (
@@ -196,7 +196,7 @@ const (
 	versionDeletedPins = 6
 )
 
-// Version 7.
+// Version 7 is released.
 const (
 	// versionKeepers is the first version that sends a former replica the events that it needs after a concurrent
 	// leave, or as the keeper of an empty room: see keepers.go.
