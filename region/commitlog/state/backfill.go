@@ -219,19 +219,9 @@ func (t *txn) removeEvent(e *event.Event) error {
 		keys = append(keys, idKey(tableDeletion, e.Conv, e.ID()))
 	}
 	if !e.ServerMade() {
-		dbKey := idempotencyKeyOf(e)
-		k, err := t.key(dbKey)
-		if err != nil {
+		if err := t.releaseKey(e); err != nil {
 			return err
 		}
-		isDeleted := k.GetDeleted() || (t.isErasableTopic(e) && e.IsDeleted())
-		if isDeleted { // other regions may not have the deletion yet and send the event again
-			if err := t.set(idKey(tablePendingDeletion, e.Conv, e.ID()), nil); err != nil {
-				return err
-			}
-		}
-		t.keys[string(dbKey)] = nil
-		keys = append(keys, dbKey)
 	}
 	for _, key := range keys {
 		if err := t.b.Delete(key, nil); err != nil {
@@ -239,6 +229,44 @@ func (t *txn) removeEvent(e *event.Event) error {
 		}
 	}
 	return nil
+}
+
+// releaseKey removes the idempotency key of an event that is being removed, unless another copy of the event stays.
+// That copy needs the key to be deleted, and to be recognized if a backfill brings e back.
+func (t *txn) releaseKey(e *event.Event) error {
+	dbKey := idempotencyKeyOf(e)
+	k, err := t.key(dbKey)
+	if err != nil {
+		return err
+	}
+
+	isDeleted := k.GetDeleted() || (t.isErasableTopic(e) && e.IsDeleted())
+	if isDeleted { // other regions may not have the deletion yet and send the event again
+		if err := t.set(idKey(tablePendingDeletion, e.Conv, e.ID()), nil); err != nil {
+			return err
+		}
+	}
+
+	if k != nil && t.version >= versionKeptKeys {
+		if isNeeded, err := t.storesOtherCopy(k, e); err != nil || isNeeded {
+			return err
+		}
+	}
+	t.keys[string(dbKey)] = nil
+	return t.b.Delete(dbKey, nil)
+}
+
+// storesOtherCopy reports whether an event other than e is stored under the idempotency key k.
+func (t *txn) storesOtherCopy(k *logpb.IdempotencyKey, e *event.Event) (bool, error) {
+	for _, id := range allCopies(k) {
+		if id == e.ID() {
+			continue
+		}
+		if isStored, err := t.has(eventKey(e.Conv, id)); err != nil || isStored {
+			return isStored, err
+		}
+	}
+	return false, nil
 }
 
 // PendingBackfills returns at most limit conversations that need a backfill.

@@ -127,3 +127,61 @@ func TestReplicaIsDroppedOnlyWhenCopied(t *testing.T) {
 	require.NotNil(t, r.Refusal)
 	require.Equal(t, Conflict, r.Refusal.Code)
 }
+
+// dropSecondCopy lets both regions accept the same message. aa then drops its replica as far as bb has it, which
+// leaves aa with only the first copy.
+func dropSecondCopy(aa, bb *testRegion) (room event.Conv, first, second event.ID) {
+	room = aa.room("a0", "b0")
+	aa.w.replicateAll(true)
+	first = aa.say(room, "b0", "message")
+	aa.w.tick()
+	second = bb.say(room, "b0", "message")
+	aa.pull(bb, all, true)
+	aa.remove(room, "a0", "a0")
+	aa.partOne(room)
+	return room, first, second
+}
+
+func TestDroppedDupReturnsAsADup(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room, first, second := dropSecondCopy(aa, bb)
+		bb.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "b0", Home: "bb"}})
+		bb.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "b0", Home: "bb", NextHome: "aa", Moves: 1}})
+		aa.pull(bb, all, true)
+		require.True(t, aa.fillOne(all))
+
+		dup, err := aa.Event(room, second)
+		require.NoError(t, err)
+		require.Equal(t, []any{event.KindDup, first}, []any{dup.Kind, dup.Ref})
+	})
+}
+
+func TestDroppedMessageReturnsWithTheRepliesToItsDup(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room := aa.room("a0", "b0")
+		aa.w.replicateAll(true)
+		first := bb.say(room, "b0", "message")
+		aa.w.tick()
+		aa.refer(room, "a0", event.KindMessage, "reply", aa.say(room, "b0", "message"))
+		aa.pull(bb, all, true)
+		aa.remove(room, "a0", "a0")
+		aa.partOne(room)
+		aa.w.move("b0", "bb", "aa")
+
+		keys, _ := aa.thread(room, Query{Thread: first, Forward: true})
+		require.Equal(t, []string{"message", "reply"}, keys)
+	})
+}
+
+func TestDeletionReachesAMessageWhoseDupWasDropped(t *testing.T) {
+	for name, version := range map[string]uint32{"before the upgrade": versionKeptKeys - 1, "after it": Version} {
+		interleave(t, name, func(_ *testing.T, aa, bb, _, _ *testRegion) {
+			aa.version = version
+			room, first, _ := dropSecondCopy(aa, bb)
+			aa.version = bb.version
+			aa.w.replicateAll(true)
+			bb.refer(room, "b0", event.KindDelete, "deletion", first)
+			aa.w.requireNowhere("text of message")
+		})
+	}
+}

@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -20,6 +21,11 @@ import (
 
 func firstCopy(k *logpb.IdempotencyKey) event.ID {
 	return event.ID{Origin: k.GetOrigin(), Seq: k.GetSeq()}
+}
+
+// allCopies returns the events with an idempotency key, starting with the first. Some may have been dropped.
+func allCopies(k *logpb.IdempotencyKey) []event.ID {
+	return append([]event.ID{firstCopy(k)}, logpb.ToIDs(k.GetDuplicates())...)
 }
 
 func setFirstCopy(k *logpb.IdempotencyKey, e *event.Event) {
@@ -71,6 +77,13 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 
 // resolveDuplicate decides whether e or the event recorded in k comes first, and turns the other into a dup.
 func (t *txn) resolveDuplicate(c *conversation, k *logpb.IdempotencyKey, e *event.Event) (*event.Event, error) {
+	if t.version >= versionKeptKeys && slices.Contains(allCopies(k), e.ID()) { // e was dropped, and has come back
+		if e.ID() == firstCopy(k) {
+			return e, nil
+		}
+		return asDuplicate(firstCopy(k), e), nil
+	}
+
 	first := event.Place{Stamp: logpb.ToStamp(k.GetTs(), k.GetN()), Origin: k.GetOrigin()}
 	if first.Before(e.Place()) {
 		k.Duplicates = append(k.Duplicates, &logpb.Pos{Origin: e.Origin, Seq: e.Seq})
@@ -218,6 +231,10 @@ func (t *txn) deleteEvent(c *conversation, id event.ID) error {
 	}
 	dbKey := idempotencyKeyOf(target)
 	k, err := t.key(dbKey)
+	if k == nil && t.version >= versionKeptKeys { // an earlier version has dropped the key with another copy
+		k = &logpb.IdempotencyKey{}
+		setFirstCopy(k, target)
+	}
 	if err != nil || k == nil || k.GetDeleted() {
 		return err
 	}
@@ -253,11 +270,7 @@ func (t *txn) isDeleted(conv event.Conv, id event.ID) (bool, error) {
 
 // deleteCopies removes the content of all events with the idempotency key k, and of their edits.
 func (t *txn) deleteCopies(c *conversation, k *logpb.IdempotencyKey) error {
-	ids := []event.ID{firstCopy(k)}
-	for _, p := range k.GetDuplicates() {
-		ids = append(ids, event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()})
-	}
-	for _, id := range ids {
+	for _, id := range allCopies(k) {
 		if err := t.rewriteEvent(c, id, (*event.Event).Emptied); err != nil {
 			return err
 		}

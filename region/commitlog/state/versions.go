@@ -233,3 +233,9 @@ const (
 	// sign_outs.go.
 	versionSignOutsByName = 7
 )
+
+// Version 8.
+const (
+	// versionKeptKeys is the first version that keeps an idempotency key until the last of its events is dropped.
+	versionKeptKeys = 8
+)
