@@ -33,7 +33,7 @@ type Archive struct {
 
 	mu        sync.Mutex
 	parts     []part
-	file      vfs.File // the file being read, or nil
+	file      io.ReadCloser // the file being read, or nil
 	isRemoved bool
 }
 
@@ -45,7 +45,7 @@ type part struct {
 }
 
 // Archive copies the current state into the new directory dir, and returns a reader of the copy. Files that the copy
-// shares with the state take no extra space. If a file is damaged, Archive or Read fails before any of it is returned.
+// shares with the state take no extra space. If a file is damaged, Archive fails, or Read does before the damaged part.
 func (s *State) Archive(dir string) (*Archive, error) {
 	if err := s.damage.checkTables(); err != nil {
 		return nil, err
@@ -131,33 +131,40 @@ func (a *Archive) Read(p []byte) (int, error) {
 		}
 		if a.file == nil {
 			if err := a.openFile(next.name); err != nil {
-				return 0, fmt.Errorf("read archive: %w", err)
+				return 0, fmt.Errorf("read archive: %w", a.explain(next.name, err))
 			}
 		}
 		n, err := a.file.Read(p[:min(int64(len(p)), next.size)])
 		next.size -= int64(n)
 		if err != nil && (n == 0 || !errors.Is(err, io.EOF)) {
-			return n, fmt.Errorf("read archive: %s: %w", next.name, errors.Join(err, io.ErrUnexpectedEOF))
+			if errors.Is(err, io.EOF) {
+				err = io.ErrUnexpectedEOF
+			}
+			return n, fmt.Errorf("read archive: %s: %w", next.name, a.explain(next.name, err))
 		}
 		return n, nil
 	}
 	return 0, io.EOF
 }
 
-// openFile begins to read a file, after it has verified it if it is a table.
+// openFile begins to read a file. A table is verified as it is read, because a receiver gives up if no bytes arrive.
 func (a *Archive) openFile(name string) (err error) {
 	path := a.fs.PathJoin(a.dir, name)
 	if isTable(name) {
-		err := verifyTable(a.fs, path)
-		if errors.Is(err, os.ErrNotExist) { // the copy was removed with its shard
-			return err
-		}
-		if err != nil {
-			return a.blame(disk.Damaged(path, err))
-		}
+		a.file, err = openTable(a.fs, path)
+	} else {
+		a.file, err = a.fs.Open(path)
 	}
-	a.file, err = a.fs.Open(path)
 	return err
+}
+
+// explain returns the damage behind the error from reading a file, or else the error.
+func (a *Archive) explain(name string, err error) error {
+	isRemoved := errors.Is(err, os.ErrNotExist) // the copy was removed with its shard
+	if isRemoved || !isTable(name) {
+		return err
+	}
+	return a.blame(disk.Damaged(a.fs.PathJoin(a.dir, name), err))
 }
 
 func (a *Archive) closeFile() error {

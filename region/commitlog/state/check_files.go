@@ -1,7 +1,6 @@
 package state
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -12,32 +11,13 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/parley-chat/parley/region/internal/disk"
 )
 
-// Pebble verifies each block of a table when it reads it. This file covers what that leaves out: a copy of the state
-// takes the files unread, and Pebble takes a damaged manifest for a torn write.
-
-// verifyTable reads all blocks of a table.
-func verifyTable(files vfs.FS, name string) error {
-	file, err := files.Open(name)
-	if err != nil {
-		return err
-	}
-	readable, err := sstable.NewSimpleReadable(file)
-	if err != nil {
-		return errors.Join(err, file.Close())
-	}
-
-	table, err := sstable.NewReader(context.Background(), readable, pebble.DefaultOptions().MakeReaderOptions())
-	if err != nil {
-		return errors.Join(err, readable.Close())
-	}
-	return errors.Join(table.ValidateBlockChecksums(), table.Close())
-}
+// Pebble verifies each block of a table when it reads it, but takes a damaged manifest for a torn write. This file
+// checks a state before Pebble opens it. A copy takes the tables unread, so verifiedTable checks those.
 
 // checkBeforeOpen returns an error if the files of a state must not be opened, and otherwise their known damage.
 func checkBeforeOpen(cfg Config) (*damageLog, error) {

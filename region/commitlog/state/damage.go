@@ -123,7 +123,7 @@ func (t watchedTable) ReadAt(p []byte, offset int64) (int, error) {
 		return n, err
 	}
 	if errors.Is(err, io.EOF) {
-		err = disk.Damaged(t.name, errors.New("it is truncated"))
+		err = disk.Damaged(t.name, errTruncated)
 	}
 	return n, t.damage.recordAndWait(err)
 }
