@@ -186,7 +186,8 @@ func (h *damageHandler) observe(err error) {
 	switch damage, s := disk.DamageOf(err), h.shard.Load(); {
 	case damage != nil:
 		h.report(damage)
-	case s == nil || !errors.Is(err, syscall.EIO):
+	case s == nil:
+	case !errors.Is(err, syscall.EIO) && !state.IsReadError(err):
 	case !s.isOnlyVoter():
 		s.disk.ReportAttempt(s.dir+" read", err)
 	case h.cfg.faults.tolerated.Load() == nil:

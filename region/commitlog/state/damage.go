@@ -44,8 +44,9 @@ func tableDamage(info pebble.DataCorruptionInfo) *disk.DamageError {
 
 // damageLog reports the damage of a state, and remembers a damaged table. Pebble can't compact such a table away.
 type damageLog struct {
-	observe func(error) // may be nil
-	table   atomic.Pointer[disk.DamageError]
+	observe   func(error) // may be nil
+	table     atomic.Pointer[disk.DamageError]
+	isStalled atomic.Bool // writes wait for a flush or a compaction
 }
 
 // record reports the error of a read, and returns it.
@@ -83,11 +84,19 @@ func (d *damageLog) listen(to *pebble.EventListener, observeStall func(*disk.Dam
 	to.DataCorruption = func(info pebble.DataCorruptionInfo) {
 		_ = d.recordAndWait(tableDamage(info))
 	}
+	to.WriteStallEnd = func() { d.isStalled.Store(false) }
 	to.WriteStallBegin = func(info pebble.WriteStallBeginInfo) {
+		d.isStalled.Store(true)
 		if damage := d.table.Load(); damage != nil && observeStall != nil && strings.HasPrefix(info.Reason, "L0") {
 			observeStall(damage)
 		}
 	}
+}
+
+// failsWrites reports whether an error of Pebble's background work counts as a failed write. Damage and failed reads
+// were reported already, but a failed read counts again while writes wait for that work.
+func (d *damageLog) failsWrites(err error) bool {
+	return DamageOf(err) == nil && (!IsReadError(err) || d.isStalled.Load())
 }
 
 // watchedFiles reports the failed reads of tables that Pebble doesn't count as corruption: those of a file that was
@@ -125,8 +134,17 @@ func (t watchedTable) ReadAt(p []byte, offset int64) (int, error) {
 	if errors.Is(err, io.EOF) {
 		err = disk.Damaged(t.name, errTruncated)
 	}
-	return n, t.damage.recordAndWait(err)
+	return n, t.damage.recordAndWait(readError{err})
 }
+
+// readError is the error of a watchedTable.
+type readError struct{ error }
+
+// Unwrap returns the cause.
+func (e readError) Unwrap() error { return e.error }
+
+// IsReadError reports whether the cause of an error is that a table couldn't be read.
+func IsReadError(err error) bool { return errors.As(err, new(readError)) }
 
 func isTable(name string) bool { return strings.HasSuffix(name, tableSuffix) }
 

@@ -38,6 +38,7 @@ type Config struct {
 	MaxOpenFiles int
 	// ObserveFlush receives the error of each failed flush or compaction, and nil after each that succeeded. Pebble
 	// repeats a failed flush at once, and without limit. ObserveFlush must not block. It may be nil.
+	// It receives no damage, and a failed read only while writes are stalled.
 	ObserveFlush func(error)
 	// ObserveReadError receives the error from reading a file, such as damage, before that read fails. It may be nil.
 	ObserveReadError func(error)
@@ -88,7 +89,7 @@ func (s *State) clearCache() {
 }
 
 // newListener returns a listener that reports the results of background work to cfg.ObserveFlush.
-func newListener(cfg Config) *pebble.EventListener {
+func newListener(cfg Config, damage *damageLog) *pebble.EventListener {
 	report := cfg.ObserveFlush
 	if report == nil {
 		report = func(error) {}
@@ -100,7 +101,7 @@ func newListener(cfg Config) *pebble.EventListener {
 	}
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
-			if DamageOf(err) == nil { // see damageLog
+			if damage.failsWrites(err) {
 				report(err)
 			}
 		},
@@ -130,7 +131,7 @@ func Open(cfg Config) (*State, error) {
 		L0CompactionThreshold: 2,
 		MaxManifestFileSize:   lsm.ManifestBytes,
 		MaxOpenFiles:          cfg.MaxOpenFiles,
-		EventListener:         newListener(cfg),
+		EventListener:         newListener(cfg, damage),
 		Logger:                pebbleLogger{cfg.Logger},
 	}
 	damage.listen(opts.EventListener, cfg.ObserveStall)
