@@ -15,6 +15,11 @@ import (
 
 // openState opens the state of the shard in dir.
 func (cfg Config) openState(dir string) (*state.State, error) {
+	mark, err := readMark(vfs.Default, filepath.Join(dir, "snapshots"))
+	if err != nil && disk.DamageOf(err) == nil { // openSnapshots reports damage, and salvage needs the state despite it
+		return nil, err
+	}
+
 	c := state.Config{
 		Dir:          filepath.Join(dir, "state"),
 		Region:       cfg.Region,
@@ -23,7 +28,7 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 		SuspectFiles: cfg.suspectFiles,
 		Logger:       cfg.Logger,
 	}
-	if mark, _ := readMark(vfs.Default, filepath.Join(dir, "snapshots")); mark != nil { // openSnapshots reports errors
+	if mark != nil {
 		c.MinApplied = mark.Applied
 	}
 	if cfg.damage != nil {
