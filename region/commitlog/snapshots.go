@@ -144,8 +144,9 @@ func (s *snapshots) finishRestore() error {
 	return errors.Join(err, s.fs.RemoveAll(s.path(receivedFile)))
 }
 
-// check returns an error if a truncated log has no mark. If the log ends before the mark, check deletes the log,
-// because Raft could not append to it. Raft itself deletes such a log after a restore, but a crash may come first.
+// check returns an error if a truncated log has no mark, or the state is older than the mark. If the log ends before
+// the mark, check deletes the log, because Raft could not append to it. Raft itself deletes such a log after a restore,
+// but a crash may come first.
 func (s *snapshots) check(log raft.LogStore) error {
 	first, err := log.FirstIndex()
 	if err != nil {
@@ -157,6 +158,16 @@ func (s *snapshots) check(log raft.LogStore) error {
 		}
 		return nil
 	}
+
+	meta, err := s.state.Meta()
+	if err != nil {
+		return err
+	}
+	if meta.GetApplied() < s.mark.Applied {
+		return disk.Damaged(s.fs.PathJoin(s.fs.PathDir(s.dir), "state"),
+			fmt.Errorf("it has applied entries up to %d, want %d", meta.GetApplied(), s.mark.Applied))
+	}
+
 	last, err := log.LastIndex()
 	if err != nil || last == 0 || last >= s.mark.Meta.Index {
 		return err
