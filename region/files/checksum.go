@@ -11,6 +11,7 @@ import (
 	"io"
 	"io/fs"
 
+	"github.com/parley-chat/parley/region/internal/disk"
 	"github.com/parley-chat/parley/region/keyring"
 )
 
@@ -19,11 +20,6 @@ import (
 //
 // Each region computes the checksums of what it stores, and verifies what it sends. Earlier versions ignore both
 // fields, and drop them when they change a description. The file is then read like one that they have stored.
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-// checksumOf returns the CRC-32C of some bytes.
-func checksumOf(data []byte) uint32 { return crc32.Checksum(data, castagnoli) }
 
 // checksums has the big-endian CRC-32C of each chunkBytes of a file's plaintext.
 type checksums []byte
@@ -34,7 +30,7 @@ func (c checksums) verify(offset int64, chunk []byte) error {
 		return nil
 	}
 	at := int(offset / chunkBytes * crc32.Size)
-	if at+crc32.Size > len(c) || binary.BigEndian.Uint32(c[at:]) != checksumOf(chunk) {
+	if at+crc32.Size > len(c) || binary.BigEndian.Uint32(c[at:]) != disk.Checksum(chunk) {
 		return fmt.Errorf("%w in bytes %d to %d", errChecksum, offset, offset+int64(len(chunk))-1)
 	}
 	return nil
@@ -55,7 +51,7 @@ func (c *checksummer) Write(data []byte) (int, error) {
 		}
 		n := min(len(rest), c.left)
 		last := c.sums[len(c.sums)-crc32.Size:]
-		binary.BigEndian.PutUint32(last, crc32.Update(binary.BigEndian.Uint32(last), castagnoli, rest[:n]))
+		binary.BigEndian.PutUint32(last, disk.UpdateChecksum(binary.BigEndian.Uint32(last), rest[:n]))
 		c.left -= n
 		rest = rest[n:]
 	}
@@ -127,7 +123,7 @@ const jsonChecksumField = `,"CRC32C":`
 
 // jsonEnd returns the rest of a JSON object that begins with some fields.
 func jsonEnd(fields []byte) []byte {
-	return fmt.Appendf(nil, `%s"%08x"}`, jsonChecksumField, checksumOf(fields))
+	return fmt.Appendf(nil, `%s"%08x"}`, jsonChecksumField, disk.Checksum(fields))
 }
 
 // addJSONChecksum adds a checksum to a JSON object that has at least one field.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"io/fs"
 	"path"
 	"strconv"
 	"strings"
 
+	"github.com/parley-chat/parley/region/internal/disk"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -40,7 +40,7 @@ func (v vault) putPiece(ctx context.Context, d description, offset int64, data [
 	if primary != keyring.Plaintext {
 		return v.put(ctx, pieceName(d, offset, size), newBytes(data), size)
 	}
-	name := fmt.Sprintf("%s%s/"+pieceFormat+"-%d-%08x", uploadDir, d.ID, offset, size, checksumOf(data))
+	name := fmt.Sprintf("%s%s/"+pieceFormat+"-%d-%08x", uploadDir, d.ID, offset, size, disk.Checksum(data))
 	return v.bucket.Put(ctx, name, newBytes(data), size)
 }
 
@@ -127,7 +127,7 @@ func (r *pieceReader) readOpen(p []byte) (int, error) {
 	}
 	overlap := min(max(r.current.overlap-r.read, 0), int64(len(p)))
 	r.read += int64(len(p))
-	r.sum = crc32.Update(r.sum, castagnoli, p)
+	r.sum = disk.UpdateChecksum(r.sum, p)
 
 	if r.read == r.current.Bytes {
 		r.Close()

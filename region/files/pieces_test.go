@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // A request that its client has given up writes what it has when it times out, which may be after the upload has
@@ -59,7 +60,7 @@ func TestUploadContinuesAcrossVersions(t *testing.T) {
 	folder := filepath.Join(dir, uploadDir, u.File.ID)
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "000000000000000"), []byte("he"), 0o600))
 	require.NoError(t, home.Append(t.Context(), "ann", u.File.ID, 2, []byte("llo")))
-	require.FileExists(t, filepath.Join(folder, fmt.Sprintf("000000000000002-3-%08x", checksumOf([]byte("llo")))))
+	require.FileExists(t, filepath.Join(folder, fmt.Sprintf("000000000000002-3-%08x", disk.Checksum([]byte("llo")))))
 	_, err = home.Finish(t.Context(), "ann", u.File.ID)
 	require.NoError(t, err)
 }

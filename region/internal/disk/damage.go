@@ -58,6 +58,9 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // Checksum returns the CRC-32C of data.
 func Checksum(data []byte) uint32 { return crc32.Checksum(data, castagnoli) }
 
+// UpdateChecksum returns the Checksum of the bytes that sum covers, followed by data.
+func UpdateChecksum(sum uint32, data []byte) uint32 { return crc32.Update(sum, castagnoli, data) }
+
 // checksumField begins the last field of an object from MarshalChecked.
 const checksumField = `,"checksum":`
 
