@@ -13,6 +13,10 @@ import (
 //
 // A replica may not know all former replicas, so each region passes on the leaves that are new to it.
 //
+// A former replica learns of no joins, so it may take a current replica for a former one. If that region reconciles
+// instead of reading the rows, it doesn't get the former replica's last events. So the other regions pass them on:
+// they send their heads when a region loses its last member, and forward the events that arrive from there afterward.
+//
 // A recovered region may get leaves and deletions of a conversation that it has lost. It keeps them, because its
 // database may bring the conversation back later, as it was before those leaves and deletions.
 
@@ -36,11 +40,37 @@ func (t *txn) sendLeaves(c *conversation, memberships []*logpb.Membership, excep
 	return nil
 }
 
+// relayAfterDeparture sends the heads to the other replicas if a region whose events are stored here has just lost its
+// last member. before lists the other regions that had a replica before the memberships changed.
+func (t *txn) relayAfterDeparture(c *conversation, before []string) error {
+	hasDeparted := func(head event.Pos) bool {
+		region := event.RegionOf(head.Origin)
+		return slices.Contains(before, region) && c.membersAt(region) == 0 && head.Seq > c.historyStart.Get(head.Origin)
+	}
+	if t.version < versionRelayedEvents || !slices.ContainsFunc(c.heads, hasDeparted) {
+		return nil
+	}
+
+	for _, region := range c.replicaRegions(t.s.region) {
+		if err := t.sendHeads(c, region); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// relaysFrom reports whether an event goes to all replicas because it was read from a former replica. After a
+// reconciliation, forwardHeads informs them instead.
+func (t *txn) relaysFrom(c *conversation, source eventSource) bool {
+	return t.version >= versionRelayedEvents && !source.isReconciled && c.membersAt(source.region) == 0
+}
+
 // applyLeaves stores the later memberships of a snapshot that contains only leaves, and passes them on.
 func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.ConversationSnapshot, later []*logpb.Membership,
 	info *ConversationInfo,
 ) error {
 	hadReplica := c.membersAt(t.s.region) > 0
+	replicas := c.replicaRegions(t.s.region)
 	for _, membership := range later {
 		if err := t.setMembership(c, membership); err != nil {
 			return err
@@ -56,6 +86,9 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 		informed = union(informed, []string{membership.GetMember().GetHome(), membership.GetNextHome()})
 	}
 	if err := t.sendLeaves(c, later, informed...); err != nil {
+		return err
+	}
+	if err := t.relayAfterDeparture(c, replicas); err != nil {
 		return err
 	}
 	if err := t.sendHeadsToKeeper(c); err != nil {

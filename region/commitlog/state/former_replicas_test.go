@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -145,4 +146,55 @@ func TestFormerReplicaLearnsOfLeaves(t *testing.T) {
 		require.NoError(t, err)
 		require.Nil(t, v, "a leave starts no replica")
 	})
+}
+
+// skipRows reconciles with a region instead of reading its rows, as after their compaction.
+func (s *testRegion) skipRows(from *testRegion) {
+	s.compareAs(from, Alias(from.origin, time.Unix(60*int64(len(s.log)), 0)))
+}
+
+// aa never hears of b1, so it has no events for bb once b0 has moved away.
+func TestReplicaGetsASecondCreationFromARegionThatTakesItForAFormerReplica(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, cc, _ *testRegion) {
+		room := rooms[1]
+		bb.do(creation(room, "b0", "b1", "c0"))
+		bb.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "b0", Home: "bb"}})
+		bb.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "b0", Home: "bb", NextHome: "cc", Moves: 1}})
+		aa.w.replicateAll(true)
+		aa.do(creation(room, "b0"))
+		bb.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "b0", Home: "cc", Moves: 2}})
+		aa.pull(bb, all, true)
+		bb.skipRows(aa)
+
+		cc.pull(aa, all, true)
+		bb.pull(cc, all, true)
+		require.True(t, bb.holds(&event.Event{Conv: room, Origin: aa.origin, Seq: 1}))
+	})
+}
+
+// After its last member has gone, aa learns that b0 has left, but not that b1 has joined.
+func TestReplicaGetsTheLastMessageOfARegionThatTakesItForAFormerReplica(t *testing.T) {
+	for _, departure := range []string{"removal", "move"} {
+		interleave(t, departure, func(t *testing.T, aa, bb, cc, _ *testRegion) {
+			room := cc.room("c0", "a0", "b0")
+			aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "a0", Home: "aa"}})
+			aa.w.replicateAll(true)
+			aa.say(room, "a0", "last words")
+			cc.pull(aa, all, true)
+			if departure == "removal" {
+				cc.remove(room, "c0", "a0")
+			} else {
+				aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "a0", Home: "aa", NextHome: "cc", Moves: 1}})
+				aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "a0", Home: "cc", Moves: 2}})
+				cc.pull(aa, all, true)
+			}
+			cc.add(room, "c0", "b1")
+			cc.remove(room, "c0", "b0")
+			aa.pull(cc, all, true)
+			bb.skipRows(aa)
+
+			aa.w.replicateAll(true)
+			require.True(t, bb.stores("text of last words"))
+		})
+	}
 }

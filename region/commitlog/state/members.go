@@ -290,6 +290,9 @@ func (t *txn) updateMemberships(c *conversation, received []*logpb.Membership) e
 			return err
 		}
 	}
+	if err := t.relayAfterDeparture(c, replicas); err != nil {
+		return err
+	}
 	return t.sendLeaves(c, later, replicas...)
 }
 

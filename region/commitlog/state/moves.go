@@ -282,6 +282,7 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 			return err
 		}
 	}
+	replicas := c.replicaRegions(t.s.region)
 	to := t.regionsToJoin(c, membership)
 	if err := t.setMembership(c, membership); err != nil {
 		return err
@@ -291,6 +292,9 @@ func (t *txn) replaceHome(c *conversation, old, membership *logpb.Membership) er
 		if err := t.startReplicasIn(c, to); err != nil {
 			return err
 		}
+	}
+	if err := t.relayAfterDeparture(c, replicas); err != nil {
+		return err
 	}
 	if err := cmp.Or(t.handOverToNewRegions(c, old, membership), t.backfillBeforeSourceLeaves(c)); err != nil {
 		return err

@@ -65,7 +65,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	recipients := destinations
 	if source.region != "" && !source.isInGap {
 		isForAll := (t.version >= versionReplicas && e.Kind == event.KindLeave) || restricts(decision)
-		destinations = source.replicasToNotify(destinations, e, isForAll)
+		destinations = source.replicasToNotify(destinations, e, isForAll || t.relaysFrom(c, source))
 	}
 	if source.isBackfilled {
 		destinations = nil
@@ -123,7 +123,8 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 // does not know of the second. It sends its latest events only to the regions that it knows, and these forward them.
 // All regions forward deletions, because some regions that need them hold no replica. With isForAll, all regions
 // forward e, whatever its kind. This is for restrictions: a region that cannot reach the region where a user was
-// removed would otherwise continue to send new messages to that user. It is also for new dups.
+// removed would otherwise continue to send new messages to that user. It is also for new dups, and for the events of
+// former replicas.
 func (s eventSource) replicasToNotify(regions []string, e *event.Event, isForAll bool) []string {
 	known := s.destinations
 	if isForAll || e.Kind == event.KindDelete {
