@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59, 0}
 }
 
 type Event struct {
@@ -4414,6 +4414,7 @@ type Envelope struct {
 	Account       *Account               `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
 	Notices       *Notices               `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`
 	Exemption     *HomeExemption         `protobuf:"bytes,3400,opt,name=exemption,proto3" json:"exemption,omitempty"`
+	Duplicate     *Duplicate             `protobuf:"bytes,4000,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4553,6 +4554,74 @@ func (x *Envelope) GetExemption() *HomeExemption {
 	return nil
 }
 
+func (x *Envelope) GetDuplicate() *Duplicate {
+	if x != nil {
+		return x.Duplicate
+	}
+	return nil
+}
+
+// Duplicate says that two events have the same sender and idempotency key. It exists from version 8 on.
+type Duplicate struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Earlier       *Pos                   `protobuf:"bytes,2,opt,name=earlier,proto3" json:"earlier,omitempty"` // in the order of the conversation
+	Later         *Pos                   `protobuf:"bytes,3,opt,name=later,proto3" json:"later,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Duplicate) Reset() {
+	*x = Duplicate{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Duplicate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Duplicate) ProtoMessage() {}
+
+func (x *Duplicate) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Duplicate.ProtoReflect.Descriptor instead.
+func (*Duplicate) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *Duplicate) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *Duplicate) GetEarlier() *Pos {
+	if x != nil {
+		return x.Earlier
+	}
+	return nil
+}
+
+func (x *Duplicate) GetLater() *Pos {
+	if x != nil {
+		return x.Later
+	}
+	return nil
+}
+
 // Profile is what others see of a user. All regions have it.
 type Profile struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -4577,7 +4646,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4589,7 +4658,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4602,7 +4671,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Profile) GetUser() string {
@@ -4714,7 +4783,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4726,7 +4795,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4739,7 +4808,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4769,7 +4838,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4781,7 +4850,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4794,7 +4863,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -4852,7 +4921,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4864,7 +4933,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4877,7 +4946,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -5012,7 +5081,7 @@ type Bookmarks struct {
 
 func (x *Bookmarks) Reset() {
 	*x = Bookmarks{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5024,7 +5093,7 @@ func (x *Bookmarks) String() string {
 func (*Bookmarks) ProtoMessage() {}
 
 func (x *Bookmarks) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5037,7 +5106,7 @@ func (x *Bookmarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
 func (*Bookmarks) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Bookmarks) GetSaved() []*Bookmark {
@@ -5078,7 +5147,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5090,7 +5159,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5103,7 +5172,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Bookmark) GetConv() []byte {
@@ -5132,7 +5201,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5144,7 +5213,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5157,7 +5226,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -5193,7 +5262,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5205,7 +5274,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5218,7 +5287,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -5257,7 +5326,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5269,7 +5338,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5282,7 +5351,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5339,7 +5408,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5351,7 +5420,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5364,7 +5433,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -5413,7 +5482,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5425,7 +5494,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5438,7 +5507,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -5577,7 +5646,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5589,7 +5658,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5602,7 +5671,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Notice) GetUser() string {
@@ -5709,7 +5778,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5721,7 +5790,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5734,7 +5803,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -5785,7 +5854,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5797,7 +5866,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5810,7 +5879,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5903,7 +5972,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5915,7 +5984,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5928,7 +5997,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -5971,7 +6040,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5983,7 +6052,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5996,7 +6065,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -6033,7 +6102,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6045,7 +6114,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6058,7 +6127,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -6107,7 +6176,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6119,7 +6188,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6132,7 +6201,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -6211,7 +6280,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6223,7 +6292,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6236,7 +6305,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -6283,7 +6352,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6295,7 +6364,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6308,7 +6377,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -6378,7 +6447,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6390,7 +6459,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6403,7 +6472,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -6457,7 +6526,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6469,7 +6538,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6482,7 +6551,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Conversation) GetKind() string {
@@ -6698,7 +6767,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6710,7 +6779,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6723,7 +6792,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -6746,7 +6815,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6758,7 +6827,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6771,7 +6840,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -6815,7 +6884,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6827,7 +6896,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6840,7 +6909,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Replica) GetRegion() string {
@@ -6887,7 +6956,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6899,7 +6968,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6912,7 +6981,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -6999,7 +7068,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7011,7 +7080,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7024,7 +7093,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -7232,7 +7301,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7244,7 +7313,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7257,7 +7326,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -7334,7 +7403,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7346,7 +7415,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7359,7 +7428,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Row) GetConv() []byte {
@@ -7495,7 +7564,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7507,7 +7576,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7520,7 +7589,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -8047,7 +8116,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tImportEnd\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +
-	"\adefault\x18\x03 \x01(\bR\adefault\"\x95\x02\n" +
+	"\adefault\x18\x03 \x01(\bR\adefault\"\x9d\x02\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -8057,7 +8126,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\bR\bexisting\x12+\n" +
 	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trailJ\x04\bZ\x10[J\x06\b\xfc\x02\x10\xfd\x02J\x06\b\x88\x04\x10\x89\x04J\x06\b\xb0\x04\x10\xb1\x04J\x06\b\xee\x05\x10\xef\x05J\x06\b\xb4\x06\x10\xb5\x06J\x06\b\xe6\x06\x10\xe7\x06J\x06\b\x94\n" +
 	"\x10\x95\n" +
-	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1a\"\x87\x06\n" +
+	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1f\"\xc0\x06\n" +
 	"\bEnvelope\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x129\n" +
@@ -8077,9 +8146,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"record_set\x18\xd0\x0f \x01(\v2\x18.parley.log.v1.SignedSetR\trecordSet\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12;\n" +
-	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemptionJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
+	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemption\x127\n" +
+	"\tduplicate\x18\xa0\x1f \x01(\v2\x18.parley.log.v1.DuplicateR\tduplicateJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
 	"\x10\xf9\n" +
-	"J\x06\b\xd8\x1d\x10\xd9\x1d\"\xcc\x03\n" +
+	"J\x06\b\xd8\x1d\x10\xd9\x1d\"w\n" +
+	"\tDuplicate\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12,\n" +
+	"\aearlier\x18\x02 \x01(\v2\x12.parley.log.v1.PosR\aearlier\x12(\n" +
+	"\x05later\x18\x03 \x01(\v2\x12.parley.log.v1.PosR\x05later\"\xcc\x03\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
@@ -8415,7 +8489,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 72)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -8461,118 +8535,119 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*ImportEnd)(nil),            // 41: parley.log.v1.ImportEnd
 	(*UserHome)(nil),             // 42: parley.log.v1.UserHome
 	(*Envelope)(nil),             // 43: parley.log.v1.Envelope
-	(*Profile)(nil),              // 44: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 45: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 46: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 47: parley.log.v1.NotificationSettings
-	(*Bookmarks)(nil),            // 48: parley.log.v1.Bookmarks
-	(*Bookmark)(nil),             // 49: parley.log.v1.Bookmark
-	(*EmailCode)(nil),            // 50: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 51: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 52: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 53: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 54: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 55: parley.log.v1.Notice
-	(*Notices)(nil),              // 56: parley.log.v1.Notices
-	(*Invitation)(nil),           // 57: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 58: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 59: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 60: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 61: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 62: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 63: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 64: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 65: parley.log.v1.Conversation
-	(*Thread)(nil),               // 66: parley.log.v1.Thread
-	(*EventRef)(nil),             // 67: parley.log.v1.EventRef
-	(*Replica)(nil),              // 68: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 69: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 70: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 71: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 72: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 73: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 74: parley.log.v1.Pos
-	(*Place)(nil),                // 75: parley.log.v1.Place
-	(*Ban)(nil),                  // 76: parley.log.v1.Ban
-	(*Decision)(nil),             // 77: parley.log.v1.Decision
-	(*Horizon)(nil),              // 78: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 79: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 80: parley.log.v1.Zone
-	(*Imported)(nil),             // 81: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 82: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 83: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 84: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 85: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 86: parley.log.v1.Report
-	(*AddRecords)(nil),           // 87: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 88: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 89: parley.log.v1.Retention
-	(*Measurements)(nil),         // 90: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 91: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 92: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 93: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 94: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 95: parley.log.v1.Binding
-	(*Reservation)(nil),          // 96: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 97: parley.log.v1.LoginChange
-	(*Login)(nil),                // 98: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 99: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 100: parley.log.v1.Newcomers
-	(*Account)(nil),              // 101: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 102: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 103: parley.log.v1.Placement
-	(*Warrant)(nil),              // 104: parley.log.v1.Warrant
-	(*Trail)(nil),                // 105: parley.log.v1.Trail
-	(*Generation)(nil),           // 106: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 107: parley.log.v1.DeliveryTrace
+	(*Duplicate)(nil),            // 44: parley.log.v1.Duplicate
+	(*Profile)(nil),              // 45: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 46: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 47: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 48: parley.log.v1.NotificationSettings
+	(*Bookmarks)(nil),            // 49: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 50: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 51: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 52: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 53: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 54: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 55: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 56: parley.log.v1.Notice
+	(*Notices)(nil),              // 57: parley.log.v1.Notices
+	(*Invitation)(nil),           // 58: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 59: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 60: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 61: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 62: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 63: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 64: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 65: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 66: parley.log.v1.Conversation
+	(*Thread)(nil),               // 67: parley.log.v1.Thread
+	(*EventRef)(nil),             // 68: parley.log.v1.EventRef
+	(*Replica)(nil),              // 69: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 70: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 71: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 72: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 73: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 74: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 75: parley.log.v1.Pos
+	(*Place)(nil),                // 76: parley.log.v1.Place
+	(*Ban)(nil),                  // 77: parley.log.v1.Ban
+	(*Decision)(nil),             // 78: parley.log.v1.Decision
+	(*Horizon)(nil),              // 79: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 80: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 81: parley.log.v1.Zone
+	(*Imported)(nil),             // 82: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 83: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 84: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 85: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 86: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 87: parley.log.v1.Report
+	(*AddRecords)(nil),           // 88: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 89: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 90: parley.log.v1.Retention
+	(*Measurements)(nil),         // 91: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 92: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 93: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 94: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 95: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 96: parley.log.v1.Binding
+	(*Reservation)(nil),          // 97: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 98: parley.log.v1.LoginChange
+	(*Login)(nil),                // 99: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 100: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 101: parley.log.v1.Newcomers
+	(*Account)(nil),              // 102: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 103: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 104: parley.log.v1.Placement
+	(*Warrant)(nil),              // 105: parley.log.v1.Warrant
+	(*Trail)(nil),                // 106: parley.log.v1.Trail
+	(*Generation)(nil),           // 107: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 108: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	74,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	75,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	3,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
 	5,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	75,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	76,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	6,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	74,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	75,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	11,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	12,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	10,  // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	76,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	77,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	78,  // 12: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	77,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	78,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	79,  // 12: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	9,   // 13: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	8,   // 14: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	79,  // 15: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	80,  // 16: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	81,  // 17: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	74,  // 18: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	75,  // 19: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	74,  // 20: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	80,  // 15: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	81,  // 16: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	82,  // 17: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	75,  // 18: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	76,  // 19: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	75,  // 20: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	18,  // 21: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	13,  // 22: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	74,  // 23: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	74,  // 24: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	74,  // 25: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	74,  // 26: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	74,  // 27: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	74,  // 28: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	75,  // 23: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	75,  // 24: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	75,  // 25: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	75,  // 26: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	75,  // 27: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	75,  // 28: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	17,  // 29: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	17,  // 30: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	74,  // 31: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	74,  // 32: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	74,  // 33: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	82,  // 34: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	75,  // 31: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	75,  // 32: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	75,  // 33: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	83,  // 34: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	20,  // 35: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	21,  // 36: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	61,  // 37: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	62,  // 37: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	31,  // 38: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	83,  // 39: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	84,  // 40: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	84,  // 39: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	85,  // 40: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	2,   // 41: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
 	38,  // 42: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
 	38,  // 43: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
 	39,  // 44: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	85,  // 45: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	86,  // 45: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
 	38,  // 46: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
 	38,  // 47: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
 	42,  // 48: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
@@ -8582,167 +8657,170 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	35,  // 52: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	36,  // 53: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	34,  // 54: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	86,  // 55: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	87,  // 56: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	88,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	86,  // 58: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	87,  // 55: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	88,  // 56: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	89,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	87,  // 58: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	38,  // 59: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	89,  // 60: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	90,  // 61: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	91,  // 62: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	92,  // 63: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	93,  // 64: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	94,  // 65: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	90,  // 60: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	91,  // 61: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	92,  // 62: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	93,  // 63: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	94,  // 64: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	95,  // 65: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	22,  // 66: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	95,  // 67: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	95,  // 68: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	96,  // 69: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	96,  // 70: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	97,  // 71: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	98,  // 72: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	96,  // 67: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	96,  // 68: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	97,  // 69: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	97,  // 70: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	98,  // 71: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	99,  // 72: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	12,  // 73: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	14,  // 74: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
 	38,  // 75: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	38,  // 76: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	38,  // 77: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	99,  // 78: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	59,  // 79: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	100, // 80: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	100, // 78: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	60,  // 79: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	101, // 80: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	27,  // 81: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	32,  // 82: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	28,  // 83: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	29,  // 84: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	30,  // 85: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	101, // 86: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	102, // 86: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	24,  // 87: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	24,  // 88: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
 	33,  // 89: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	44,  // 90: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	46,  // 91: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	60,  // 92: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	54,  // 93: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	56,  // 94: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	45,  // 90: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	47,  // 91: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	61,  // 92: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	55,  // 93: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	57,  // 94: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
 	42,  // 95: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	31,  // 96: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	58,  // 97: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	51,  // 98: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	59,  // 99: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	83,  // 100: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	102, // 101: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	103, // 102: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	59,  // 97: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	52,  // 98: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	60,  // 99: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	84,  // 100: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	103, // 101: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	104, // 102: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	23,  // 103: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	74,  // 104: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	104, // 105: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	75,  // 104: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	105, // 105: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
 	42,  // 106: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
 	42,  // 107: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	74,  // 108: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	75,  // 108: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
 	9,   // 109: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	74,  // 110: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	75,  // 110: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
 	2,   // 111: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	74,  // 112: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	75,  // 112: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
 	5,   // 113: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	74,  // 114: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	80,  // 115: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	75,  // 114: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	81,  // 115: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
 	5,   // 116: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
 	5,   // 117: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
 	40,  // 118: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
 	41,  // 119: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
 	2,   // 120: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
 	2,   // 121: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	105, // 122: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	106, // 122: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
 	22,  // 123: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	44,  // 124: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	95,  // 125: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	98,  // 126: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	47,  // 127: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	45,  // 124: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	96,  // 125: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	99,  // 126: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	48,  // 127: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
 	24,  // 128: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	91,  // 129: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	89,  // 130: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	86,  // 131: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	88,  // 132: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	101, // 133: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	56,  // 134: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	94,  // 135: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	82,  // 136: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	45,  // 137: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	44,  // 138: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	45,  // 139: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	52,  // 140: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	53,  // 141: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	50,  // 142: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	82,  // 143: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	106, // 144: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	48,  // 145: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	49,  // 146: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	49,  // 147: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	82,  // 148: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	74,  // 149: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	52,  // 150: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	53,  // 151: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	50,  // 152: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	74,  // 153: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	74,  // 154: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	74,  // 155: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	74,  // 156: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	55,  // 157: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	55,  // 158: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	55,  // 159: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	55,  // 160: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	104, // 161: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	57,  // 162: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 163: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	57,  // 164: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 165: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 166: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	63,  // 167: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	62,  // 168: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 169: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	74,  // 170: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 171: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 172: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	64,  // 173: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 174: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	107, // 175: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	43,  // 176: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	74,  // 177: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	74,  // 178: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	74,  // 179: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	68,  // 180: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	67,  // 181: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 182: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	74,  // 183: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	74,  // 184: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 185: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	79,  // 186: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	80,  // 187: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	81,  // 188: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	78,  // 189: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	74,  // 190: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 191: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 192: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	74,  // 193: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	74,  // 194: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	31,  // 195: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	83,  // 196: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	84,  // 197: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	71,  // 198: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	85,  // 199: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	73,  // 200: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 201: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 202: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	107, // 203: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	43,  // 204: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	12,  // 205: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	74,  // 206: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 207: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 208: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	79,  // 209: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	80,  // 210: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	211, // [211:211] is the sub-list for method output_type
-	211, // [211:211] is the sub-list for method input_type
-	211, // [211:211] is the sub-list for extension type_name
-	211, // [211:211] is the sub-list for extension extendee
-	0,   // [0:211] is the sub-list for field type_name
+	92,  // 129: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	90,  // 130: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	87,  // 131: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	89,  // 132: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	102, // 133: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	57,  // 134: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	95,  // 135: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	44,  // 136: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	75,  // 137: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	75,  // 138: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	83,  // 139: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	46,  // 140: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	45,  // 141: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	46,  // 142: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	53,  // 143: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	54,  // 144: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	51,  // 145: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	83,  // 146: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	107, // 147: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	49,  // 148: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	50,  // 149: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	50,  // 150: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	83,  // 151: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	75,  // 152: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	53,  // 153: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	54,  // 154: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	51,  // 155: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	75,  // 156: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	75,  // 157: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	75,  // 158: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	75,  // 159: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	56,  // 160: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	56,  // 161: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	56,  // 162: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	56,  // 163: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	105, // 164: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	58,  // 165: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 166: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	58,  // 167: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	5,   // 168: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 169: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	64,  // 170: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	63,  // 171: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 172: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	75,  // 173: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 174: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	7,   // 175: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	65,  // 176: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	12,  // 177: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	108, // 178: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	43,  // 179: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	75,  // 180: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	75,  // 181: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	75,  // 182: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	69,  // 183: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	68,  // 184: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	11,  // 185: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	75,  // 186: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	75,  // 187: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	9,   // 188: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	80,  // 189: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	81,  // 190: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	82,  // 191: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	79,  // 192: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	75,  // 193: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	20,  // 194: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	26,  // 195: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	75,  // 196: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	75,  // 197: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	31,  // 198: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	84,  // 199: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	85,  // 200: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	72,  // 201: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	86,  // 202: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	74,  // 203: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	7,   // 204: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	12,  // 205: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	108, // 206: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	43,  // 207: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	12,  // 208: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	75,  // 209: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	5,   // 210: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	12,  // 211: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	80,  // 212: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	81,  // 213: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	214, // [214:214] is the sub-list for method output_type
+	214, // [214:214] is the sub-list for method input_type
+	214, // [214:214] is the sub-list for extension type_name
+	214, // [214:214] is the sub-list for extension extendee
+	0,   // [0:214] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -8769,15 +8847,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[44].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[52].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[45].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[53].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   72,
+			NumMessages:   73,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -15,7 +15,8 @@ import (
 // another region had already made to them.
 //
 // A replica that starts after the first copy can't recognize the others. So a region that turns an event into a dup
-// forwards it to the other replicas, and those that lack the first copy backfill the conversation.
+// forwards it to the other replicas, and those that lack the first copy backfill the conversation. Former replicas
+// and regions that reconcile learn of the dup from a record instead: see duplicate_records.go.
 //
 // A deletion never becomes a dup: a region that received it as a dup would not know what to delete.
 
@@ -72,7 +73,7 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 	if e, err = t.finishDeletion(c, k, e); err != nil {
 		return nil, err
 	}
-	return e, t.putKey(dbKey, k)
+	return e, cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k))
 }
 
 // resolveDuplicate decides whether e or the event recorded in k comes first, and turns the other into a dup.
@@ -108,12 +109,12 @@ func (t *txn) sharesDup(old, e *event.Event) bool {
 
 // requestFirstCopy requests a backfill if the history start lies between a dup and its first copy. Without that copy,
 // the replica can't connect it with the dup's edits, replies, pins and deletion.
-func (t *txn) requestFirstCopy(dup *event.Event) error {
-	c, err := t.loadConversation(dup.Conv)
+func (t *txn) requestFirstCopy(conv event.Conv, first, dup event.ID) error {
+	c, err := t.loadConversation(conv)
 	if err != nil || c == nil || c.membersAt(t.s.region) == 0 {
 		return err
 	}
-	if !c.isBelowHistoryStart(dup.Ref) || c.isBelowHistoryStart(dup.ID()) {
+	if !c.isBelowHistoryStart(first) || c.isBelowHistoryStart(dup) {
 		return nil
 	}
 	return t.requestBackfill(c)
@@ -239,7 +240,7 @@ func (t *txn) deleteEvent(c *conversation, id event.ID) error {
 		return err
 	}
 	k.Deleted = true
-	if err := t.putKey(dbKey, k); err != nil {
+	if err := cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k)); err != nil {
 		return err
 	}
 	return t.deleteCopies(c, k)
@@ -283,14 +284,9 @@ func (t *txn) deleteCopies(c *conversation, k *logpb.IdempotencyKey) error {
 
 // deleteEditsAndPin removes the content of a deleted event's edits, and ends its pin. It also deletes the files that
 // the event had when it was removed with its replica: the event may have been stored again since, without its files.
+// Last, it deletes the copies that only a record connects with the event.
 func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
-	prefix := idKey(tableEdit, c.id, id)
-	var edits []event.ID
-	err := t.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-		edit, err := decodeID(key, len(prefix))
-		edits = append(edits, edit)
-		return true, err
-	})
+	edits, err := t.idsUnder(idKey(tableEdit, c.id, id))
 	if err == nil && t.version >= versionRoomChanges {
 		err = t.deletePin(c.id, id)
 	}
@@ -305,5 +301,15 @@ func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
 			return err
 		}
 	}
-	return nil
+	return t.deleteRecordedCopies(c.id, id)
+}
+
+// idsUnder returns the event IDs that follow a prefix in keys.
+func (r Reader) idsUnder(prefix []byte) (ids []event.ID, err error) {
+	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
+		id, err := decodeID(key, len(prefix))
+		ids = append(ids, id)
+		return true, err
+	})
+	return ids, err
 }

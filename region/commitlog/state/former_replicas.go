@@ -142,12 +142,15 @@ func (t *txn) withKeptLeaves(conv event.Conv, memberships []*logpb.Membership) (
 	return append(all, memberships...), err
 }
 
-// keepDeletion records a deletion in a conversation that is unknown here.
-func (t *txn) keepDeletion(e *event.Event) error {
+// keepDeletion records the deletion of an event in a conversation that is unknown here.
+func (t *txn) keepDeletion(conv event.Conv, id event.ID) error {
 	if t.version < VersionRestore {
 		return nil
 	}
-	return t.set(idKey(tablePendingDeletion, e.Conv, e.Ref), nil)
+	if err := t.set(idKey(tablePendingDeletion, conv, id), nil); err != nil {
+		return err
+	}
+	return t.deleteRecordedCopies(conv, id)
 }
 
 // keepStrayDeletion stores a deletion that isn't among the events of a former replica: it is beyond the heads, or was

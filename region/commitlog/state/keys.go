@@ -28,6 +28,9 @@ const (
 	tableDeletion = 'f' // conversation, origin, 0, seq -> nothing, or the Event of keepStrayDeletion
 	tableBackfill = 'o' // conversation -> nothing: events below its history start are to be copied here
 
+	// tableDuplicate lists each pair of copies twice. The key that starts with the later copy has no value.
+	tableDuplicate = '6' // conversation, origin, 0, seq, the other copy's origin, 0, seq -> Duplicate, or nothing
+
 	tableRole       = 'a' // conversation, user -> Role
 	tablePin        = 'z' // conversation, origin, 0, seq -> Pin
 	tableRemovedPin = 's' // like tablePin, for messages that are no longer pinned

@@ -163,6 +163,16 @@ func init() {
 		zone:    neverPinned,
 		content: keptInRow,
 		restore: restoreRule{step: restoreRest},
+	}, {
+		since:   versionDuplicateRecords,
+		carrier: carriedIn("_duplicates", func(e *logpb.Envelope) **logpb.Duplicate { return &e.Duplicate }),
+		key:     keyedBy(tableDuplicate, keyOfDuplicate).decodedBy(Reader.decodeDuplicate),
+		merge:   mergedBy(checkDuplicate, (*txn).mergeDuplicate),
+		regions: typed(audienceOfDuplicate),
+		nodes:   noNodes,
+		zone:    &zoneRule{conv: typed((*logpb.Duplicate).GetConv)},
+		content: keptInRow,
+		restore: notRestored("a region that restores both events finds them again, and other regions have the rest"),
 	}}
 }
 

@@ -46,6 +46,7 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			Message: event.ID{Origin: "aa.1", Seq: 1}.String(), Outcome: name, ResolvedAt: a,
 		}
 	}
+	earlier, later := &logpb.Pos{Origin: "aa.1", Seq: uint64(10 + a)}, &logpb.Pos{Origin: "bb.1", Seq: uint64(10 + b)}
 	return map[string][]ReplicatedRecord{
 		"aa bb cc": {
 			&logpb.UserHome{User: "mover", Home: name, Moves: uint32(a)},
@@ -66,6 +67,8 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			&logpb.SignedSet{Conv: sharedPinnedRoom[:], Records: signed},
 			&logpb.Retention{Conv: sharedPinnedRoom[:], Zone: zone, Inherits: b == 1, Ts: a},
 			report(sharedPinnedRoom, zone),
+			&logpb.Duplicate{Conv: sharedRoom[:], Earlier: earlier, Later: later},
+			&logpb.Duplicate{Conv: sharedPinnedRoom[:], Earlier: earlier, Later: later},
 		},
 		"aa cc": {&logpb.NotificationSettings{User: "ann", Favourites: hash[:16], Ts: a}, notices(sharedRoom)},
 		"aa":    {notices(sharedPinnedRoom)},

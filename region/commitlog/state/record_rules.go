@@ -2,6 +2,7 @@ package state
 
 import (
 	"reflect"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -131,11 +132,13 @@ func plannedBy[T ReplicatedRecord](plan func(*itemPlan, T) *Refusal) mergeRule {
 }
 
 // Audience says which regions, or which nodes of a region, need a record. At most one field is set. With IsAll, a row
-// goes to all regions automatically. With User or Conv, the row's writer names the destinations.
+// goes to all regions automatically. Otherwise, the row's writer names the destinations.
 type Audience struct {
 	IsAll bool
 	User  string     // regions or nodes that serve this user, or may have to
 	Conv  event.Conv // regions or nodes with members of this conversation
+
+	EventsOf event.Conv // regions that may store events of this conversation, including former replicas
 }
 
 // audienceOf returns the audience of a record.
@@ -155,6 +158,9 @@ func (r Reader) isInAudience(region string, a Audience) (bool, error) {
 	case !a.Conv.IsZero():
 		c, err := r.conversation(a.Conv)
 		return c != nil && c.membersAt(region) > 0, err
+	case !a.EventsOf.IsZero():
+		c, err := r.conversation(a.EventsOf)
+		return c != nil && slices.Contains(c.regionsWithEvents(""), region), err
 	}
 	return a.IsAll, nil
 }

@@ -272,14 +272,14 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		return nil, err
 	}
 	if !known && e.Kind == event.KindDelete {
-		p.add(func() error { return p.t.keepDeletion(e) }) // this region has lost the conversation with its log
+		p.add(func() error { return p.t.keepDeletion(e.Conv, e.Ref) }) // the conversation was lost with the log
 		return nil, nil
 	}
 	if !known {
 		return p.refuseMissing(e.Conv, nil)
 	}
 	if e.Kind == event.KindDup && p.t.version >= versionSharedDups {
-		p.add(func() error { return p.t.requestFirstCopy(e) })
+		p.add(func() error { return p.t.requestFirstCopy(e.Conv, e.Ref, e.ID()) })
 	}
 	apply := func() error { return p.applyEvent(e, item) }
 	switch head := have.Get(e.Origin); {

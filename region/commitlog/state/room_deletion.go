@@ -24,7 +24,7 @@ import (
 var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan, tableConfirmed,
-	tableThreadMark, tableThreadReader, tableActivity, tableHiddenRoom, tableDecision,
+	tableThreadMark, tableThreadReader, tableActivity, tableHiddenRoom, tableDecision, tableDuplicate,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }
