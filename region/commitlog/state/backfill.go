@@ -171,7 +171,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		c.gaps = slices.DeleteFunc(c.gaps, func(g gap) bool { return g.upto <= historyStart.Get(g.origin) })
 	}
 	c.historyRegion = x.GetHistoryRegion()
-	if c.lastListedAt.Stamp.Compare(startStamp) <= 0 {
+	if t.version < versionListedAfterDrop && c.lastListedAt.Stamp.Compare(startStamp) <= 0 {
 		c.lastListed, c.lastListedAt = event.ID{}, event.Place{}
 	}
 	if c.needsBackfill {
@@ -181,6 +181,9 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		c.needsBackfill = false
 	}
 	if err := t.setHistoryStart(c, historyStart, startStamp); err != nil {
+		return Result{}, err
+	}
+	if err := t.relistAfterDrop(c); err != nil {
 		return Result{}, err
 	}
 	if !historyStart.Covers(c.heads) {
@@ -197,6 +200,15 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		c.droppedRow = t.s.meta.GetRows()
 	}
 	return Result{Progress: uint64(len(events))}, nil
+}
+
+// relistAfterDrop finds another event for conversation lists if the listed one was dropped. Earlier events may remain,
+// because the history region doesn't have them yet.
+func (t *txn) relistAfterDrop(c *conversation) error {
+	if t.version < versionListedAfterDrop || c.lastListed.IsZero() || !c.isBelowHistoryStart(c.lastListed) {
+		return nil
+	}
+	return t.updateLastListed(c)
 }
 
 // removeEvent removes an event and its index entries.

@@ -185,3 +185,27 @@ func TestDeletionReachesAMessageWhoseDupWasDropped(t *testing.T) {
 		})
 	}
 }
+
+// aa drops a later event from bb, but keeps its own message, which bb doesn't have yet.
+func TestPartlyDroppedReplicaListsItsLatestMessage(t *testing.T) {
+	for _, dropped := range []string{event.KindReaction, event.KindMessage} {
+		interleave(t, dropped, func(t *testing.T, aa, bb, _, _ *testRegion) {
+			room := bb.room("b0", "a0")
+			older := bb.say(room, "b0", "older")
+			aa.w.replicateAll(true)
+			kept := aa.say(room, "a0", "kept")
+			aa.w.tick()
+			bb.refer(room, "b0", dropped, "later", older)
+			aa.pull(bb, all, true)
+			aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "a0", Home: "aa"}})
+			aa.do(&logpb.Command{MoveUser: &logpb.UserHome{User: "a0", Home: "bb", Moves: 1}})
+			aa.partOne(room)
+
+			c, err := aa.conversation(room)
+			require.NoError(t, err)
+			require.Equal(t, kept, c.lastListed)
+			aa.w.replicateAll(true)
+			aa.w.move("a0", "bb", "aa")
+		})
+	}
+}

@@ -244,4 +244,6 @@ const (
 	// versionDuplicateRecords is the first version that replicates which events are copies of each other: see
 	// duplicate_records.go.
 	versionDuplicateRecords = 8
+	// versionListedAfterDrop is the first version in which a partly dropped replica lists its latest remaining event.
+	versionListedAfterDrop = 8
 )
