@@ -37,6 +37,7 @@ BUILD := CGO_ENABLED=0 go build -trimpath -pgo=cmd/parley/cpu.pgo
 SUITE := go run ./internal/test/suite
 
 SOAK     ?= 20
+CASES    ?= 1000
 FUZZTIME ?= 20s
 
 .DEFAULT_GOAL := help
@@ -293,6 +294,12 @@ test-cockroach: ## test the history database on your CockroachDB cluster, whose 
 .PHONY: aws-schema
 aws-schema: ## refresh the AWS provider's schema after the modules use new resources
 	node terraform/schema/extract.mjs
+
+# A failure prints its seed, as -rapid.seed=1234.
+.PHONY: converge
+converge: ## check that replicas converge in CASES (1000) new random cases per property (or repeat SEED=1234)
+	GOGC=400 go test ./region/commitlog/state -count=1 -timeout 0 -run '^Test(Replicas|PinnedRooms)Converge' \
+	  -rapid.seed=$(or $(SEED),0) -rapid.checks=$(if $(SEED),1,$(CASES))
 
 .PHONY: fuzz
 fuzz: ## run every fuzz target for FUZZTIME (20s)

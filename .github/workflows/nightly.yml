@@ -54,6 +54,18 @@ jobs:
           path: .tools/simulate
           include-hidden-files: true
 
+  converge:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: make converge CASES=10000
+
   vulncheck:
     runs-on: ubuntu-latest
     timeout-minutes: 20
