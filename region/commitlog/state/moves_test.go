@@ -147,7 +147,8 @@ func TestStandbyBackfillsARoomWhoseMemberArrivesInASnapshot(t *testing.T) {
 	}
 }
 
-// fillOne backfills the latest events below the history start of one conversation.
+// fillOne backfills the latest events below the history start of one conversation. Like History.BackfillPage, it
+// takes them from another region if the history region has lost some.
 func (s *testRegion) fillOne(limit int) bool {
 	s.w.t.Helper()
 	convs, err := s.PendingBackfills(1)
@@ -158,6 +159,14 @@ func (s *testRegion) fillOne(limit int) bool {
 	v, err := s.Conversation(convs[0])
 	require.NoError(s.w.t, err)
 	below := s.w.at(v.HistoryRegion).between(v.ID, nil, v.HistoryStart, s.region)
+	for _, other := range s.w.sites {
+		if other == s {
+			continue
+		}
+		if events := other.between(v.ID, nil, v.HistoryStart, s.region); len(events) > len(below) {
+			below = events
+		}
+	}
 	slices.SortFunc(below, event.Order)
 	x := &logpb.Backfill{Conv: v.ID[:], HistoryStart: logpb.FromCursor(v.HistoryStart), More: len(below) > limit}
 	for _, e := range below[max(0, len(below)-limit):] {
