@@ -1,0 +1,41 @@
+package commitlog
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/damagetest"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestDamagedConversationListDoesNotEndTheFeed(t *testing.T) {
+	t.Parallel()
+	v := newOnlyVoter(t)
+	for i := range 200 { // so many that a block has nothing else
+		id := event.NewRoom()
+		id[0] = byte(i)
+		v.do(&logpb.Command{CreateConversation: &logpb.ConversationChange{
+			Conv: id[:], By: "cat", Kind: event.ConvRoom, Name: fmt.Sprint("Room ", i),
+			Members: logpb.FromMembers([]event.Member{{User: "cat", Home: "us-east"}}),
+		}})
+	}
+	v.stop("n1")
+	name := damagetest.FlipBit.InTable(t, v.path("state/*.sst"), "Room 100") // the directory has it in lowercase
+	v.start("n1")
+	feed, err := v.leader().Feed(v.leader().LastRow(), "")
+	require.NoError(t, err)
+	defer feed.Close()
+
+	feed.RequestConversations("cat")
+	feed.RequestConversations("dan")
+	var b Batch
+	for len(b.Conversations) == 0 {
+		b, err = feed.Next(t.Context())
+		require.NoError(t, err)
+	}
+	require.Equal(t, "dan", b.Conversations[0].User, "cat has received an incomplete list")
+	require.ErrorContains(t, v.logs["n1"].Damage(), name+" is damaged")
+}
