@@ -55,11 +55,14 @@ func checkDuplicate(x *logpb.Duplicate) error {
 }
 
 // shareCopies writes a record for each dup with the idempotency key k. It also sends the records that it has sent
-// before, because another region may have started a replica since.
-func (t *txn) shareCopies(c *conversation, k *logpb.IdempotencyKey) error {
-	if t.version < versionDuplicateRecords {
+// before, because another region may have started a replica since. e is one of the copies.
+func (t *txn) shareCopies(c *conversation, k *logpb.IdempotencyKey, e *event.Event) error {
+	// Several regions may erase the same messages. Their deletions have nothing to delete in turn.
+	isRepeatedDeletion := e.Kind == event.KindDelete && !k.GetDeleted() && e.ContentHash() == k.GetContentHash()
+	if t.version < versionDuplicateRecords || isRepeatedDeletion {
 		return nil
 	}
+
 	for _, dup := range k.GetDuplicates() {
 		first := &logpb.Pos{Origin: k.GetOrigin(), Seq: k.GetSeq()}
 		if err := t.putDuplicate(&logpb.Duplicate{Conv: c.id[:], Earlier: first, Later: dup}); err != nil {

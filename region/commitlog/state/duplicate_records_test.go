@@ -111,3 +111,19 @@ func TestReplicaThatStartsBetweenTwoCopiesLearnsOfTheDupWhenItReconciles(t *test
 		require.Equal(t, []any{event.KindDup, first}, []any{dup.Kind, dup.Ref})
 	})
 }
+
+func TestRepeatedDeletionNeedsNoRecord(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, _, _ *testRegion) {
+		room := aa.room("a0", "b0")
+		id := aa.say(room, "a0", "message")
+		aa.w.replicateAll(true)
+
+		aa.refer(room, "a0", event.KindDelete, "deletion", id)
+		second := bb.refer(room, "a0", event.KindDelete, "deletion", id)
+		aa.w.replicateAll(true)
+
+		copies, err := aa.idsUnder(idKey(tableDuplicate, room, second))
+		require.NoError(t, err)
+		require.Empty(t, copies)
+	})
+}

@@ -73,7 +73,7 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 	if e, err = t.finishDeletion(c, k, e); err != nil {
 		return nil, err
 	}
-	return e, cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k))
+	return e, cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k, e))
 }
 
 // resolveDuplicate decides whether e or the event recorded in k comes first, and turns the other into a dup.
@@ -240,7 +240,7 @@ func (t *txn) deleteEvent(c *conversation, id event.ID) error {
 		return err
 	}
 	k.Deleted = true
-	if err := cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k)); err != nil {
+	if err := cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k, target)); err != nil {
 		return err
 	}
 	return t.deleteCopies(c, k)
