@@ -198,3 +198,22 @@ func TestReplicaGetsTheLastMessageOfARegionThatTakesItForAFormerReplica(t *testi
 		})
 	}
 }
+
+// cc learns that aa has no member left from bb's snapshot, and bb is the region that lacks the message.
+func TestReplicaGetsALastMessageFromARegionThatHasReconciledWithIt(t *testing.T) {
+	interleave(t, "", func(t *testing.T, aa, bb, cc, _ *testRegion) {
+		room := bb.room("b0", "a0", "c0")
+		aa.w.replicateAll(true)
+		aa.say(room, "a0", "last words")
+		cc.pull(aa, all, true)
+		bb.remove(room, "b0", "a0")
+		bb.add(room, "b0", "b1")
+		bb.remove(room, "b0", "b0")
+		aa.pull(bb, all, true)
+		cc.skipRows(bb)
+		bb.skipRows(aa)
+
+		aa.w.replicateAll(true)
+		require.True(t, bb.stores("text of last words"))
+	})
+}

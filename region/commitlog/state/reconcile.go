@@ -339,6 +339,7 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 		// The sender lacks the events that were written here before this region knew of the sender's replica.
 		except = ""
 	}
+	replicas := c.replicaRegions(t.s.region)
 	for i, membership := range later {
 		// The join may follow, but it then changes nothing.
 		if t.version >= versionSnapshotBackfill && t.isReturningAuthor(c, replaced[i], membership) {
@@ -361,6 +362,9 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 		return err
 	}
 	if err := t.sendSnapshotToOthers(c, except); err != nil {
+		return err
+	}
+	if err := t.relayAfterDeparture(c, replicas); err != nil {
 		return err
 	}
 	if err := t.sendLeaves(c, later, append([]string{from}, c.replicaRegions(t.s.region)...)...); err != nil {
