@@ -44,7 +44,7 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 		if err := t.set(idKey(tableDeletion, c.id, e.ID()), nil); err != nil {
 			return nil, err
 		}
-		if err := t.deleteEvent(c, e.Ref); err != nil {
+		if err := t.applyDeletion(c, e); err != nil {
 			return nil, err
 		}
 	case event.KindEdit:

@@ -40,8 +40,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 			Kind: event.KindDelete,
 			Ref:  event.ID{Origin: p.GetOrigin(), Seq: p.GetSeq()},
 		}
-		sum := sha256.Sum256([]byte(e.Ref.String()))
-		e.Key = "erased-" + hex.EncodeToString(sum[:16]) // the same key in every region
+		e.Key = erasureKey(e.Ref)
 		target, err := t.Event(id, e.Ref)
 		if err != nil {
 			return Result{}, err
@@ -75,6 +74,21 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 		result.Progress++
 	}
 	return result, nil
+}
+
+// erasureKey returns the idempotency key with which every region erases an event.
+func erasureKey(id event.ID) string {
+	sum := sha256.Sum256([]byte(id.String()))
+	return "erased-" + hex.EncodeToString(sum[:16])
+}
+
+// applyDeletion deletes the event that a deletion names, which may be part of an erasure.
+func (t *txn) applyDeletion(c *conversation, deletion *event.Event) error {
+	if t.version >= versionErasedMarks && deletion.Key == erasureKey(deletion.Ref) {
+		t.erasedUser = deletion.From
+		defer func() { t.erasedUser = "" }()
+	}
+	return t.deleteEvent(c, deletion.Ref)
 }
 
 // maxForwardedKeys is how many events one call of ForwardedMessages examines.

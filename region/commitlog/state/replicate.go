@@ -350,7 +350,7 @@ func (p *itemPlan) applyEvent(e *event.Event, item *logpb.ReplicationItem) error
 			return err
 		}
 	}
-	return t.deleteEvent(c, e.Ref) // see planEvent
+	return t.applyDeletion(c, e) // see planEvent
 }
 
 // refuseMissing refuses a batch because events up to want are missing. Refusal.Have describes the log before the batch,

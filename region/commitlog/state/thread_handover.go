@@ -66,6 +66,10 @@ func (t *txn) sendThreadMarks(c *conversation, user string, isLeftOut func(regio
 
 // repeatThreadMark sends a stored mark to the other regions with a replica again.
 func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) error {
+	if user == t.erasedUser {
+		return nil // the erasure has already removed it in some regions, and has yet to reach this one
+	}
+
 	m, to := &logpb.ThreadMark{}, c.replicaRegions(t.s.region)
 	if exists, err := t.get(threadMarkKey(c.id, user, root), m); err != nil || !exists || len(to) == 0 {
 		return err

@@ -34,6 +34,7 @@ type txn struct {
 
 	basis       *logpb.Basis      // the current command's basis; nil if nobody can withdraw its authority
 	importedAt  int64             // the original time of the events being imported; otherwise 0
+	erasedUser  string            // whose erasure has written the deletion being applied; otherwise ""
 	unsettled   []*unsettled      // see conflicts.go
 	restoreStep logpb.RestoreStep // the current batch's step; unspecified unless the batch is from the database
 

@@ -246,4 +246,6 @@ const (
 	versionDuplicateRecords = 8
 	// versionListedAfterDrop is the first version in which a partly dropped replica lists its latest remaining event.
 	versionListedAfterDrop = 8
+	// versionErasedMarks is the first version in which an erasure's deletions don't resend the user's thread marks.
+	versionErasedMarks = 8
 )
