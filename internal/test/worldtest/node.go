@@ -174,7 +174,7 @@ func (n *Node) config() *config.Config {
 	}
 	c.Log.Shards, c.Log.FinalizeAfter, c.Log.ReserveBytes = w.cfg.Shards, 0, 1
 	c.Store.URL, c.Store.Zone = w.cfg.Database, r.Name
-	c.Files.To, c.Files.Zone = filepath.Join(r.Dir(), "files"), r.Name
+	c.Files.To, c.Files.Zone = r.filesDir(), r.Name
 	for _, voter := range r.Nodes {
 		c.Log.Voters = append(c.Log.Voters, voter.Name)
 		if voter.Name != n.Name {

@@ -93,13 +93,6 @@ func (r *Region) Admin() *admin.Client { return r.firstRunning().Admin() }
 // Dir returns the directory that has the data of the region's nodes, and its file storage.
 func (r *Region) Dir() string { return filepath.Join(r.world.dir, r.Name) }
 
-// HasFile reports whether the region's file storage has the content of a file, as a kept file or a cached copy.
-func (r *Region) HasFile(id string) bool {
-	found, err := filepath.Glob(filepath.Join(r.Dir(), "files", "*", id))
-	require.NoError(r.world.t, err)
-	return len(found) > 0
-}
-
 // Start starts the nodes that aren't running, and returns when they serve clients.
 func (r *Region) Start() {
 	r.world.t.Helper()
