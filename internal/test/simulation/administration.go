@@ -6,7 +6,6 @@ import (
 
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/region/event"
 )
 
 func administrator(user string) fact { return fact{kind: isAdministrator, name: user} }
@@ -142,61 +141,13 @@ func (c *call) moderates() string {
 	return c.in(c.arg(0)).id.String()
 }
 
-// deactivates declares that the step locks a user out. That may cost them their roles for good.
+// deactivates declares that the step locks a user out. That ends their administrator role for good,
+// and their ownership of any room that passes to someone else.
 func (c *call) deactivates(user string) {
 	c.sets(no, active(user))
-	c.maySet(no, administrator(user))
+	c.sets(no, administrator(user))
 	for name := range c.convs {
 		c.maySet(no, owner(name, user))
 	}
 	c.signsOutAll(user)
-}
-
-func erase(c *call) error {
-	user := c.arg(0)
-	c.deactivates(user)
-	for _, kind := range []factKind{displayName, userStatus, notificationLevel} {
-		c.maySet(no, fact{kind: kind, name: user})
-	}
-	for name := range c.convs {
-		c.maySet(no, fact{kind: roomTopic, room: name})
-	}
-	c.erasures = append(c.erasures, c.decision)
-	var result admin.EraseResult
-	err := c.changeAccount("/erase", &result)
-	for i := range c.needs {
-		c.needs[i].isCertain = false // an erasure stands even if its author's rights were withdrawn
-	}
-	if err == nil && result.Error != "" {
-		return fmt.Errorf("incomplete: %s", result.Error)
-	}
-	return err
-}
-
-// finishErasures repeats the erasures that a fault has left incomplete, as the manual tells operators to do.
-func (r *run) finishErasures() {
-	for _, d := range r.erasures {
-		if d.outcome == unknown && r.settle() == nil {
-			r.take(Step{Verb: "erase", Actor: operator, Region: d.step.Region, Args: d.step.Args})
-		}
-	}
-}
-
-// isGone reports whether a post's content must be gone, and whether it may be.
-func (r *run) isGone(p *post) (must, may bool) {
-	must, may = r.hasExpired(p), p.expiry.isPossible
-	for _, d := range r.setting(postEmpty, p.fact(postState, "")) {
-		must, may = must || d.isSafe(), true
-	}
-	for _, d := range r.erasures {
-		if d.step.Args[0] == p.step.Actor {
-			isComplete := d.isSafe() && r.hasSeen(d, p.decision) && !r.hasRecovery(d.start, never)
-			must, may = must || isComplete, may || d.outcome != refused
-		}
-	}
-	if p.source != nil {
-		sourceMust, sourceMay := r.isGone(p.source)
-		must, may = must || (sourceMust && p.frame.Kind == event.KindEdit), may || sourceMay
-	}
-	return must, may
 }

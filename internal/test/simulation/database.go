@@ -18,6 +18,9 @@ const (
 	keepWithDumps    = 30 * time.Second
 )
 
+// maxDumpAge leaves the nodes time to notice a restore before their logs trim what the dump lacks.
+const maxDumpAge = keepWithDumps - 10*time.Second
+
 // database is the history database that all regions of a run share. Its server is nil if the scenario has none.
 type database struct {
 	server *storetest.Server
@@ -68,10 +71,10 @@ func (s *Scenario) keep() time.Duration {
 }
 
 // restoreDump replaces the database with its latest dump while the nodes run, which also ends an outage. That must lose
-// nothing, so the step is skipped if the dump is older than log.keep, or if a commit log was lost since.
+// nothing, so the step is skipped if the dump is too old, or if a commit log was lost since.
 func restoreDump(c *call) error {
 	from := c.database.dumped
-	if from == nil || time.Since(from.takenAt) >= keepWithDumps || c.hasRecovery(from.step, c.now) {
+	if from == nil || time.Since(from.takenAt) > maxDumpAge || c.hasRecovery(from.step, c.now) {
 		return errNotSent
 	}
 
@@ -106,7 +109,7 @@ func (d *drawer) drawDatabaseFaults(seed uint64) {
 
 	var steps, ending []Step
 	for _, step := range d.s.Steps {
-		if slices.Contains([]string{"repair", "settle", "check", "days"}, step.Verb) {
+		if slices.Contains([]string{"repair", "settle", "check"}, step.Verb) {
 			steps = append(steps, ending...)
 			ending = nil
 		}

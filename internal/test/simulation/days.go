@@ -83,9 +83,11 @@ func (c *call) noteExpiries() {
 	}
 }
 
-// hasExpired reports whether a post must have expired in all regions. A recovery can bring it back for a day.
+// hasExpired reports whether a post must have expired in all regions. A recovery can bring it back for a day, but the
+// removal of a lost region can't.
 func (r *run) hasExpired(p *post) bool {
-	return p.expiry.isCertain && !r.hasRecovery(p.expiry.at, never)
+	mayBringBack := func(step int) bool { return step > p.expiry.at && r.scenario.Steps[step].Verb != "remove-region" }
+	return p.expiry.isCertain && !slices.ContainsFunc(r.recoveries, mayBringBack)
 }
 
 // isExpiring reports whether a post may have expired in only some regions, since each decides that for itself.

@@ -30,7 +30,11 @@ var deviceVerbs = []verb{
 		return c.signInWithPassword("/v1/login/register")
 	}},
 	{"sign-in", topicDevices, 2, byAccount, args(argNewDevice), func(c *call) error {
-		return c.signInWithPassword("/v1/login/password")
+		err := c.signInWithPassword("/v1/login/password")
+		if err == nil {
+			c.checkNotErased()
+		}
+		return err
 	}},
 	{"terminal", topicDevices, 4, byAccount, args(argDevice, argNewDevice), signInTerminal},
 	{"sign-out", topicDevices, 3, byAccount, args(argDevice), func(c *call) error {
@@ -120,7 +124,7 @@ func changePassword(c *call) error {
 }
 
 // tryFirstPassword signs in as someone who knows only the actor's first password. That must fail once all regions have
-// received a newer password, unless a region has lost its disks since and has no database.
+// received a newer password, except while a region without a database is being recovered.
 func tryFirstPassword(c *call) error {
 	body := object{"user": c.actor(), "password": firstPassword, "token": true}
 	err := c.overHTTP(http.MethodPost, "/v1/login/password", "", body, nil)
@@ -129,7 +133,7 @@ func tryFirstPassword(c *call) error {
 		return err
 	}
 	isSettled := slices.ContainsFunc(c.settled, func(step int) bool { return change.end <= step })
-	if isSettled && (c.scenario.HasDatabase || !c.hasRecovery(change.start, c.now)) {
+	if isSettled && (c.scenario.HasDatabase || !c.mayBeRecovering()) {
 		detail := fmt.Sprintf("%q has succeeded after %q", c.step, change.step)
 		c.report(Violation{Promise: restrictionsWin, Case: "old password", Detail: detail})
 	}

@@ -9,34 +9,43 @@
 // A scenario has three to five regions with their users, owners and administrators, and requests of every kind that
 // changes state. Between the requests come faults: cut and low-bandwidth links, isolation in the middle of a request,
 // crashes, wrong clocks, standby takeovers, moves of users, the loss or rollback of a region's disks, a week of
-// downtime, and the removal of a region. A run checks these promises:
+// downtime, and the removal of a region. A scenario with PostgreSQL adds outages and restored dumps. A run checks these
+// promises:
 //
 //   - regions-agree: All users and operators see the same members, settings, history and accounts.
 //   - exactly-once: An acknowledged message exists once, with its file, unless only a destroyed disk had it.
 //   - summaries-match: Unread counts, thread lists, activity and search agree with the history that the user reads.
-//   - stores-are-right: What each region stores obeys the invariants under "Regions" in the architecture page.
-//   - in-order: No client has received an event twice, out of order or after a gap.
+//   - stores-are-right: What each region stores obeys the invariants under "Regions" in the architecture page. Its
+//     tables have its members and messages, and its file storage keeps the files of the users whom it may serve.
+//   - in-order: No client has received an event twice, out of order or after a gap. An event sorts after everything
+//     that its sender's connection had seen.
+//   - delivered-live: A connected member receives every event as a frame, unless the protocol allows a gap. Without a
+//     fault, the frame takes a few round trips at most, and no connection ends.
+//   - autonomous: During a fault, a region with most of its nodes still accepts and delivers its own users' messages.
 //   - decisions-stand: An acknowledged change stands until a change that has seen it replaces it, unless its author's
 //     rights were withdrawn concurrently.
 //   - restrictions-win: Nobody holds a right that was withdrawn, unless a region that knew of the withdrawal granted it
 //     again. A replaced password or a revoked token signs nobody in. A bot's token or an invitation ends with any
 //     revocation or deactivation of its creator that its region hadn't seen.
-//   - deleted-for-good: Deleted, erased and expired messages stay empty, in former replicas too.
+//   - deleted-for-good: Deleted, erased and expired messages stay empty, in former replicas and the database too.
+//     Their files and an erased password are gone.
 //   - only-members-read: Nobody has received a message, name or topic whose region knew that they were excluded,
 //     unless they were readmitted.
 //   - stays-in-zone: No region outside the zone stores a pinned room's name, topic, messages, files or reports.
 //   - one-name: No two people have the same username, unless a destroyed disk made a region forget the name.
 //   - moves-are-invisible: A move, a failover or the planned removal of a region changes nothing that a user sees,
-//     including unread counts, threads, activity and search.
+//     including unread counts, threads, activity, search and files. A standby hands users back only once their home has
+//     caught up.
 //   - homes-follow-users: A home notices a user who has connected through only one other region for a period. Nobody
 //     would move after a short trip, with a device at home, during an outage, while exempt, or to a region without
 //     their standby. A user can return early, but only once, and only a return leaves a zone.
-//   - work-finishes: Nodes start, links catch up, requests succeed, deleted rooms are restored or destroyed, and parley
-//     status lists no problem.
+//   - work-finishes: Nodes start, links catch up, even over a detour, requests succeed, deleted rooms are restored or
+//     destroyed, and parley status lists no problem.
 //
 // Each verb declares the facts that it sets, such as a pin or a read mark, and the run compares them with what users
 // get back. It does so at the end, and at each step "check". Each "settle" checks the stores, the zone, the deliveries
-// and the usernames, since a later step could hide a violation there.
+// and the usernames, since a later step could hide a violation there. A "check" during a fault looks only at what
+// must work meanwhile (autonomy.go).
 //
 // In scenarios_test.go, verbsWithoutFacts lists the requests that declare no fact, and excludedCommands lists the
 // commands that the simulation never causes. Both give the reasons.
@@ -46,13 +55,14 @@
 // The checks can only catch what a scenario provokes. Draw therefore narrows each scenario (draw.go), guesses what its
 // steps will do (sketch.go), and prefers steps that collide (taste.go). It also lowers internal limits (package knob).
 // Each scenario has only some of the requests and faults, and about one in ten has no faults at all. Most scenarios end
-// by filling a room with the data of many features, and then copying or rebuilding it (sequels.go). A run reports each
-// Stake, a situation in which a promise could have been broken. make check-mutants plants the bugs in testdata/mutants,
-// and fails unless the simulation finds each one and every Stake arises.
+// by filling a room with the data of many features, and then copying or rebuilding it (sequels.go). Some then do the
+// same for one user (finales.go). A run reports each Stake, a situation in which a promise could have been broken. make
+// check-mutants plants the bugs in testdata/mutants, and fails unless the simulation finds each one and every
+// Stake arises.
 //
 // # Read a scenario
 //
-// make simulate uses one core, and tries roughly 20 scenarios a minute. It shrinks each new violation, which can take a
+// make simulate uses one core, and tries roughly 10 scenarios a minute. It shrinks each new violation, which can take a
 // few minutes, and saves the result in .tools/simulate. If a node panics, the scenario is in
 // .tools/simulate/latest.txt. This is a shrunk scenario:
 //
@@ -98,7 +108,8 @@
 // (history.go). They don't depend on stamps or merge rules, and no value is expected where two outcomes would both be
 // right (authority.go). A run reaches into the nodes only to:
 //
-//   - check the invariants of what they store (stores.go), and search the disks outside a zone.
+//   - check the invariants of what they store (stores.go, tables.go, files.go), and search the disks outside a zone.
+//   - empty the caches of files.
 //   - ask which replicas, rows and files they have before it destroys a disk, and which rows they have dropped.
 //   - end interrupted moves without waiting for a day, lower limits, and speed up the retention clocks.
 //   - change auth.accounts.registration_only without a configuration file.

@@ -36,7 +36,9 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawSequels()
 	d.drawNarrowLinks(seed)
 	d.drawPinnedRoom(seed)
+	d.drawFinale(seed)
 	d.drawDatabaseFaults(seed)
+	d.drawEarlyChecks(seed)
 	d.drawJourney(seed)
 	d.drawRemoval(seed)
 	return d.s

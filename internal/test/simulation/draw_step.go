@@ -64,14 +64,16 @@ func (s *stepDraft) drawArgument(kind argument) string {
 			return s.homes[oneOf(s.drawer, s.convs[len(s.convs)-1].members...)]
 		}
 		return oneOf(s.drawer, s.s.Regions...)
+	case argRecovery:
+		return oneOf(s.drawer, "with-backup", "without-backup", "without-database") // only a finale loses files
 	case argNode:
 		return oneOf(s.drawer, s.s.nodes()...)
 	case argWait:
 		return oneOf(s.drawer, "1s", "12s", "12s", "12s", "12s", "15s") // a standby takes over after 10 s
 	case argMoment:
 		return (time.Duration(s.rand.IntN(8))*s.s.Delay + s.s.Delay/2).String()
-	case argClockStep:
-		return oneOf(s.drawer, "-2h", "-20s", "-1s", "1s", "20s", "5m", "2h")
+	case argClockStep: // nodes ignore a step of over 500 ms for a while, so only small ones reach the stamps at once
+		return oneOf(s.drawer, "-2h", "-20s", "-400ms", "400ms", "20s", "5m", "2h")
 	}
 	if prefix, isNew := namePrefixes[kind]; isNew {
 		return s.newName(prefix)

@@ -9,8 +9,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // faults is what the steps have broken so far, apart from stopped nodes.
@@ -26,8 +24,8 @@ type faults struct {
 	hasFailedOver bool                              // a standby was made to serve users
 	// hasSteppedClock is set once any clock has been wrong.
 	hasSteppedClock bool
-	// hasMoved is set once any user may have moved to another home.
-	hasMoved bool
+	// lostSince says since when a region has been out of its standby's reach.
+	lostSince map[string]time.Time
 	// mayBeMoving is set from a failed move until the regions have settled.
 	mayBeMoving bool
 }
@@ -50,6 +48,7 @@ func newFaults() faults {
 		clocks:    make(map[*worldtest.Node]time.Duration),
 		backups:   make(map[string]backup),
 		snapshots: make(map[string]snapshot),
+		lostSince: make(map[string]time.Time),
 		held:      make(map[string]bool),
 		evacuated: make(map[string]bool),
 	}
@@ -115,7 +114,11 @@ var faultVerbs = []verb{
 		return nil
 	}},
 	{"settle", topicTalk, 0, byNobody, nil, func(c *call) error { return c.settle() }},
-	{"check", topicTalk, 0, byNobody, nil, func(c *call) error { return c.checkObservations() }},
+	{"check", topicTalk, 0, byNobody, nil, func(c *call) error {
+		c.checkAutonomy()
+		c.checkDetours()
+		return c.checkObservations()
+	}},
 }
 
 func (r *run) cut(a, b string) {
@@ -192,6 +195,7 @@ func (r *run) correctClocks(region *worldtest.Region) {
 // repair heals the network, corrects the clocks, and starts all nodes with their database.
 func (r *run) repair() {
 	r.checkNarrowLinks()
+
 	r.repairDatabase()
 	r.world.Heal()
 	clear(r.faults.cuts)
@@ -213,6 +217,11 @@ func (r *run) repair() {
 // repairAll is like repair, but also reverts operators' failovers and evacuations.
 func (r *run) repairAll() {
 	r.repair()
+	if len(r.faults.held) > 0 {
+		r.current.topic = topicHomes // the step ends failovers
+		r.prepareSessions()
+	}
+
 	for _, region := range r.scenario.Regions {
 		if r.faults.held[region] {
 			r.world.WaitUntil(region+" has its users back", func(ctx context.Context) error {
@@ -256,6 +265,8 @@ func (r *run) settle() error {
 		r.report(Violation{Promise: workFinishes, Case: "regions don't settle", Detail: err.Error()})
 		return err
 	}
+	r.checkConnectionsLasted()
+
 	// The current step may still decide something, so the regions are known to have only what came before it.
 	r.settled, r.faults.mayBeMoving = append(r.settled, r.now-1), false
 	for _, d := range r.decisions {
@@ -273,6 +284,7 @@ func (r *run) settle() error {
 	if r.scenario.HasDatabase {
 		r.database.written = r.now
 	}
+	r.settleSessions()
 	return nil
 }
 
@@ -284,98 +296,4 @@ func (r *run) postOf(d *decision) *post {
 		}
 	}
 	return nil
-}
-
-func makeBackup(c *call) error {
-	region := c.world.Region(c.arg(0))
-	if !c.isWhole(region) {
-		return errFaulty
-	}
-	made := backup{}
-	for _, d := range c.decisions {
-		if c.hasCopy(c.ctx, region, d) {
-			made.decisions = append(made.decisions, d)
-		}
-	}
-	made.dir = region.Backup()
-	c.faults.backups[region.Name] = made
-	c.takeSnapshot(region, made.decisions)
-	return nil
-}
-
-// recoverRegion destroys the disks of a region, and brings it back from its latest backup or without one. A
-// "without-database" recovery uses the backup, and the region can't open its database until the repair.
-func recoverRegion(c *call) error {
-	lost, from := c.world.Region(c.arg(0)), backup{}
-	if c.arg(1) != "without-backup" {
-		from = c.faults.backups[lost.Name]
-	}
-	c.loseDisks(lost, from)
-	c.faults.snapshots[lost.Name] = snapshot{} // its origin is gone
-	lost.Destroy()
-	c.correctClocks(lost)
-	if c.arg(1) == "without-database" && c.scenario.HasDatabase {
-		lost.Configure = worldtest.WithoutDatabase
-	}
-	if from.dir == "" {
-		lost.Start()
-	} else {
-		lost.Recover(from.dir)
-	}
-	return nil
-}
-
-// loseDisks records that a region is about to lose everything that is not in the given backup.
-func (c *call) loseDisks(lost *worldtest.Region, from backup) {
-	c.checkZone()
-	// A replica that began after a thread mark has it only if the region may serve the mark's user.
-	var servedNowhereElse []string
-	for _, u := range c.users {
-		isServedElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
-			return other != lost && c.isWhole(other) && mayServe(c.ctx, other, u.Name)
-		})
-		mayBeServedThere := !c.isWhole(lost) || mayServe(c.ctx, lost, u.Name)
-		if mayBeServedThere && !isServedElsewhere {
-			servedNowhereElse = append(servedNowhereElse, u.Name)
-		}
-	}
-	for _, d := range c.decisions {
-		isElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
-			return other != lost && c.hasCopy(c.ctx, other, d)
-		})
-		isInDatabase := d.end < c.database.written
-		if !isInDatabase && !slices.Contains(from.decisions, d) {
-			d.isAtRisk = d.isAtRisk || !isElsewhere
-			d.marksAtRisk = append(d.marksAtRisk, servedNowhereElse...)
-		}
-	}
-	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may contain an unfinished move
-}
-
-// hasCopy reports whether a region certainly stores a decision. For a conversation, it has to ask whether the region
-// has a complete replica.
-func (r *run) hasCopy(ctx context.Context, region *worldtest.Region, d *decision) bool {
-	isSettled := d.end <= r.settledBefore(r.now, r.now)
-	switch {
-	case d.outcome != acknowledged:
-		return false
-	case d.scope == everywhere:
-		return isSettled
-	case d.scope == atHome:
-		return isSettled && r.isWhole(region) && mayServe(ctx, region, d.step.Actor)
-	case !r.isWhole(region) || (!isSettled && (d.servedBy != region.Name || r.hasRecovery(d.start, r.now))):
-		return false
-	}
-	return hasReplica(ctx, region, r.convs[d.room].id)
-}
-
-// mayServe reports whether a region is a user's home or standby.
-func mayServe(ctx context.Context, region *worldtest.Region, user string) bool {
-	u, err := shard.Set(region.Node().Region().Shards()).OfUser(user).UserHome(ctx, user)
-	return err == nil && (u.GetHome() == region.Name || u.GetNextHome() == region.Name)
-}
-
-func hasReplica(ctx context.Context, region *worldtest.Region, conv event.Conv) bool {
-	view, err := region.Node().Region().ShardOf(conv).Conversation(ctx, conv)
-	return err == nil && view != nil && view.NeedsReplica && len(view.HistoryStart) == 0
 }

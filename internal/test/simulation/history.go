@@ -32,6 +32,7 @@ const (
 // decision is a request that was sent, and what it means. Times are the indexes of steps.
 type decision struct {
 	step       Step
+	topic      topic // of its verb
 	start, end int
 	outcome    outcome
 	servedBy   string // the region that made the decision, if the actor knows it
@@ -44,6 +45,8 @@ type decision struct {
 	isAtRisk bool
 	// marksAtRisk names the users whose thread marks from this decision may have been only on a destroyed disk.
 	marksAtRisk []string
+	// roomsAtRisk names the conversations in which an erasure's deletions may have been only on a destroyed disk.
+	roomsAtRisk []string
 }
 
 // isSafe reports whether the decision was acknowledged, and no destroyed disk excuses its loss.
@@ -65,8 +68,17 @@ type history struct {
 // settledBefore returns the latest step, earlier than the given step, after which all regions had everything. It
 // returns -1 if there is none, or if a region lost its disks between then and upto.
 func (h *history) settledBefore(step, upto int) int {
+	settled := h.lastSettled(step)
+	if h.hasRecovery(settled, upto) {
+		return -1
+	}
+	return settled
+}
+
+// lastSettled is like settledBefore, but ignores what regions have lost since.
+func (h *history) lastSettled(step int) int {
 	i, _ := slices.BinarySearch(h.settled, step)
-	if i == 0 || h.hasRecovery(h.settled[i-1], upto) {
+	if i == 0 {
 		return -1
 	}
 	return h.settled[i-1]

@@ -28,14 +28,13 @@ var homeVerbs = []verb{
 	{"move", topicHomes, 6, byOperator, args(argAnyone, argRegion), func(c *call) error {
 		c.scope = everywhere
 		c.sets(c.arg(1), homeOf(c.arg(0)))
-		c.faults.hasMoved = true
 		return c.invisibly(func(ctx context.Context) error {
 			c.ctx = ctx
 			return c.asAdministrator("/users/move", object{"user": c.arg(0), "to": c.arg(1)}, nil)
 		})
 	}},
 	{"evacuate", topicHomes, 1, byOperator, args(argRegion), func(c *call) error {
-		c.faults.evacuated[c.step.Region], c.faults.hasMoved = true, true
+		c.faults.evacuated[c.step.Region] = true
 		return c.invisibly(func(ctx context.Context) error { return c.rehome(ctx, c.step.Region, c.arg(0)) })
 	}},
 	{"lose", topicHomes, 2, byNobody, args(argRegion), loseRegion},
@@ -137,6 +136,7 @@ func (c *call) recordScreens(selects func(User) bool) *screens {
 	}) != nil {
 		return nil
 	}
+	c.evictCachedFiles()
 	return s
 }
 

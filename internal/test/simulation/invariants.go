@@ -41,8 +41,7 @@ func (a *audit) breaks(promise Promise, what string, c *copies, region, detail s
 	a.violations = append(a.violations, Violation{Promise: promise, Case: what, Detail: detail})
 }
 
-// checkReplicasExist checks that each member's home has a replica, and that their standby has a complete replica. Both
-// must also have the files that the member has sent.
+// checkReplicasExist checks that each member's home has a replica, and that their standby has a complete replica.
 func (a *audit) checkReplicasExist(c *copies) {
 	for _, s := range c.replicas {
 		for _, m := range s.members {
@@ -50,7 +49,6 @@ func (a *audit) checkReplicasExist(c *copies) {
 				if region == "" || a.isRemoved(region) || !a.mayStore(region, c.conversation) {
 					continue
 				}
-				a.checkFiles(c, m.User, region)
 				there := c.in(region)
 				switch {
 				case there == nil || !there.NeedsReplica:
@@ -64,20 +62,6 @@ func (a *audit) checkReplicasExist(c *copies) {
 					a.noteIf(!slices.ContainsFunc(s.members, isHome), stakeStandby)
 				}
 			}
-		}
-	}
-}
-
-// checkFiles checks that a region has the files that a user has attached. After a move or a recovery, the files arrive
-// only with the next sweep.
-func (a *audit) checkFiles(c *copies, user, region string) {
-	if a.faults.hasMoved || len(a.recoveries) > 0 {
-		return
-	}
-	for _, p := range a.postsIn(c.name) {
-		isOwnFile := p.step.Verb == "attach" && p.step.Actor == user
-		if isOwnFile && !a.mayLack(p) && !a.world.Region(region).HasFile(p.frame.Files[0]) {
-			a.breaks(storesAreRight, "a file is missing", c, region, fmt.Sprintf("after %q", p.step))
 		}
 	}
 }
@@ -265,6 +249,9 @@ func (a *audit) checkFormerReplicas(c *copies) {
 			a.breaks(deletedForGood, "a deleted room is stored", c, s.region, "")
 		}
 		for _, p := range a.postsIn(c.name) {
+			if s.Settings.IsDeleted() && a.storesContent(s.region, p) {
+				a.breaks(deletedForGood, "a deleted room has a message", c, s.region, fmt.Sprintf("has %q", p.step))
+			}
 			i := slices.IndexFunc(s.events, p.is)
 			if mustBeGone, _ := a.isGone(p); mustBeGone && i >= 0 {
 				a.noteIf(!s.NeedsReplica, stakeFormerReplica)
@@ -279,6 +266,12 @@ func (a *audit) checkFormerReplicas(c *copies) {
 			}
 		}
 	}
+}
+
+// storesContent reports whether a region's commit log has a post's content, even if no page shows it.
+func (a *audit) storesContent(region string, p *post) bool {
+	e, err := a.world.Region(region).Node().Region().ShardOf(p.frame.Conv).Event(a.ctx, p.frame.Conv, p.id)
+	return err == nil && e != nil && e.HasContent()
 }
 
 // hasLeft reports whether a user is certainly out of a conversation. An empty room has no replica that could tell.

@@ -26,12 +26,12 @@ type post struct {
 	frame   wire.Send // its key is the post's name
 	id      event.ID
 	answers chan answer // receives the response if it comes after the step
-	// source is the post whose deletion, or whose author's erasure, may remove this post's content. It may be nil.
+	// source is the post that this one edits, forwards or reacts to. It may be nil.
 	source  *post
 	thread  *post       // the root of a reply; nil for other posts
 	repeats []*decision // the steps that have sent it again
 	expiry  expiry
-	// mayLackFile is set if a region was lost for good that may have had the only copy of its file.
+	// mayLackFile is set if file storage was lost that may have had the only copy of its file.
 	mayLackFile bool
 }
 
@@ -202,13 +202,13 @@ func (c *call) post(conv string, source *post, f wire.Send) error {
 	}
 	f.Conv = c.in(conv).id
 	p := &post{decision: c.decision, frame: f, source: source, answers: make(chan answer, 1)}
+	p.mayLackFile = source != nil && source.mayLackFile
 	c.posts[f.Key] = p
 	c.sets(postIntact, p.fact(postState, ""))
 	if c.isSketch() {
 		return nil
 	}
-	answers, user := p.answers, c.session(c.actor(), c.step.Region)
-	if err := user.Post(f, func(sent *wire.Sent, err error) { answers <- answer{sent, err} }); err != nil {
+	if err := c.session(c.actor(), c.step.Region).post(f, p.answers); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(c.ctx, connectTimeout)

@@ -188,7 +188,7 @@ func TestHunt(t *testing.T) {
 	}
 	known := knownSignatures(t)
 	for seed := *huntFrom; cpuTime(t) < huntBudget; seed++ {
-		for _, v := range Run(t, Draw(seed, *withDatabase == "1"), Options{Known: known}).Violations {
+		for _, v := range Run(t, Draw(seed, *withDatabase == "1"), Options{Known: known, StopsEarly: true}).Violations {
 			if !slices.Contains(known, v.Signature()) {
 				fmt.Printf("caught by seed %d, history %d, after %v of CPU time: %v\n",
 					seed, seed-*huntFrom+1, cpuTime(t).Round(time.Second), v)

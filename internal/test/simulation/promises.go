@@ -62,7 +62,7 @@ func (r *run) authority() *authority {
 
 // reportLasting reports the violations that a check still finds after the world has had time to converge.
 func (r *run) reportLasting(check func(context.Context) []Violation) {
-	isNew := func(v Violation) bool { return !slices.Contains(r.opts.Known, v.Signature()) }
+	isNew := func(v Violation) bool { return r.opts.isUnknown(v) && !r.hasReported(v) }
 	found := check(r.t.Context())
 	// The slowest thing to converge is a detour, which may outlast a flapping link's last fault by 160 s.
 	for _, d := range []time.Duration{2 * time.Second, 10 * time.Second, 30 * time.Second, 150 * time.Second} {

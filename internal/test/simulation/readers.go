@@ -27,7 +27,7 @@ type reader struct {
 func (r *run) observeUser(ctx context.Context, o observations, user User, isForScreens bool) error {
 	u := reader{
 		witness:        witness{name: user.Name, all: o},
-		User:           r.connect(user.Name, user.Home),
+		User:           r.connect(user.Name, user.Home).User,
 		isForScreens:   isForScreens,
 		mayLackThreads: slices.Contains(r.unprepared, user.Name),
 	}
@@ -126,6 +126,9 @@ func (r *run) observeContent(ctx context.Context, u reader, c summarized) error 
 	pins, err := u.Pins(ctx, wire.ListPins{Conv: c.ID, Limit: wire.MaxPage})
 	if err != nil {
 		return err
+	}
+	if !slices.IsSortedFunc(c.events, func(a, b *event.Event) int { return a.Stamp.Compare(b.Stamp) }) {
+		r.report(Violation{Promise: inOrder, Case: "history", Detail: u.Name + " reads " + describeEvents(c.events)})
 	}
 	u.sees(fact{kind: "history", room: c.name}, describeEvents(r.withoutExpiring(c.events)))
 	u.sees(fact{kind: "pins", room: c.name}, describeEvents(r.withoutExpiring(pins.Events)))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/removal"
@@ -46,7 +47,7 @@ func removeRegion(c *call) error {
 	if request.Region == request.To || leavesZone || len(c.world.Regions) < 3 {
 		return errNotSent
 	}
-	c.scope, c.faults.hasMoved = everywhere, true
+	c.scope = everywhere
 	if request.Lost {
 		c.removeLost(request)
 		return nil
@@ -97,8 +98,12 @@ func (c *call) removeLost(request admin.RemovalRequest) {
 	c.removed = append(c.removed, lost.Name)
 	c.repair()
 	c.replaceStandby(lost.Name)
+	for f := range c.authority().attempts {
+		if f.kind == homeRegion && c.mayHaveBeen(lost.Name, f) {
+			c.maySet(request.To, f)
+		}
+	}
 	for _, user := range slices.Concat(c.everyone(), slices.Collect(maps.Keys(c.passwords))) {
-		c.maySet(request.To, homeOf(user))
 		if !mayServe(c.t.Context(), c.world.Region(request.To), user) { // only their home hands thread marks over
 			c.unprepared = append(c.unprepared, user)
 		}
@@ -108,16 +113,6 @@ func (c *call) removeLost(request admin.RemovalRequest) {
 	c.deleteRegion(request)
 	if before != nil {
 		c.compareAfterRemoval(before, request)
-	}
-}
-
-// loseFiles records which files may exist only in a region that is about to be lost.
-func (c *call) loseFiles(lost *worldtest.Region) {
-	for _, p := range c.posts {
-		hasFile := func(region *worldtest.Region) bool {
-			return region != lost && region.HasFile(p.frame.Files[0])
-		}
-		p.mayLackFile = len(p.frame.Files) > 0 && !slices.ContainsFunc(c.world.Regions, hasFile)
 	}
 }
 
@@ -171,9 +166,10 @@ func (c *call) runRemoval(region string, request admin.RemovalRequest) {
 
 // deleteRegion deletes a removed region. Its clients end, and tokens name the new home.
 func (c *call) deleteRegion(request admin.RemovalRequest) {
-	for at, session := range c.sessions {
-		if at.Home == request.Region {
+	for _, session := range c.sessions {
+		if session.entry == request.Region {
 			session.Close()
+			session.handleState(client.State{})
 		}
 	}
 	for i, u := range c.users {

@@ -11,15 +11,12 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/edge/auth"
-	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
 )
 
 const (
@@ -35,7 +32,11 @@ const (
 type Options struct {
 	// Known lists the signatures of violations that won't go away, so that the run doesn't wait for them to clear.
 	Known []string
+	// StopsEarly ends the run after the first step with any other violation.
+	StopsEarly bool
 }
+
+func (o Options) isUnknown(v Violation) bool { return !slices.Contains(o.Known, v.Signature()) }
 
 // Result is the outcome of a run.
 type Result struct {
@@ -93,7 +94,8 @@ type run struct {
 	opts     Options
 	world    *worldtest.World
 	database database
-	now      int // the index of the current step
+	now      int       // the index of the current step
+	current  *decision // the step that is being taken, or else the last one
 
 	users       []User // users with a token
 	convs       map[string]*conversation
@@ -102,7 +104,7 @@ type run struct {
 	footholds   map[fact]foothold
 	devices     map[string]device
 	passwords   map[string]string // by user
-	sessions    map[User]*worldtest.User
+	sessions    map[User]*session // by user, and by the region or node that they connect to
 	standbys    map[string]string // as in the scenario, until a region is removed
 	removed     []string          // removed regions
 	unprepared  []string          // users whom the successor of a lost region wasn't ready to serve
@@ -133,7 +135,7 @@ func newRun(s *Scenario, opts Options) *run {
 		devices:         make(map[string]device),
 		passwords:       make(map[string]string),
 		passwordChanges: make(map[string]*decision),
-		sessions:        make(map[User]*worldtest.User),
+		sessions:        make(map[User]*session),
 		faults:          newFaults(),
 		result: Result{
 			Acknowledged: make(map[string]bool),
@@ -153,7 +155,7 @@ func (r *run) play(t *testing.T) {
 	for _, u := range r.scenario.Users {
 		r.world.Region(u.Home).SignIn(u.Name).Close()
 		r.users = append(r.users, u)
-		r.session(u.Name, u.Home)
+		r.listenOnAllNodes(u)
 	}
 	for _, region := range r.world.Regions {
 		r.takeSnapshot(region, nil)
@@ -162,6 +164,9 @@ func (r *run) play(t *testing.T) {
 
 	for _, step := range r.scenario.Steps {
 		r.take(step)
+		if r.opts.StopsEarly && r.hasViolation(r.opts.isUnknown) {
+			return
+		}
 	}
 
 	r.take(Step{Verb: "repair"})
@@ -201,7 +206,12 @@ func (r *run) take(step Step) {
 	if step.Verb != "read" {
 		r.awaitMarks()
 	}
-	v, d := findVerb(step.Verb), &decision{step: step, start: r.now}
+
+	v := findVerb(step.Verb)
+	d := &decision{step: step, topic: v.topic, start: r.now}
+	r.current = d
+	r.prepareSessions()
+
 	finishInterruption, err := r.beginInterruption(v), errNotSent
 	if r.knowsNames(v, step) {
 		timeout := requestTimeout
@@ -315,41 +325,6 @@ func (r *run) token(user string) string {
 		return ""
 	}
 	return r.world.Token(user, r.firstHome(user))
-}
-
-// session returns a user's client at a region. It stays connected for the rest of the run.
-func (r *run) session(user, region string) *worldtest.User {
-	key := User{Name: user, Home: region}
-	if r.sessions[key] == nil {
-		r.sessions[key] = r.connect(user, region)
-	}
-	return r.sessions[key]
-}
-
-// connect starts a client. Like an application with its own sign-in page, it gets a new token for each connection.
-func (r *run) connect(user, region string) *worldtest.User {
-	home, attempts, connections := r.firstHome(user), 0, 0
-	return r.world.Connect(user, client.Config{
-		URLs: r.world.Region(region).URLs(),
-		Token: func(context.Context) (string, error) {
-			r.waitForMorning()
-			attempts++ // vary the token: a client gives up if it is handed a refused token again
-			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts))
-		},
-		MaxBackoff: 2 * time.Second,
-		Handlers: client.Handlers{
-			State: func(s client.State) {
-				if s.Welcome != nil {
-					connections++
-				}
-			},
-			Event: func(*event.Event) { r.noteIf(connections > 1, stakeResumed) },
-			Violation: func(v client.Violation) {
-				detail := fmt.Sprintf("%s at %s: %v", user, region, v)
-				r.report(Violation{Promise: inOrder, Case: v.Kind, Detail: detail})
-			},
-		},
-	})
 }
 
 // observeCommand records a command that a commit log has accepted.

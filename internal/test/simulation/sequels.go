@@ -89,19 +89,29 @@ func (s *stepDraft) isAbout(room *drawnConv) bool {
 	return s.conv == room || s.conv.name == "" || s.conv.isDirect
 }
 
-// furnishRoom creates a room, and adds most of the requests that store something. The verb tables list each verb after
-// the verbs that it builds on.
-func (d *drawer) furnishRoom(isWanted func(creation *stepDraft) bool) *drawnConv {
+// openRoom creates a room with two members and a message. It returns nil if nobody can create the wanted room.
+func (d *drawer) openRoom(isWanted func(creation *stepDraft) bool) *drawnConv {
 	created := d.addIf("create", isWanted)
 	if created == nil {
 		return nil
 	}
-	room := created.conv
+
 	d.isCasting, d.episode = true, nil
 	d.add("add")
 	d.add("say")
 	d.isCasting = false
 	d.add("settle")
+	return created.conv
+}
+
+// furnishRoom creates a room, and adds most of the requests that store something. The verb tables list each verb after
+// the verbs that it builds on.
+func (d *drawer) furnishRoom(isWanted func(creation *stepDraft) bool) *drawnConv {
+	room := d.openRoom(isWanted)
+	if room == nil {
+		return nil
+	}
+
 	stores := func(s *stepDraft) bool { return s.isAbout(room) && !s.plan.retracts }
 	for _, name := range slices.Compact(anyRequests()) {
 		if d.chance(chanceToFurnish(name)) {

@@ -71,7 +71,7 @@ func (s *stored) hasMember(user string) bool {
 	return slices.ContainsFunc(s.members, func(m event.Member) bool { return m.User == user })
 }
 
-// checkStores checks the invariants and the database's tables for each conversation.
+// checkStores checks the invariants, the database's tables, the files and the deliveries for each conversation.
 func (r *run) checkStores(ctx context.Context) []Violation {
 	rows, err := r.readTables(ctx)
 	if err != nil {
@@ -88,6 +88,8 @@ func (r *run) checkStores(ctx context.Context) []Violation {
 			x.check(a, c)
 		}
 		a.checkTables(c)
+		a.checkFiles(c)
+		a.checkLive(c)
 	}
 	return append(a.violations, r.checkFacts(a.authority, a.seen)...)
 }

@@ -25,16 +25,18 @@ type partition []tableRow
 // tableRow is a row of any table.
 type tableRow struct {
 	table string
-	key   string // an event's ID or a username, if the table has those
+	id    string // an event's ID or a username, if the table has those
+	key   string // an event's idempotency key
 	text  string
 }
 
 const selectAllRows = `
-	SELECT region, conv, 'events', origin || '/' || seq, text FROM events
-	UNION ALL SELECT region, conv, 'conversations', '', name FROM conversations
-	UNION ALL SELECT region, conv, 'members', member, role FROM members
-	UNION ALL SELECT region, conv, 'marks', member, '' FROM marks
-	UNION ALL SELECT region, '00000000-0000-0000-0000-000000000000', 'records', '', encode(item, 'escape') FROM records`
+	SELECT region, conv, 'events', origin || '/' || seq, key, text FROM events
+	UNION ALL SELECT region, conv, 'conversations', '', '', name FROM conversations
+	UNION ALL SELECT region, conv, 'members', member, '', role FROM members
+	UNION ALL SELECT region, conv, 'marks', member, '', '' FROM marks
+	UNION ALL SELECT region, '00000000-0000-0000-0000-000000000000', 'records', '', '', encode(item, 'escape')
+		FROM records`
 
 // readTables returns nil if the scenario has no database.
 func (r *run) readTables(ctx context.Context) (tables, error) {
@@ -53,7 +55,8 @@ func (r *run) readTables(ctx context.Context) (tables, error) {
 		row tableRow
 	)
 	rows, _ := conn.Query(ctx, selectAllRows) // ForEachRow returns the error
-	_, err = pgx.ForEachRow(rows, []any{&key.region, &key.conv, &row.table, &row.key, &row.text}, func() error {
+	columns := []any{&key.region, &key.conv, &row.table, &row.id, &row.key, &row.text}
+	_, err = pgx.ForEachRow(rows, columns, func() error {
 		all[key] = append(all[key], row)
 		return nil
 	})
@@ -63,7 +66,7 @@ func (r *run) readTables(ctx context.Context) (tables, error) {
 // textOf returns the text of an event, or "" if the partition lacks the event or its content.
 func (p partition) textOf(id event.ID) string {
 	for _, row := range p {
-		if row.table == "events" && row.key == id.String() {
+		if row.table == "events" && row.id == id.String() {
 			return row.text
 		}
 	}
@@ -78,7 +81,7 @@ func (p partition) mentions(text string) bool {
 func (p partition) members() (users []string) {
 	for _, row := range p {
 		if row.table == "members" {
-			users = append(users, row.key)
+			users = append(users, row.id)
 		}
 	}
 	return users
@@ -92,8 +95,8 @@ func (a *audit) checkTables(c *copies) {
 
 	for _, region := range a.world.Regions {
 		rows := a.tables[partitionKey{region.Name, c.id}]
-		if len(rows) > 0 && !a.mayStore(region.Name, c.conversation) {
-			a.breaks(staysInZone, "in the database", c, region.Name, "has a row in "+rows[0].table)
+		if !a.mayStore(region.Name, c.conversation) {
+			a.checkNothingIsPinned(c, region.Name, rows)
 		}
 		a.checkNothingRemains(c, region.Name, rows)
 
@@ -146,37 +149,65 @@ func (a *audit) checkReplicaIsWritten(c *copies, s *stored, rows partition) {
 
 	for _, p := range a.postsIn(c.name) {
 		if s.HistoryStart.Covers(p.cursor()) && !a.mayLack(p) && !rows.mentions(p.frame.Text) {
-			a.breaks(storesAreRight, "older history isn't in the database", c, s.region, fmt.Sprintf("lacks %q", p.step))
+			detail := fmt.Sprintf("lacks %q", p.step)
+			a.breaks(storesAreRight, "older history isn't in the database", c, s.region, detail)
 		}
 	}
 }
 
-// checkNothingRemains checks that a region's partition has no content that was deleted, erased or expired, and that its
-// records have none that is pinned elsewhere.
-func (a *audit) checkNothingRemains(c *copies, region string, rows partition) {
+// checkNothingIsPinned checks that a region outside the zone has no rows of a pinned room, or records that quote it.
+func (a *audit) checkNothingIsPinned(c *copies, region string, rows partition) {
+	if len(rows) > 0 {
+		a.breaks(staysInZone, "in the database", c, region, "has a row in "+rows[0].table)
+	}
+
 	records := a.tables[partitionKey{region: region}]
 	for _, d := range a.decisions {
-		if d.room != c.name {
-			continue
+		if d.room == c.name && records.mentions(d.content) {
+			a.breaks(staysInZone, "in the database", c, region, fmt.Sprintf("has a record with %q", d.step))
 		}
-		detail := fmt.Sprintf("has %q", d.step)
-		if !a.mayStore(region, c.conversation) && records.mentions(d.content) {
-			a.breaks(staysInZone, "in the database", c, region, detail)
-		}
-		if c.isDeleted() && rows.mentions(d.content) {
-			a.breaks(deletedForGood, "a deleted room is in the database", c, region, detail)
-		}
+	}
+}
+
+// checkNothingRemains checks that a region's partition has no content that was deleted, erased or expired.
+func (a *audit) checkNothingRemains(c *copies, region string, rows partition) {
+	if c.isDeleted() && len(rows) > 0 {
+		a.breaks(deletedForGood, "a deleted room is in the database", c, region, "has a row in "+rows[0].table)
+		return
 	}
 
 	s := c.in(region)
-	for _, p := range a.postsIn(c.name) {
-		if mustBeGone, _ := a.isGone(p); !mustBeGone || rows.textOf(p.id) == "" {
+	for _, row := range rows {
+		d := a.goneContentIn(c, row)
+		if d == nil {
 			continue
 		}
+
 		what := "in the database"
-		if s != nil && !s.NeedsReplica && s.HistoryStart.Covers(p.cursor()) {
+		id, _ := event.ParseID(row.id) // the row is an event
+		if s != nil && !s.NeedsReplica && s.HistoryStart.Get(id.Origin) >= id.Seq {
 			what = "in the older history of a former replica"
 		}
-		a.breaks(deletedForGood, what, c, region, fmt.Sprintf("has %q", p.step))
+		a.breaks(deletedForGood, what, c, region, fmt.Sprintf("has %q", d.step))
 	}
+}
+
+// goneContentIn returns the decision whose content a row must no longer have, or nil. The row may be any copy of a
+// message that was sent twice.
+func (a *audit) goneContentIn(c *copies, row tableRow) *decision {
+	if row.table != "events" || row.text == "" {
+		return nil
+	}
+
+	if p := a.posts[row.key]; p != nil {
+		if mustBeGone, _ := a.isGone(p); mustBeGone {
+			return p.decision
+		}
+	}
+	for _, d := range a.decisions {
+		if d.room == c.name && d.content == row.text && a.isErasedTopic(d) {
+			return d
+		}
+	}
+	return nil
 }

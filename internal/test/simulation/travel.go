@@ -48,7 +48,7 @@ type journey struct {
 	*call
 
 	home, via string
-	clients   []*worldtest.User // the connected clients
+	clients   []*session // the connected clients
 	// isCalm means that no fault can keep the user from being noticed.
 	isCalm bool
 	// isReturning means that via is the home that the user has just been moved from.

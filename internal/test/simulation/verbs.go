@@ -145,7 +145,7 @@ const (
 	argKbit          argument = "24|64|256"
 	argRole          argument = "owner|member"
 	argOnOff         argument = "on|off"
-	argRecovery      argument = "with-backup|without-backup|without-database"
+	argRecovery      argument = "with-backup|without-backup|without-database|without-files"
 	argRemoval       argument = "planned|interrupted|lost"
 )
 

@@ -21,8 +21,12 @@ const (
 	summariesMatch Promise = "summaries-match"
 	// storesAreRight: what each region stores obeys the invariants of the architecture page.
 	storesAreRight Promise = "stores-are-right"
-	// inOrder: a client receives each event once, in order and without gaps.
+	// inOrder: a client receives each event once, in order and without gaps, and an answer sorts after its question.
 	inOrder Promise = "in-order"
+	// deliveredLive: a connected member gets each event as a frame, in time, and without a needless reconnect or gap.
+	deliveredLive Promise = "delivered-live"
+	// autonomous: a region with most of its nodes serves its users, whatever happens to other regions or the database.
+	autonomous Promise = "autonomous"
 	// decisionsStand: an acknowledged change stands until a change that has seen it replaces it, unless it is void.
 	decisionsStand Promise = "decisions-stand"
 	// restrictionsWin: nobody holds a right that was validly withdrawn, or that only void decisions have granted.
@@ -68,10 +72,12 @@ func (r *run) report(v Violation) {
 }
 
 // hasReported reports whether the run has a violation with the same signature as v.
-func (r *run) hasReported(v Violation) bool {
+func (r *run) hasReported(v Violation) bool { return r.hasViolation(v.resembles) }
+
+func (r *run) hasViolation(matches func(Violation) bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.result.Violations, v.resembles)
+	return slices.ContainsFunc(r.result.Violations, matches)
 }
 
 func (v Violation) resembles(other Violation) bool { return v.Signature() == other.Signature() }

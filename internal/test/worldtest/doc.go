@@ -2,8 +2,8 @@
 // background work. Users reach them with the Go client, and operators with the client of the admin API.
 //
 // The network is in memory, so Run can use virtual time: a test that waits a minute for a failover takes a fraction of
-// a second. The clock stands still while a node waits for a real server, such as PostgreSQL. A test in which that server
-// hangs calls New, and runs in real time.
+// a second. The clock stands still while a node waits for a real server, such as PostgreSQL. A test in which that
+// server hangs calls New, and runs in real time.
 //
 //	worldtest.Run(t, worldtest.Config{}, func(t *testing.T, w *worldtest.World) {
 //		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")

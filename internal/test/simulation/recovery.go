@@ -1,0 +1,123 @@
+package simulation
+
+import (
+	"context"
+	"slices"
+
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+func makeBackup(c *call) error {
+	region := c.world.Region(c.arg(0))
+	if !c.isWhole(region) {
+		return errFaulty
+	}
+	made := backup{}
+	for _, d := range c.decisions {
+		if c.hasCopy(c.ctx, region, d) {
+			made.decisions = append(made.decisions, d)
+		}
+	}
+	made.dir = region.Backup()
+	c.faults.backups[region.Name] = made
+	c.takeSnapshot(region, made.decisions)
+	return nil
+}
+
+// recoverRegion destroys the disks of a region, and brings it back from its latest backup or without one. A
+// "without-database" recovery uses the backup, and the region can't open its database until the repair. A
+// "without-files" recovery has neither a backup nor the region's file storage.
+func recoverRegion(c *call) error {
+	lost, from := c.world.Region(c.arg(0)), backup{}
+	if c.arg(1) == "with-backup" || c.arg(1) == "without-database" {
+		from = c.faults.backups[lost.Name]
+	}
+	c.loseDisks(lost, from)
+	c.faults.snapshots[lost.Name] = snapshot{} // its origin is gone
+	lost.Destroy()
+	if c.arg(1) == "without-files" {
+		c.loseFiles(lost)
+		lost.DestroyFiles()
+	}
+	c.correctClocks(lost)
+	if c.arg(1) == "without-database" && c.scenario.HasDatabase {
+		lost.Configure = worldtest.WithoutDatabase
+	}
+	if from.dir == "" {
+		lost.Start()
+	} else {
+		lost.Recover(from.dir)
+	}
+	return nil
+}
+
+// loseDisks records that a region is about to lose everything that is not in the given backup.
+func (c *call) loseDisks(lost *worldtest.Region, from backup) {
+	c.checkZone()
+	// A replica that began after a thread mark has it only if the region may serve the mark's user.
+	var servedNowhereElse []string
+	for _, u := range c.users {
+		isServedElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
+			return other != lost && c.isWhole(other) && mayServe(c.ctx, other, u.Name)
+		})
+		mayBeServedThere := !c.isWhole(lost) || mayServe(c.ctx, lost, u.Name)
+		if mayBeServedThere && !isServedElsewhere {
+			servedNowhereElse = append(servedNowhereElse, u.Name)
+		}
+	}
+
+	var storedNowhereElse []string
+	for name, conv := range c.convs {
+		isStoredElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
+			return other != lost && c.isWhole(other) && hasReplica(c.ctx, other, conv.id)
+		})
+		if !isStoredElsewhere {
+			storedNowhereElse = append(storedNowhereElse, name)
+		}
+	}
+
+	for _, d := range c.decisions {
+		isElsewhere := slices.ContainsFunc(c.world.Regions, func(other *worldtest.Region) bool {
+			return other != lost && c.hasCopy(c.ctx, other, d)
+		})
+		isInDatabase := d.end < c.database.written && c.step.Verb != "remove-region" // only a recovery reads its rows
+		if !isInDatabase && !slices.Contains(from.decisions, d) {
+			d.isAtRisk = d.isAtRisk || !isElsewhere
+			d.marksAtRisk = append(d.marksAtRisk, servedNowhereElse...)
+			d.roomsAtRisk = append(d.roomsAtRisk, storedNowhereElse...)
+		}
+	}
+	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may contain an unfinished move
+}
+
+// hasCopy reports whether a region certainly stores a decision. For a conversation, it has to ask whether the region
+// has a complete replica.
+func (r *run) hasCopy(ctx context.Context, region *worldtest.Region, d *decision) bool {
+	isSettled := d.end <= r.settledBefore(r.now, r.now)
+	switch {
+	case d.outcome != acknowledged:
+		return false
+	case d.scope == everywhere:
+		return isSettled
+	case d.step.Verb == "block": // the other user's home has to enforce it
+		return isSettled && r.isWhole(region) && hasReplica(ctx, region, r.convs[d.step.Args[0]].id)
+	case d.scope == atHome:
+		return isSettled && r.isWhole(region) && mayServe(ctx, region, d.step.Actor)
+	case !r.isWhole(region) || (!isSettled && (d.servedBy != region.Name || r.hasRecovery(d.start, r.now))):
+		return false
+	}
+	return hasReplica(ctx, region, r.convs[d.room].id)
+}
+
+// mayServe reports whether a region is a user's home or standby.
+func mayServe(ctx context.Context, region *worldtest.Region, user string) bool {
+	u, err := shard.Set(region.Node().Region().Shards()).OfUser(user).UserHome(ctx, user)
+	return err == nil && (u.GetHome() == region.Name || u.GetNextHome() == region.Name)
+}
+
+func hasReplica(ctx context.Context, region *worldtest.Region, conv event.Conv) bool {
+	view, err := region.Node().Region().ShardOf(conv).Conversation(ctx, conv)
+	return err == nil && view != nil && view.NeedsReplica && len(view.HistoryStart) == 0
+}
