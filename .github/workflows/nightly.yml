@@ -46,6 +46,7 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
+      - run: sudo apt-get update && sudo apt-get install -y postgresql
       - run: make simulate FOR=1h
       - uses: actions/upload-artifact@v4
         if: failure()
