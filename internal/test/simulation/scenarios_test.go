@@ -2,8 +2,10 @@ package simulation
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -123,6 +125,30 @@ func TestEveryInvariantOfRegionsHasACheck(t *testing.T) {
 	require.Len(t, invariants, len(lines))
 	for i, line := range lines {
 		assert.True(t, strings.HasPrefix(line, "- "+invariants[i].beginning), "want a check for %q", line)
+	}
+}
+
+func TestGuardsInTheManualExist(t *testing.T) {
+	var sources strings.Builder
+	for _, dir := range []string{"cluster", "edge", "internal", "region"} {
+		require.NoError(t, filepath.WalkDir(filepath.Join(moduleRoot, dir), func(path string, _ fs.DirEntry, err error) error {
+			if strings.HasSuffix(path, "_test.go") {
+				sources.WriteString(readFile(t, path))
+			}
+			return err
+		}))
+	}
+
+	page := readFile(t, filepath.Join(moduleRoot, "docs", "internals", "testing.md"))
+	_, section, _ := strings.Cut(page, "## What guards each promise\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	guards := regexp.MustCompile("(?m)`(\\S+)` \\|$").FindAllStringSubmatch(section, -1)
+	require.NotEmpty(t, guards)
+
+	for _, match := range guards {
+		isCheck := slices.ContainsFunc(Stakes, func(s Stake) bool { return string(s.Promise) == match[1] })
+		isTest := strings.Contains(sources.String(), "\nfunc "+match[1]+"(")
+		assert.True(t, isCheck || isTest, "%s: want a promise with a stake, or a test", match[1])
 	}
 }
 
