@@ -44,7 +44,7 @@ const (
 	// Those that this region keeps: the content, and its description with the suffix infoSuffix.
 	fileDir = "files/"
 	copyDir = "copies/" // likewise, cached copies of other files
-	// An empty object for each file that is not sent yet, or that the sweeper should settle soon.
+	// An empty object for each file that is not sent yet, and one byte for each that the sweeper should settle soon.
 	unsentDir   = "unsent/"
 	leavingDir  = "leaving/" // an empty object for each attempt to give a file up: see give_up.go
 	forwardDir  = "forward/" // an empty object for each recent forward of a file: see hold.go

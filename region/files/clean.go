@@ -118,11 +118,12 @@ func (f *Files) removeIfUnneeded(ctx context.Context, x *findings) error {
 	return nil
 }
 
-// settleSoon lists a file among those that the sweeper settles next, and again until it succeeds.
+// settleSoon lists a file among those that the sweeper settles next, and again until it succeeds. The mark has a
+// byte, unlike that of an upload, so the sweeper doesn't wait for a message that this region may never get.
 func (f *Files) settleSoon(ctx context.Context, id string) error {
 	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+id, newBytes(nil), 0))
+	return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+id, newBytes([]byte{1}), 1))
 }
 
 // remove removes a file, whether it is kept or cached.

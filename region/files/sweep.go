@@ -139,15 +139,23 @@ func (s *sweeper) watchRegions(ctx context.Context) {
 // settleSent settles the uploads that have been sent, and removes them from the unsent ones. A standby usually has
 // fetched them with their message by then.
 func (s *sweeper) settleSent(ctx context.Context) error {
-	unsent, err := listIDs(ctx, s.cfg.Bucket, unsentDir)
-	if err != nil {
-		return s.bucketError(err)
+	var sent, unsent []string
+	for mark, err := range s.cfg.Bucket.List(ctx, unsentDir) {
+		if err != nil {
+			return s.bucketError(err)
+		}
+		id := strings.TrimPrefix(mark.Name, unsentDir)
+		delete(s.settled, s.keyOf(id)) // the message by which it was settled may be deleted
+		switch {
+		case HomeOf(id) == "":
+		case mark.Bytes > 0: // see settleSoon
+			sent = append(sent, id)
+		default:
+			unsent = append(unsent, id)
+		}
 	}
-	s.sending.files = len(unsent)
-	for _, id := range unsent { // the message by which it was settled may be deleted
-		delete(s.settled, s.keyOf(id))
-	}
-	var sent []string
+	s.sending.files = len(sent) + len(unsent)
+
 	for some := range slices.Chunk(unsent, maxLocated) {
 		uses, err := s.uses(ctx, some...)
 		if err != nil {
