@@ -24,6 +24,8 @@ type Database interface {
 	// IsCopying reports whether the database has yet to copy the older events of a conversation, which is in the shard
 	// with this bootstrap.
 	IsCopying(ctx context.Context, b *logpb.Bootstrap, conv event.Conv) (bool, error)
+	// IsRestoring reports whether the shard with this bootstrap has yet to get what the database has of an earlier log.
+	IsRestoring(ctx context.Context, b *logpb.Bootstrap) (bool, error)
 	// OlderPage returns the latest events that it has below a history start, at most limit of them.
 	OlderPage(ctx context.Context, view *state.View, limit int) (Page, error)
 }

@@ -29,6 +29,23 @@ func (h *History) CheckIndependent(ctx context.Context, conv event.Conv) error {
 	return fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, conv)
 }
 
+// checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.
+func (h *History) checkRestored(ctx context.Context, conv event.Conv) error {
+	b, err := h.shards.Of(conv).Bootstrap(ctx)
+	if err != nil {
+		return err
+	}
+
+	isRestoring, err := h.database.IsRestoring(ctx, b)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%w: the database: %w", shard.ErrUnavailable, err)
+	case isRestoring:
+		return fmt.Errorf("%w: %s is still restoring its commit log from the database", shard.ErrUnavailable, h.name)
+	}
+	return nil
+}
+
 // recoveredWithDatabase returns the bootstrap of a conversation's shard if the log was recovered and has a database.
 // Otherwise it returns nil.
 func (h *History) recoveredWithDatabase(ctx context.Context, conv event.Conv) (*logpb.Bootstrap, error) {

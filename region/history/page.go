@@ -59,6 +59,25 @@ type Page struct {
 // Page returns a page of a conversation. Events below the history start are read through the history region. A
 // forward page for a client has an event without content for each lost event.
 func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+	page, err := h.readPage(ctx, conv, q)
+	if err != nil || h.database == nil || !q.mayBeBackfill() || reachesUpto(page, q.Upto) {
+		return page, err
+	}
+
+	// The region that asks would record the missing events as lost, but they may be on their way from the database.
+	if err := h.checkRestored(ctx, conv); err != nil {
+		return Page{}, err
+	}
+	return h.readPage(ctx, conv, q) // the restore may have just ended
+}
+
+// mayBeBackfill reports whether another region asks for all the latest events below its history start.
+func (q Query) mayBeBackfill() bool {
+	isLatest := !q.Forward && q.Before.IsZero() && q.BeforeAt.Origin == ""
+	return isLatest && len(q.AskedRegions) > 0 && len(q.Upto) > 0 && q.Thread.IsZero() && len(q.Messages) == 0
+}
+
+func (h *History) readPage(ctx context.Context, conv event.Conv, q Query) (Page, error) {
 	sh := h.shards.Of(conv)
 	c, err := sh.Conversation(ctx, conv)
 	if err != nil {
@@ -161,6 +180,7 @@ func (h *History) page(ctx context.Context, sh shard.Shard, c *state.View, q Que
 		}
 		older = &below
 	}
+	shareEvents([]Page{page, *older}) // a backfill may have lowered the history start since c was read
 	return mergePages(*older, page, q), nil
 }
 

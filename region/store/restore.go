@@ -28,6 +28,14 @@ const (
 	restoreBytes = 256 << 10
 )
 
+// IsRestoring implements history.Database. The writer moves the position to the new log only after the restore.
+func (s *Store) IsRestoring(ctx context.Context, b *logpb.Bootstrap) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	at, err := s.position(ctx, int(b.GetShard()))
+	return at.origin != "" && at.origin != b.GetOrigin(), err
+}
+
 // restoreLog writes the users, conversations, events and records of the shard that only the database has into the log,
 // whose entries have this version. Nothing is written to the database meanwhile.
 func (w *writer) restoreLog(ctx context.Context, version uint32) error {
