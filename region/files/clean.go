@@ -29,6 +29,8 @@ const (
 	unsentTime = 24 * time.Hour
 	// maxPrefetchBytes is the size up to which a region fetches a file with its message.
 	maxPrefetchBytes = 8 << 20
+	// maxPrefetchAge keeps a backfill from filling the cache with a room's old files. Keepers get theirs by a sweep.
+	maxPrefetchAge = 7 * 24 * time.Hour
 	// maxFetchRetries is how often prefetch tries again to fetch a file.
 	maxFetchRetries = 5
 )
@@ -184,6 +186,10 @@ func (f *Files) follow(ctx context.Context, shard shard.Shard, prefetches *sync.
 
 // requestFiles requests the files of a message, except those beyond the sender's share of the queue.
 func (f *Files) requestFiles(ctx context.Context, e *event.Event, prefetches *sync.WaitGroup) {
+	if e.Forwarded == "" && f.cfg.Now().Sub(time.UnixMilli(e.Stamp.TS)) > maxPrefetchAge {
+		return
+	}
+
 	for _, file := range e.Files {
 		if f.prefetchQueue.TryAcquire(e.From) != nil {
 			return

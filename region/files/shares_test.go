@@ -53,14 +53,27 @@ func TestFilesOfOneSenderDelayNoOtherPrefetch(t *testing.T) {
 	var prefetches sync.WaitGroup
 	defer prefetches.Wait()
 	defer cancel()
+	now := event.Stamp{TS: time.Now().UnixMilli()}
 	for i := range maxPrefetches {
-		other.requestFiles(ctx, &event.Event{From: fmt.Sprint("ann:", i), Files: []event.File{slow}}, &prefetches)
+		other.requestFiles(ctx, &event.Event{Stamp: now, From: fmt.Sprint("ann:", i), Files: []event.File{slow}}, &prefetches)
 	}
 	<-stalled
-	other.requestFiles(ctx, &event.Event{From: "bob", Files: []event.File{small}}, &prefetches)
+	other.requestFiles(ctx, &event.Event{Stamp: now, From: "bob", Files: []event.File{small}}, &prefetches)
 	require.Eventually(t, func() bool {
 		return strings.Contains(fmt.Sprint(other.list(copyDir)), small.ID+infoSuffix)
 	}, time.Minute, 10*time.Millisecond)
+}
+
+func TestFilesOfOldMessagesAreNotPrefetched(t *testing.T) {
+	home, other := startSites(t, newFolder)
+	file := home.sent([]byte("minutes"))
+	lastYear := event.Stamp{TS: time.Now().AddDate(-1, 0, 0).UnixMilli()}
+
+	var prefetches sync.WaitGroup
+	other.requestFiles(t.Context(), &event.Event{Stamp: lastYear, From: "ann", Files: []event.File{file}}, &prefetches)
+	prefetches.Wait()
+
+	require.Empty(t, other.list(copyDir))
 }
 
 func TestFetchBeyondTheLimitEndsWithItsRequest(t *testing.T) {
