@@ -1,12 +1,13 @@
 package history
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -21,50 +22,71 @@ const (
 	// maxBackfillChanges bounds the events and the members whom they name in one entry, unless a single event names
 	// more. The shard's other commands wait while it is applied, for a few milliseconds.
 	maxBackfillChanges = 200
+	// pendingPage is how many requested backfills are listed at a time.
+	pendingPage = 1000
 )
 
 var backfillJob = job.Job{
 	Name:       "backfill",
 	Failure:    "cannot backfill: retrying",
 	Interval:   250 * time.Millisecond,
-	MaxBackoff: 10 * time.Second,
+	MaxBackoff: 250 * time.Millisecond, // the queue backs off, and only for the conversations that fail
 }
 
 // Backfill copies events from below the history starts of conversations to this region, for example after a move.
-// It works on the shards that this node leads, one conversation at a time, until ctx is done.
+// It works on the shards that this node leads, until ctx is done.
 func (h *History) Backfill(ctx context.Context, jobs *job.Runner) {
-	jobs.RunPerShard(ctx, len(h.shards), backfillJob, h.backfillShard)
+	jobs.Leadership.RunPerShard(ctx, len(h.shards), func(ctx context.Context, number int) {
+		queue := NewBackfillQueue(h.backfillRequested)
+		defer queue.Wait()
+
+		var after event.Conv
+		jobs.Run(ctx, backfillJob, func(ctx context.Context) (err error) {
+			after, err = queuePending(ctx, h.shards[number], queue, after)
+			return cmp.Or(err, queue.Err())
+		}, "shard", number)
+	})
 }
 
-// backfillShard copies all pending events page by page, the newest first. An interrupted backfill keeps the pages
-// that it has copied.
-func (h *History) backfillShard(ctx context.Context, number int) error {
-	for sh := h.shards[number]; ; {
-		convs, err := sh.PendingBackfills(ctx, 16)
-		if err != nil || len(convs) == 0 {
-			return err
-		}
-		var errs []error
-		for _, conv := range convs {
-			errs = append(errs, h.backfillConversation(ctx, sh, conv))
-		}
-		if err := errors.Join(errs...); err != nil {
-			return err
-		}
+// queuePending queues a page of the backfills that a shard has requested. It returns where the next page starts.
+func queuePending(ctx context.Context, sh shard.Shard, queue *BackfillQueue, after event.Conv) (event.Conv, error) {
+	var convs []event.Conv
+	err := sh.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
+		convs, err = l.PendingBackfillsAfter(after, pendingPage)
+		return err
+	})
+	if err != nil {
+		return after, err
 	}
-}
 
-func (h *History) backfillConversation(ctx context.Context, sh shard.Shard, conv event.Conv) error {
-	for {
+	for _, conv := range convs {
+		if queue.Has(conv) {
+			continue
+		}
 		c, err := sh.Conversation(ctx, conv)
-		if err != nil || c == nil || !c.NeedsBackfill {
-			return err
+		if err != nil {
+			return conv, err
 		}
-		if err := h.BackfillPage(ctx, sh, c); err != nil {
-			return err
+		if c != nil {
+			queue.Add(ctx, conv, c.HistoryRegion)
 		}
-		job.ReportProgress(ctx)
 	}
+
+	if len(convs) < pendingPage {
+		return event.Conv{}, nil
+	}
+	return convs[len(convs)-1], nil
+}
+
+// backfillRequested is the BackfillStep for the backfills that the log has requested. An interrupted backfill keeps the
+// pages that it has copied.
+func (h *History) backfillRequested(ctx context.Context, conv event.Conv) (hasMore bool, err error) {
+	sh := h.shards.Of(conv)
+	c, err := sh.Conversation(ctx, conv)
+	if err != nil || c == nil || !c.NeedsBackfill {
+		return false, err
+	}
+	return true, h.BackfillPage(ctx, sh, c)
 }
 
 // BackfillPage copies the latest events below a conversation's history start.
@@ -152,15 +174,25 @@ func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, err
 }
 
 // completeFromDatabase adds the events that only the database has to a result of pageBeforeStart. A recovered log may
-// have backfilled them before it was lost, so that the other regions have dropped them.
+// have backfilled them before it was lost, so that the other regions have dropped them. Or an earlier version
+// has copied them there from a region that is now lost.
 func (h *History) completeFromDatabase(ctx context.Context, c *state.View, page Page) (Page, error) {
-	if b, err := h.recoveredWithDatabase(ctx, c.ID); err != nil || b == nil {
-		return page, err
+	if h.database == nil {
+		return page, nil
 	}
 	stored, err := h.database.OlderPage(ctx, c, maxBackfillEvents)
+	if err != nil || len(stored.Events) == 0 {
+		return page, err
+	}
+
+	erasures, err := h.Erasures(ctx)
 	if err != nil {
 		return Page{}, err
 	}
+	for i, e := range stored.Events {
+		stored.Events[i] = erasures.Apply(e)
+	}
+
 	shareEvents([]Page{page, stored})
 	return mergePages(page, stored, Query{Limit: maxBackfillEvents, Bytes: maxBackfillBytes}), nil
 }

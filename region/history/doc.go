@@ -9,7 +9,8 @@
 //
 //   - A page has the same events in every region that has replicated them, wherever they are stored.
 //   - A forward page for a client has no gaps: each lost event is replaced by an event without content.
-//   - A backfill records an event as lost only after all regions have confirmed that they lack it.
+//   - A backfill records an event as lost only after all regions and the database have confirmed that they lack it.
+//   - Backfills take turns a page at a time. One that has failed, or whose history region differs, delays no other.
 //   - Content that is missing from the database is read from any region that has it.
 //
 // # Left to others

@@ -24,6 +24,7 @@ var snapshotQuery = register(query[event.Conv, *logpb.ConversationSnapshot]{
 })
 
 // PendingBackfills returns at most limit conversations whose events below the history start are to be copied here.
+// Nodes of earlier releases send this query.
 func (s Shard) PendingBackfills(ctx context.Context, limit int) ([]event.Conv, error) {
 	return pendingBackfillsQuery.ask(ctx, s, limit)
 }

@@ -11,8 +11,9 @@ import (
 
 // A replica has no events below its history start; they are read through the history region. Backfill lowers the
 // history start when a member has moved here, because that user may edit or resend their earlier messages. A standby
-// backfills for the same reason, and so does a replica that lacks the first copy of a dup. Dropping a replica raises
-// the history start when no member's home is here any more: the events are then read from a region that has them.
+// backfills for the same reason, and so does a replica that lacks the first copy of a dup. A region with a database
+// backfills every replica. Dropping a replica raises the history start when no member's home is here any more: the
+// events are then read from a region that has them.
 //
 // Both run in steps, and the conversation is complete between any two steps.
 
@@ -282,8 +283,13 @@ func (t *txn) storesOtherCopy(k *logpb.IdempotencyKey, e *event.Event) (bool, er
 }
 
 // PendingBackfills returns at most limit conversations that need a backfill.
-func (r Reader) PendingBackfills(limit int) (convs []event.Conv, err error) {
-	err = r.scan([]byte{tableBackfill}, []byte{tableBackfill + 1}, func(key, _ []byte) (bool, error) {
+func (r Reader) PendingBackfills(limit int) ([]event.Conv, error) {
+	return r.PendingBackfillsAfter(event.Conv{}, limit)
+}
+
+// PendingBackfillsAfter is PendingBackfills for the conversations whose IDs follow after.
+func (r Reader) PendingBackfillsAfter(after event.Conv, limit int) (convs []event.Conv, err error) {
+	err = r.scan(append(backfillKey(after), 0), []byte{tableBackfill + 1}, func(key, _ []byte) (bool, error) {
 		id, err := event.ConvFromBytes(key[1:])
 		convs = append(convs, id)
 		return len(convs) < limit, err
@@ -292,3 +298,33 @@ func (r Reader) PendingBackfills(limit int) (convs []event.Conv, err error) {
 }
 
 func backfillKey(c event.Conv) []byte { return append([]byte{tableBackfill}, c[:]...) }
+
+// Incomplete is a conversation of which the log lacks some events.
+type Incomplete struct {
+	Conv          event.Conv
+	HistoryRegion string       // "" if it has no history start
+	Gaps          []*logpb.Gap // its lost events
+}
+
+// IncompleteConversations examines at most limit conversations whose IDs follow after. next is the value of after for
+// the next call, or zero at the end.
+func (r Reader) IncompleteConversations(after event.Conv, limit int) (found []Incomplete, next event.Conv, err error) {
+	err = r.scan(append(convKey(after), 0), []byte{tableConv + 1}, func(key, value []byte) (bool, error) {
+		var x logpb.Conversation
+		if err := x.UnmarshalVT(value); err != nil {
+			return false, err
+		}
+
+		id := event.Conv(key[1:])
+		if len(x.GetHistoryStart())+len(x.GetGaps()) > 0 {
+			found = append(found, Incomplete{Conv: id, HistoryRegion: x.GetHistoryRegion(), Gaps: x.GetGaps()})
+		}
+
+		limit--
+		if limit == 0 {
+			next = id
+		}
+		return limit > 0, nil
+	})
+	return found, next, err
+}
