@@ -27,7 +27,8 @@ If it is interrupted, run it again.
 
 With --lost, remove a region that is permanently gone. Run this against a node in the --to region.
 The other regions stop waiting for the lost one and salvage what they have of its data, and the
-command reports what was lost. This is irreversible.`,
+command reports what was lost. This is irreversible. If the database still has the region's rows,
+recover the region from them instead.`,
 		Example: `  parley admin remove-region --region sa-east --to us-east --dry-run
   parley admin remove-region --region sa-east --to us-east
   parley admin remove-region --region sa-east --to us-east --lost`,

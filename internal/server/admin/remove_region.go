@@ -68,6 +68,10 @@ func (c *Client) RemoveRegion(
 	}
 }
 
+// lostWarning is the first progress note of a lost region's removal, if the deployment has a database.
+const lostWarning = "Warning: --lost doesn't read the lost region's rows in the database. If they still exist, " +
+	"recover the region with empty disks instead, and then remove it without --lost, which keeps its history."
+
 // removeRegion stops if the client disconnects.
 func (b *Backend) removeRegion(w http.ResponseWriter, r *http.Request) {
 	var req RemovalRequest
@@ -76,6 +80,10 @@ func (b *Backend) removeRegion(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	send := streamLines[removalStatus](w)
+	if req.Lost && b.Database != nil {
+		send(removalStatus{Progress: &removal.Progress{Note: lostWarning}})
+	}
+
 	var result RemovalResult
 	var err error
 	result.Result, err = b.Region.Remover.RemoveRegion(r.Context(), removal.Request{
