@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -31,8 +32,10 @@ type changes struct {
 	dropped         []event.Conv // conversations to delete, before the other changes are written
 	// Conversations with deletions of events that were copied from other regions, for which the log has no rows.
 	withDeletions []event.Conv
-	homes         map[string]*logpb.UserHome
-	records       recordColumns
+	// partial has the history region of each replica with a history start whose members have changed.
+	partial map[event.Conv]string
+	homes   map[string]*logpb.UserHome
+	records recordColumns
 
 	keepsEvents bool // events that the database has already stay as they are
 
@@ -61,6 +64,7 @@ func newChanges(region string) *changes {
 		convs:   make(map[event.Conv]conversationName),
 		members: make(map[memberID]*event.Member),
 		marks:   make(map[memberID]event.Cursor),
+		partial: make(map[event.Conv]string),
 		homes:   make(map[string]*logpb.UserHome),
 	}
 }
@@ -121,6 +125,9 @@ func (c *changes) changeMembers(
 		return err
 	}
 	hasOlderEvents := view != nil && len(view.HistoryStart) > 0 // another region had a replica before this one
+	if hasOlderEvents && view.NeedsReplica {
+		c.partial[conv] = view.HistoryRegion
+	}
 	isNewReplica := e == nil || (hasOlderEvents && view.HistoryStart.Covers(info.Head))
 	if hasOlderEvents && isNewReplica && !slices.Contains(c.withOlderEvents, conv) {
 		c.withOlderEvents = append(c.withOlderEvents, conv)
@@ -137,6 +144,14 @@ func (c *changes) changeMembers(
 			}
 			if u.GetMoves() > 0 { // the inviting region may not have known of the move
 				m.Home = u.GetHome()
+			}
+
+			own, err := shard.View(ctx, conv, m.User)
+			if err != nil {
+				return err
+			}
+			if own != nil { // a backfilled join comes after the role changes that followed it
+				m.Role = cmp.Or(own.Role, m.Role)
 			}
 			c.members[memberID{conv, m.User}] = &m
 		case slices.Contains(info.Left, m.User):

@@ -6,6 +6,8 @@
 //   - Rows are written in the same transaction as the position after them. So the database has each event once, and
 //     after a crash the writer continues from that position.
 //   - Each region writes to its own partitions, and reads no others to serve its users.
+//   - From entry version 8 on, a partition gets the whole history of the region's replicas, and only through the log.
+//     So the region reads that history by itself, and deletions reach it (backfill.go).
 //   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Bad data holds up neither that restore nor later rows. Backlog names it, and it is retried.
@@ -44,7 +46,7 @@
 //
 // # Ownership
 //
-// A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy
-// and expire older events, retry a restore, trim the log, and watch the backlog. The leader of shard 0 also rotates
-// keys. Close ends them all.
+// A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy,
+// backfill and expire older events, retry a restore, trim the log, and watch the backlog. The leader of shard 0 also
+// rotates keys. Close ends them all.
 package store

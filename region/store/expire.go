@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -12,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/region/job"
 )
 
-// Events that expire in the log lose their content in the database by their rows. Those that were copied from another
-// region have no rows, so the writer looks for them.
+// Events that expire in the log lose their content in the database by their rows. Those that older.go has copied from
+// another region have no rows until they are backfilled, so the writer looks for them.
 
 const (
 	// expirePause is the pause after each transaction, and after each page of conversations.
@@ -22,15 +21,11 @@ const (
 	expirePage = 200
 )
 
-// expireJob returns the schedule of expireRound.
-func expireJob() job.Job {
-	interval := time.Duration(knob.DatabaseExpirySeconds.Or(12*60*60)) * time.Second
-	return job.Job{
-		Name:     "database_retention",
-		Failure:  "cannot delete expired messages from the database: retrying",
-		Interval: interval,
-		Delay:    min(interval, 10*time.Minute),
-	}
+var expireJob = job.Job{
+	Name:     "database_retention",
+	Failure:  "cannot delete expired messages from the database: retrying",
+	Interval: 12 * time.Hour,
+	Delay:    10 * time.Minute,
 }
 
 // expireRound removes the content of the expired events below the history starts of the shard's conversations.

@@ -28,8 +28,8 @@ func (s *Store) IsCopying(ctx context.Context, b *logpb.Bootstrap, conv event.Co
 	return len(pending) > 0, err
 }
 
-// copyOlderEvents copies events from before the region had a replica, which other regions hold, one conversation after
-// the other. It returns only after an error.
+// copyOlderEvents copies the events that copyState leaves out, one conversation after the other. Before entry version
+// 8, it also copies those from before the region had a replica: see backfill.go. It returns only after an error.
 func (w *writer) copyOlderEvents(ctx context.Context) error {
 	for {
 		conv, done, err := w.nextOlderEvents(ctx)
@@ -73,9 +73,14 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 	if err != nil {
 		return err
 	}
-	if view != nil && !view.NeedsReplica {
-		done = done.Max(view.HistoryStart) // history doesn't come to a region that its users have left
+	isOwnedByLog, err := w.isOwnedByLog(ctx)
+	if err != nil {
+		return err
 	}
+	if view != nil && (isOwnedByLog || !view.NeedsReplica) { // history doesn't come to a region without members
+		done = done.Max(view.HistoryStart)
+	}
+
 	var page history.Page
 	if view != nil && !done.Covers(view.Head) {
 		// Includes events above the history start, because copyState has no rows for them.
@@ -98,6 +103,9 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 		done = done.With(e.Origin, e.Seq)
 	}
 	whole, emptied := w.olderChanges(conv, page)
+	if !page.More && !isOwnedByLog {
+		emptied.withDeletions = []event.Conv{conv} // applies deletions that were written during the copy
+	}
 	if err := cmp.Or(w.s.encrypt(whole), w.s.encrypt(emptied)); err != nil {
 		return err
 	}
@@ -131,9 +139,6 @@ func (w *writer) olderChanges(conv event.Conv, page history.Page) (whole, emptie
 	if missing > 0 {
 		w.log.Error("the content of older messages is lost: neither the database nor another region has it",
 			"conv", conv, "events", missing)
-	}
-	if !page.More {
-		emptied.withDeletions = []event.Conv{conv} // applies deletions that were written during the copy
 	}
 	return whole, emptied
 }

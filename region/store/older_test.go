@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 )
@@ -41,10 +42,12 @@ func (s *testRegion) take(conv event.Conv, batch *logpb.ReplicationBatch) {
 const origin = "eu-west.1"
 
 // introduced returns a region that has a replica of a room with earlier events of another region. Ann's home is this
-// region, and eva's is the other one.
+// region, and eva's is the other one. It isn't finalized, so it copies those events straight into the database.
 func introduced(t *testing.T, url string, said ...event.Event) (us *testRegion, others *startOtherRegion, room event.Conv) {
 	migrate(t, url)
 	us = newTestRegion(t, "us-east", url)
+	us.log.Config.SharedVersion = func() uint32 { return state.VersionDatabaseBackfill - 1 }
+	us.restartEmpty()
 	others, room = introduce(us, said...)
 	return us, others, room
 }

@@ -50,6 +50,10 @@ func newMovingReplica(t *testing.T, version uint32, older int) *movingReplica {
 	}
 	r.startStore()
 	t.Cleanup(r.stopStore)
+	if version >= state.VersionDatabaseBackfill {
+		r.backfill()
+		r.written(r.store)
+	}
 	return r
 }
 
@@ -254,7 +258,7 @@ func TestRecoveryBackfillsFromTheDatabase(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newMovingReplica(t, state.Version, restoreRows+10)
+			r := newMovingReplica(t, state.VersionDatabaseBackfill-1, restoreRows+10)
 			beforeBackup(r)
 			r.save(r.backup)
 			r.backfill()
@@ -270,7 +274,7 @@ func TestRecoveryBackfillsFromTheDatabase(t *testing.T) {
 
 func TestCopyOfOlderEventsDoesNotBringBackExpiredContent(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, state.VersionDatabaseBackfill-1, 1)
 	r.trim(r.lastWritten())
 	r.save(r.backup)
 	r.stopStore()

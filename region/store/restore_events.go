@@ -12,6 +12,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/keyring"
 )
 
@@ -21,6 +22,14 @@ import (
 func (w *writer) restoreEvents(
 	ctx context.Context, conv event.Conv, own *logpb.ConversationSnapshot,
 ) (events int, damage error) {
+	var erasures history.Erasures
+	if len(own.GetGaps()) > 0 { // no erasure has seen the events that were lost
+		var err error
+		if erasures, err = w.region.History.Erasures(ctx); err != nil {
+			return 0, err
+		}
+	}
+
 	heads := logpb.ToCursor(own.GetHeads())
 	seen := completeUpTo(own) // events up to here are in the log, or read from the database already
 	origins, after := cursorColumns(seen)
@@ -46,7 +55,8 @@ func (w *writer) restoreEvents(
 					lost := &logpb.LostEvents{Conv: conv[:], Heads: []*logpb.Pos{{Origin: e.Origin, Seq: e.Seq - 1}}}
 					items = append(items, &logpb.ReplicationItem{Lost: lost})
 				}
-				items, events = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(e.Event)}), events+1
+				items = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(erasures.Apply(e.Event))})
+				events++
 			}
 			seen = seen.With(e.Origin, e.Seq)
 		}

@@ -73,7 +73,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 				background.Go(func() {
 					w.retry(ctx, "cannot copy older events to the database: retrying", w.copyOlderEvents)
 				})
-				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob(), w.expireRound, "shard", i) })
+				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob, w.expireRound, "shard", i) })
 				background.Go(func() { w.checkBacklog(ctx) })
 				if i == 0 {
 					background.Go(func() { rotation.Run(ctx, 0, s.rotate) })
@@ -208,6 +208,10 @@ func (w *writer) follow(ctx context.Context) error {
 	w.writtenUpTo.Store(after)
 	w.assumedUpTo.Store(0)
 	w.failure.Store(nil)
+
+	older := w.startBackfills(ctx)
+	defer older.stop()
+
 	for hasRecords, isConfirmed := false, false; ; {
 		b, err := feed.Next(ctx)
 		if err == nil && !hasRecords {
@@ -233,7 +237,7 @@ func (w *writer) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := w.write(ctx, b, at, next, hasRecords); err != nil {
+		if err := w.write(ctx, b, at, next, hasRecords, older); err != nil {
 			return err
 		}
 		at = next
@@ -259,7 +263,9 @@ func (w *writer) advance(ctx context.Context, at position, origin string, row, t
 }
 
 // write writes a batch of rows and the position after them.
-func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position, withRecords bool) (err error) {
+func (w *writer) write(
+	ctx context.Context, b commitlog.Batch, at, next position, withRecords bool, older *backfills,
+) (err error) {
 	c := newChanges(w.s.cfg.Region)
 	for _, r := range b.Rows {
 		if err := c.add(ctx, w.shard, r); err != nil {
@@ -267,6 +273,9 @@ func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position
 		}
 	}
 	if err := w.keepUnrestored(ctx, c); err != nil {
+		return err
+	}
+	if err := older.takeOver(c); err != nil {
 		return err
 	}
 	if withRecords {

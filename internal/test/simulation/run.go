@@ -68,8 +68,6 @@ func Run(t *testing.T, s *Scenario, opts Options) Result {
 	if s.has("days") {
 		knob.RetentionSpeed.Turn(retentionSpeed)
 		defer knob.RetentionSpeed.Turn(0)
-		knob.DatabaseExpirySeconds.Turn(10)
-		defer knob.DatabaseExpirySeconds.Turn(0)
 	}
 
 	r := newRun(s, opts)

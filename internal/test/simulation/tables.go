@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -78,13 +79,15 @@ func (p partition) mentions(text string) bool {
 	return text != "" && slices.ContainsFunc(p, func(row tableRow) bool { return strings.Contains(row.text, text) })
 }
 
-func (p partition) members() (users []string) {
+// roles returns the role of each member.
+func (p partition) roles() map[string]string {
+	roles := make(map[string]string)
 	for _, row := range p {
 		if row.table == "members" {
-			users = append(users, row.id)
+			roles[row.id] = row.text
 		}
 	}
-	return users
+	return roles
 }
 
 // checkTables checks each region's rows for a conversation. Those of a removed region are the operator's to delete.
@@ -139,19 +142,19 @@ const lostByRestore = "trimmed before a recent dump could have it"
 
 // checkReplicaIsWritten checks that a replica's partition has its members, and the messages from before it began.
 func (a *audit) checkReplicaIsWritten(c *copies, s *stored, rows partition) {
-	var members []string
+	have, want := rows.roles(), make(map[string]string)
 	for _, m := range s.members {
-		members = append(members, m.User)
+		want[m.User] = m.Role
+		if a.authority.mayBeInherited(owner(c.name, m.User), nil, omniscient) {
+			want[m.User] = have[m.User] // inheriting a room may produce no row
+		}
 	}
-	if have, want := describeSet(rows.members()), describeSet(members); have != want {
+	if !maps.Equal(have, want) {
 		a.breaks(storesAreRight, "members in the database", c, s.region, fmt.Sprintf("has %q, want %q", have, want))
 	}
 
-	for _, p := range a.postsIn(c.name) {
-		if s.HistoryStart.Covers(p.cursor()) && !a.mayLack(p) && !rows.mentions(p.frame.Text) {
-			detail := fmt.Sprintf("lacks %q", p.step)
-			a.breaks(storesAreRight, "older history isn't in the database", c, s.region, detail)
-		}
+	if len(s.HistoryStart) > 0 {
+		a.breaks(storesAreRight, "older history isn't in the database", c, s.region, "up to "+s.HistoryStart.String())
 	}
 }
 
@@ -176,19 +179,10 @@ func (a *audit) checkNothingRemains(c *copies, region string, rows partition) {
 		return
 	}
 
-	s := c.in(region)
 	for _, row := range rows {
-		d := a.goneContentIn(c, row)
-		if d == nil {
-			continue
+		if d := a.goneContentIn(c, row); d != nil {
+			a.breaks(deletedForGood, "in the database", c, region, fmt.Sprintf("has %q", d.step))
 		}
-
-		what := "in the database"
-		id, _ := event.ParseID(row.id) // the row is an event
-		if s != nil && !s.NeedsReplica && s.HistoryStart.Get(id.Origin) >= id.Seq {
-			what = "in the older history of a former replica"
-		}
-		a.breaks(deletedForGood, what, c, region, fmt.Sprintf("has %q", d.step))
 	}
 }
 

@@ -26,8 +26,6 @@ var (
 	// RecentKeys lowers the size of a generation in the filter of idempotency keys. While it is turned, each answer of
 	// the filter is also compared with the plain lookup.
 	RecentKeys = &Knob{}
-	// DatabaseExpirySeconds lowers the time between two searches for expired messages that only the database has.
-	DatabaseExpirySeconds = &Knob{}
 	// RetentionSpeed multiplies the time that passes for the retention clocks, so that they follow a jump of days
 	// within a minute.
 	RetentionSpeed = &Knob{}

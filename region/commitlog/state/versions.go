@@ -248,4 +248,6 @@ const (
 	versionListedAfterDrop = 8
 	// versionErasedMarks is the first version in which an erasure's deletions don't resend the user's thread marks.
 	versionErasedMarks = 8
+	// VersionDatabaseBackfill is the first version in which a region with a database backfills all its replicas.
+	VersionDatabaseBackfill = 8
 )
