@@ -118,15 +118,18 @@ func (a *audit) checkTables(c *copies) {
 func (a *audit) checkEventsAreWritten(c *copies, s *stored, rows partition) {
 	for _, e := range s.events {
 		p := a.posts[e.Key]
-		if p == nil || !p.is(e) || e.IsDeleted() || (!e.Stored && !s.NeedsReplica) {
+		isPost := p != nil && p.is(e) && !e.IsDeleted()
+		if !e.Stored && (!isPost || !s.NeedsReplica) {
 			continue
 		}
 		a.noteIf(e.Stored, stakeTrimmed)
 
-		detail := fmt.Sprintf("lacks %q", p.step)
+		text := rows.textOf(e.ID())
+		detail := fmt.Sprintf("lacks the %s %s", e.Kind, e.Key)
 		restored := a.database.restored
 		switch {
-		case rows.textOf(e.ID()) == p.frame.Text:
+		case isPost && text == p.frame.Text:
+		case !isPost && text != "": // the log also trims changes of a room, and calls
 		case !e.Stored:
 			a.breaks(storesAreRight, "not in the database", c, s.region, detail)
 		case restored != nil && e.Stamp.TS < restored.takenAt.UnixMilli():
