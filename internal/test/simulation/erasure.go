@@ -57,6 +57,13 @@ func (c *call) erasesTopics(user string) {
 	}
 }
 
+// mayBeErased reports whether any erasure of a user may have begun.
+func (r *run) mayBeErased(user string) bool {
+	return slices.ContainsFunc(r.erasures, func(d *decision) bool {
+		return d.step.Args[0] == user && d.outcome != refused
+	})
+}
+
 // checkNotErased reports a violation if the actor, whose password has just worked, should no longer have one.
 func (c *call) checkNotErased() {
 	for _, d := range c.erasures {

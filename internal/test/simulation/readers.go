@@ -19,7 +19,8 @@ type reader struct {
 
 	// isForScreens means that the observations are compared with earlier or later ones, and not with the history.
 	isForScreens bool
-	// mayLackThreads means that the list of threads that the user follows may have been lost with their home.
+	// mayLackThreads means that the list of threads that the user follows may have been lost with their home, or
+	// erased. A thread that they follow by default is then unlisted until its next reply.
 	mayLackThreads bool
 }
 
@@ -29,7 +30,7 @@ func (r *run) observeUser(ctx context.Context, o observations, user User, isForS
 		witness:        witness{name: user.Name, all: o},
 		User:           r.connect(user.Name, user.Home).User,
 		isForScreens:   isForScreens,
-		mayLackThreads: slices.Contains(r.unprepared, user.Name),
+		mayLackThreads: slices.Contains(r.unprepared, user.Name) || r.mayBeErased(user.Name),
 	}
 	defer u.Close()
 	ctx, cancel := context.WithTimeout(ctx, worldtest.Patience) // rate limits can make it slow
