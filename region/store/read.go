@@ -8,10 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
-	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -74,25 +72,4 @@ func (s *Store) decryptContents(conv event.Conv, sealed map[event.ID][]byte, fou
 		found[id] = history.Content{Text: e.Text, Data: e.Data, Files: e.Files}
 	}
 	return nil
-}
-
-// trimContent removes the content of older events from the log, once the database has it. It returns when ctx
-// ends.
-func (w *writer) trimContent(ctx context.Context) {
-	keep := w.s.cfg.KeepContent
-	interval := min(max(keep/20, 50*time.Millisecond), time.Minute)
-	j := job.Job{Name: "trimming", Failure: "cannot trim the commit log: retrying", Interval: interval, Delay: interval}
-	w.trimmedUpTo.Store(0)
-	w.s.cfg.Jobs.Run(ctx, j, func(ctx context.Context) error {
-		for w.trimmedUpTo.Load() < w.writtenUpTo.Load() {
-			trim := &logpb.TrimContent{Upto: w.writtenUpTo.Load(), Before: time.Now().Add(-keep).UnixMilli()}
-			r, err := w.shard.AppendSync(ctx, &logpb.Command{TrimContent: trim})
-			if err != nil || r.Progress <= w.trimmedUpTo.Load() { // later events are too recent
-				return err
-			}
-			w.trimmedUpTo.Store(r.Progress)
-			job.ReportProgress(ctx)
-		}
-		return nil
-	}, "shard", w.number)
 }

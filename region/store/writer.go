@@ -190,6 +190,9 @@ func (w *writer) follow(ctx context.Context) error {
 		return err
 	}
 	defer w.startRetries(ctx)()
+	if err := w.reportRestore(ctx, after); err != nil {
+		return err
+	}
 	trimmed, err := w.lastTrimmedRow(ctx)
 	if err != nil {
 		return err

@@ -29,8 +29,8 @@ type database struct {
 	isDown bool
 	// written is the number of steps whose decisions the database certainly has.
 	written int
-	// dumped and restored are the latest dump that was taken, and the latest that was restored. Both may be nil.
-	dumped, restored *dump
+	// dumped is the latest dump, or nil.
+	dumped *dump
 }
 
 // dump is a backup of the database.
@@ -81,7 +81,6 @@ func restoreDump(c *call) error {
 	c.database.server.Restore(c.t, c.database.url)
 	c.database.isDown = false
 	c.database.written = from.written
-	c.database.restored = from
 
 	for _, p := range c.posts {
 		c.noteIf(p.start > from.step && p.isSafe(), stakeRestored)

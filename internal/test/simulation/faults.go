@@ -278,9 +278,6 @@ func (r *run) settle() error {
 	r.checkDeliveries(r.authority())
 	r.checkZone()
 	r.reportLasting(func(ctx context.Context) []Violation { return append(r.checkStores(ctx), r.checkNames(ctx)...) })
-	if r.hasReported(Violation{Promise: exactlyOnce, Case: lostByRestore}) {
-		panic(errHarness) // most requests about its conversation now fail, which would only repeat the violation
-	}
 	if r.scenario.HasDatabase {
 		r.database.written = r.now
 	}

@@ -126,22 +126,16 @@ func (a *audit) checkEventsAreWritten(c *copies, s *stored, rows partition) {
 
 		text := rows.textOf(e.ID())
 		detail := fmt.Sprintf("lacks the %s %s", e.Kind, e.Key)
-		restored := a.database.restored
 		switch {
 		case isPost && text == p.frame.Text:
 		case !isPost && text != "": // the log also trims changes of a room, and calls
 		case !e.Stored:
 			a.breaks(storesAreRight, "not in the database", c, s.region, detail)
-		case restored != nil && e.Stamp.TS < restored.takenAt.UnixMilli():
-			a.breaks(exactlyOnce, lostByRestore, c, s.region, detail)
 		default:
 			a.breaks(exactlyOnce, "trimmed, but not in the database", c, s.region, detail)
 		}
 	}
 }
-
-// lostByRestore is the Case for content that is dated before a restored dump, but has reached its region later.
-const lostByRestore = "trimmed before a recent dump could have it"
 
 // checkReplicaIsWritten checks that a replica's partition has its members, and the messages from before it began.
 func (a *audit) checkReplicaIsWritten(c *copies, s *stored, rows partition) {

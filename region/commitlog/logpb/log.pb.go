@@ -3888,6 +3888,7 @@ type TrimContent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Upto          uint64                 `protobuf:"varint,1,opt,name=upto,proto3" json:"upto,omitempty"`
 	Before        int64                  `protobuf:"varint,2,opt,name=before,proto3" json:"before,omitempty"` // Unix milliseconds
+	At            int64                  `protobuf:"varint,3,opt,name=at,proto3" json:"at,omitempty"`         // when the database had the rows up to upto, by the same clock; from version 8 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3932,6 +3933,13 @@ func (x *TrimContent) GetUpto() uint64 {
 func (x *TrimContent) GetBefore() int64 {
 	if x != nil {
 		return x.Before
+	}
+	return 0
+}
+
+func (x *TrimContent) GetAt() int64 {
+	if x != nil {
+		return x.At
 	}
 	return 0
 }
@@ -8080,10 +8088,11 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vDropReplica\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12%\n" +
 	"\x0ehistory_region\x18\x02 \x01(\tR\rhistoryRegion\x12&\n" +
-	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"9\n" +
+	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"I\n" +
 	"\vTrimContent\x12\x12\n" +
 	"\x04upto\x18\x01 \x01(\x04R\x04upto\x12\x16\n" +
-	"\x06before\x18\x02 \x01(\x03R\x06before\"\xc1\x02\n" +
+	"\x06before\x18\x02 \x01(\x03R\x06before\x12\x0e\n" +
+	"\x02at\x18\x03 \x01(\x03R\x02at\"\xc1\x02\n" +
 	"\x12ConversationChange\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12\x12\n" +

@@ -120,6 +120,7 @@ const (
 
 	tableTenure = '&' // tenure -> number of the last row before it and, from version 7 on, time of the last event
 	tableAge    = 'A' // time -> number of the last row at that time
+	tableStored = '9' // number of a row that isn't trimmed yet -> a time at which the database had it
 	tableReader = 'R' // region -> ReaderPosition: how far that region has replicated this log
 	tableExport = 'X' // target -> ExportPosition: how far an export target has received this log's events
 

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"encoding/binary"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -13,12 +15,19 @@ const maxTrimRows = 1_000
 // do deletions, which Reconcile sends without asking the database.
 func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 	t.s.meta.Stored = max(t.s.meta.GetStored(), x.GetUpto())
-	rows, err := t.Rows(max(t.s.meta.GetTrimmed(), t.s.meta.GetCompacted()), maxTrimRows)
+	after := max(t.s.meta.GetTrimmed(), t.s.meta.GetCompacted())
+	upto, err := t.lastRowToTrim(x, after)
+	if err != nil || upto <= after {
+		return Result{Progress: t.s.meta.GetTrimmed()}, err
+	}
+
+	rows, err := t.Rows(after, maxTrimRows)
 	if err != nil {
 		return Result{}, err
 	}
+	firstReceipt := receiptKey(t.s.meta.GetTrimmed() + 1)
 	for _, r := range rows {
-		if r.N > x.GetUpto() || (r.Event() != nil && t.isRecent(r.Event().Stamp, x.GetBefore())) {
+		if r.N > upto || (r.Event() != nil && t.isRecent(r.Event().Stamp, x.GetBefore())) {
 			break
 		}
 		if r.Event() != nil {
@@ -28,8 +37,54 @@ func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 		}
 		t.s.meta.Trimmed = r.N
 	}
-	return Result{Progress: t.s.meta.GetTrimmed()}, nil
+
+	trimmed := t.s.meta.GetTrimmed()
+	return Result{Progress: trimmed}, t.deleteReceipts(firstReceipt, receiptKey(trimmed+1))
 }
+
+// lastRowToTrim records the command's receipt, and returns the last row that the database has had for long enough.
+//
+// An event's own stamp doesn't say which dumps have it. It may have been imported or backfilled, or have waited for a
+// link or for the database.
+func (t *txn) lastRowToTrim(x *logpb.TrimContent, after uint64) (upto uint64, err error) {
+	if t.version < versionTrimByReceipt || x.GetAt() == 0 { // a purge sends an empty command, only to add an entry
+		return x.GetUpto(), nil
+	}
+	if err := t.addReceipt(x, after); err != nil {
+		return 0, err
+	}
+
+	err = t.scan(receiptKey(after+1), []byte{tableStored + 1}, func(key, value []byte) (more bool, err error) {
+		at := int64(binary.BigEndian.Uint64(value))
+		if at >= x.GetBefore() {
+			return at > x.GetAt()+maxClockLead, nil // a wrong clock's receipt must not block the later ones
+		}
+		upto = binary.BigEndian.Uint64(key[1:])
+		return upto < after+maxTrimRows, nil
+	})
+	return upto, err
+}
+
+// addReceipt records since when the database has had the rows up to x.Upto. If it once had later rows, it was restored,
+// and their time starts again when it gets them back.
+func (t *txn) addReceipt(x *logpb.TrimContent, after uint64) error {
+	key := receiptKey(x.GetUpto())
+	if err := t.deleteReceipts(append(key, 0), []byte{tableStored + 1}); err != nil {
+		return err
+	}
+
+	if isKnown, err := t.has(key); err != nil || isKnown || x.GetUpto() <= after {
+		return err
+	}
+	return t.set(key, binary.BigEndian.AppendUint64(nil, uint64(x.GetAt())))
+}
+
+// deleteReceipts deletes the receipts from one key up to, but excluding, another.
+func (t *txn) deleteReceipts(from, to []byte) error {
+	return t.scan(from, to, func(key, _ []byte) (more bool, err error) { return true, t.b.Delete(key, nil) })
+}
+
+func receiptKey(row uint64) []byte { return binary.BigEndian.AppendUint64([]byte{tableStored}, row) }
 
 // isRecent reports whether an event was written at or after the given time. Events with a stamp far in the future do
 // not count as recent: they may be old, and would block the trimming of all later rows.

@@ -61,3 +61,42 @@ func TestLastMessageIsNotTrimmedAfterAJoin(t *testing.T) {
 	require.NotNil(t, views[0].LastMessage)
 	require.Equal(t, "two", views[0].LastMessage.Text)
 }
+
+func TestContentAgesFromWhenTheDatabaseReceivedIt(t *testing.T) {
+	const keep = 3_600_000
+	type step struct {
+		at            int64 // in multiples of keep
+		upto, trimmed uint64
+	}
+	for name, steps := range map[string][]step{
+		"old events":          {{10, 3, 0}, {11, 5, 0}, {12, 5, 3}, {13, 5, 5}},
+		"a restored database": {{10, 3, 0}, {10, 5, 0}, {11, 3, 0}, {11, 5, 0}, {12, 5, 3}, {13, 5, 5}},
+		"a clock far ahead":   {{9000, 3, 0}, {10, 5, 0}, {12, 5, 5}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rs := newTestRegions(t, "aa")
+			defer rs.close()
+			aa, room := rs.at("aa"), event.KeyedRoom("a0", "one")
+			aa.append(&logpb.Command{CreateConversation: membership(room, "a0", "a0")})
+			for _, text := range []string{"1", "2", "3", "4", "5"} {
+				aa.append(&logpb.Command{PostEvent: &logpb.Event{Conv: room[:], From: "a0", Key: text, Kind: event.KindMessage, Text: text}})
+			}
+
+			start := aa.clock
+			for _, s := range steps {
+				at := start + s.at*keep
+				results := aa.apply(&logpb.Entry{Commands: []*logpb.Command{
+					{TrimContent: &logpb.TrimContent{Upto: s.upto, At: at, Before: at - keep}},
+					{TrimContent: &logpb.TrimContent{}}, // as from a purge
+				}})
+				require.Equal(t, s.trimmed, results[0].Progress, "%+v", s)
+			}
+
+			for _, s := range steps {
+				isKept, err := aa.has(receiptKey(s.upto))
+				require.NoError(t, err)
+				require.False(t, isKept)
+			}
+		})
+	}
+}

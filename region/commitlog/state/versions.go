@@ -250,4 +250,6 @@ const (
 	versionErasedMarks = 8
 	// VersionDatabaseBackfill is the first version in which a region with a database backfills all its replicas.
 	VersionDatabaseBackfill = 8
+	// versionTrimByReceipt is the first version that counts the age of content from when the database received it.
+	versionTrimByReceipt = 8
 )
