@@ -142,6 +142,8 @@ type Backlog struct {
 	// UnrestoredWhy names the first of them, each with its reason.
 	Unrestored    uint64   `json:"unrestored,omitempty"`
 	UnrestoredWhy []string `json:"unrestored_why,omitempty"`
+	// Missing counts the events whose content neither the database nor another region has.
+	Missing uint64 `json:"missing,omitempty"`
 }
 
 // setStatus copies the status from a node's answer.

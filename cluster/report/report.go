@@ -232,6 +232,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 			if b, known := sources.Backlog(ctx, i); known {
 				shard.Backlog = &reportpb.Backlog{Rows: b.Rows, Bytes: b.Bytes, WaitsMs: b.Age.Milliseconds()}
 				shard.Backlog.Unrestored, shard.Backlog.UnrestoredWhy = b.Unrestored, b.UnrestoredWhy
+				shard.Backlog.Missing = b.Missing
 				if b.Err != nil {
 					shard.Backlog.Error = b.Err.Error()
 				}
@@ -507,6 +508,7 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 				Why:     b.GetError(),
 			}
 			shard.Backlog.Unrestored, shard.Backlog.UnrestoredWhy = b.GetUnrestored(), b.GetUnrestoredWhy()
+			shard.Backlog.Missing = b.GetMissing()
 		}
 		for _, name := range slices.Sorted(slices.Values(best.GetVoters())) {
 			v := Voter{Name: name, NoVote: slices.Contains(best.GetNonVoters(), name)}

@@ -193,10 +193,11 @@ func (x *erasure) erasePages(
 ) error {
 	conv := event.Conv(c.GetConv())
 	q := history.Query{
-		Forward:   true,
-		Limit:     knob.ErasedEvents.Or(erasePageEvents),
-		Bytes:     erasePageBytes,
-		LocalOnly: localOnly,
+		Forward:       true,
+		Limit:         knob.ErasedEvents.Or(erasePageEvents),
+		Bytes:         erasePageBytes,
+		LocalOnly:     localOnly,
+		AllowsTrimmed: true, // a newer dump must not bring missing content back
 	}
 	for more := true; more; {
 		page, err := x.history.Page(ctx, conv, q)
@@ -207,7 +208,7 @@ func (x *erasure) erasePages(
 		for _, e := range page.Events {
 			q.After = q.After.With(e.Origin, e.Seq)
 			switch {
-			case e.From != x.user || e.ServerMade() || !e.HasContent():
+			case e.From != x.user || e.ServerMade() || (!e.HasContent() && !e.Stored):
 			case !e.IsRoomChange():
 				x.addMessage(erase, e)
 			case e.Kind == event.KindTopic && withTopics:

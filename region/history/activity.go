@@ -126,7 +126,7 @@ func (c activityContents) load(ctx context.Context, items []*logpb.ActivityItem)
 		if err != nil && ctx.Err() == nil && !errors.Is(err, shard.ErrUnavailable) {
 			return err
 		}
-		for _, e := range events {
+		for _, e := range slices.DeleteFunc(events, IsLost) {
 			c.restored[activityEvent{conv, e.ID()}] = e
 		}
 	}

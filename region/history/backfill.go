@@ -101,6 +101,8 @@ func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.Vie
 	if err != nil {
 		return err
 	}
+
+	page, _ = h.FindMissing(ctx, page, Query{Bytes: maxBackfillBytes}) // the rest is copied as missing
 	return WriteBackfill(ctx, sh, c, page)
 }
 
@@ -149,10 +151,11 @@ func startOfNewest(events []*event.Event) int {
 // regions before it returns an incomplete page.
 func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, error) {
 	q := Query{
-		Upto:         c.HistoryStart,
-		Limit:        knob.BackfillEvents.Or(maxBackfillEvents),
-		Bytes:        maxBackfillBytes,
-		AskedRegions: []string{h.name},
+		Upto:          c.HistoryStart,
+		Limit:         knob.BackfillEvents.Or(maxBackfillEvents),
+		Bytes:         maxBackfillBytes,
+		AskedRegions:  []string{h.name},
+		AllowsTrimmed: true,
 	}
 	if h.peers.IsRemoved(c.HistoryRegion) {
 		return h.pageFromAllRegions(ctx, c.ID, q)

@@ -22,8 +22,10 @@ type ContentSource interface {
 type Database interface {
 	ContentSource
 	// IsCopying reports whether the database has yet to copy the older events of a conversation, which is in the shard
-	// with this bootstrap.
-	IsCopying(ctx context.Context, b *logpb.Bootstrap, conv event.Conv) (bool, error)
+	// with this bootstrap. The database once had that shard's rows up to stored.
+	IsCopying(ctx context.Context, b *logpb.Bootstrap, stored uint64, conv event.Conv) (bool, error)
+	// ReportMissing says that the database lacks content of a conversation that the log has trimmed.
+	ReportMissing(ctx context.Context, shard int, conv event.Conv)
 	// IsRestoring reports whether the shard with this bootstrap has yet to get what the database has of an earlier log.
 	IsRestoring(ctx context.Context, b *logpb.Bootstrap) (bool, error)
 	// OlderPage returns the latest events that it has below a history start, at most limit of them.
@@ -42,68 +44,104 @@ type Content struct {
 // SetDatabase sets the source of content that was removed from the log. It must be called before the first read.
 func (h *History) SetDatabase(db Database) { h.database = db }
 
-// WithContent returns events of one conversation with their text, data and files. It reads these from the database for
-// events whose field Stored is set: the log has removed them there.
+// WithContent returns events of one conversation with their text, data and files, which the log has trimmed from the
+// events whose field Stored is set. If nobody has an event's content, a lost event takes its place.
 func (h *History) WithContent(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
-	return h.withContent(ctx, events, Query{})
+	events, err := h.withOwnContent(ctx, events)
+	if err != nil {
+		return nil, err
+	}
+
+	page, err := h.resolveTrimmed(ctx, Page{Events: events}, Query{})
+	return page.Events, err
 }
 
-// withContent is WithContent for the result of a query, whose fields LocalOnly and AllowsTrimmed apply.
-func (h *History) withContent(ctx context.Context, events []*event.Event, q Query) ([]*event.Event, error) {
-	var ids []event.ID
+// ForReplica is WithContent for an event that another region is to store. It stays trimmed if its content isn't found.
+func (h *History) ForReplica(ctx context.Context, e *event.Event) (*event.Event, error) {
+	if !e.Stored {
+		return e, nil
+	}
+	events, err := h.withOwnContent(ctx, []*event.Event{e})
+	if err != nil {
+		return nil, err
+	}
+
+	page, _ := h.FindMissing(ctx, Page{Events: events}, Query{}) // the other region keeps looking
+	return page.Events[0], nil
+}
+
+// withOwnContent returns events of one conversation with the content that the region's own database has.
+func (h *History) withOwnContent(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
+	ids := TrimmedIDs(events)
+	if len(ids) == 0 {
+		return events, nil
+	}
+
+	conv := events[0].Conv
+	found, err := h.ownContents(ctx, conv, ids)
+	if err != nil {
+		return nil, err
+	}
+	if h.database != nil && len(missingFrom(found, ids)) > 0 {
+		h.database.ReportMissing(ctx, conv.Shard(len(h.shards)), conv)
+	}
+	return withContents(events, found), nil
+}
+
+// ownContents reads from the region's database. A region that never had one has no such content.
+func (h *History) ownContents(ctx context.Context, conv event.Conv, ids []event.ID) (map[event.ID]Content, error) {
+	if h.database != nil {
+		return h.database.Contents(ctx, conv, ids)
+	}
+
+	p, err := h.shards.Of(conv).StorePosition(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !p.IsUntrimmed {
+		return nil, fmt.Errorf(
+			"%w: older messages are in the database, but this node has no database configured: set store.url",
+			shard.ErrUnavailable)
+	}
+	return make(map[event.ID]Content), nil
+}
+
+// TrimmedIDs returns the IDs of the events that lack their content because a log has trimmed it.
+func TrimmedIDs(events []*event.Event) (ids []event.ID) {
 	for _, e := range events {
 		if e.Stored {
 			ids = append(ids, e.ID())
 		}
 	}
-	if len(ids) == 0 || (h.database == nil && q.AllowsTrimmed) {
-		return events, nil
-	}
-	if h.database == nil {
-		return nil, fmt.Errorf("%w: older messages are in the database, but this node has no database configured",
-			shard.ErrUnavailable)
-	}
-	source := ContentSource(h)
-	if q.LocalOnly && q.AllowsTrimmed { // the region that asks also asks all others
-		source = h.database
-	}
-	found, err := source.Contents(ctx, events[0].Conv, ids)
-	if err != nil {
-		return nil, err
-	}
-	events = slices.Clone(events)
-	for i, e := range events {
-		if !e.Stored {
-			continue
-		}
-		content, ok := found[e.ID()]
-		if !ok && q.AllowsTrimmed {
-			continue
-		}
-		if !ok {
-			return nil, fmt.Errorf("%w: event %s of %s is missing from the database",
-				shard.ErrUnavailable, e.ID(), e.Conv)
-		}
-		if content.isDeleted {
-			events[i] = e.Emptied()
-			continue
-		}
-		restored := *e
-		restored.Text, restored.Data, restored.Files = content.Text, content.Data, content.Files
-		restored.Said, restored.Stored = 0, false
-		events[i] = &restored
-	}
-	return events, nil
+	return ids
 }
 
-// pageWithContent is WithContent for a page. The content makes the page larger, so pageWithContent shortens it to
-// q.Bytes.
-func (h *History) pageWithContent(ctx context.Context, page Page, q Query) (Page, error) {
-	events, err := h.withContent(ctx, page.Events, q)
-	if err != nil || q.Bytes == 0 {
-		page.Events = events
-		return page, err
+// withContents returns events with the content that was found for them.
+func withContents(events []*event.Event, found map[event.ID]Content) []*event.Event {
+	events = slices.Clone(events)
+	for i, e := range events {
+		content, ok := found[e.ID()]
+		switch {
+		case !ok:
+		case content.isDeleted:
+			events[i] = e.Emptied()
+		default:
+			restored := *e
+			restored.Text, restored.Data, restored.Files = content.Text, content.Data, content.Files
+			restored.Said, restored.Stored = 0, false
+			events[i] = &restored
+		}
 	}
+	return events
+}
+
+// shorten cuts a page to q.Bytes, after content has made it larger.
+func shorten(page Page, q Query) Page {
+	if q.Bytes == 0 {
+		return page
+	}
+
+	events := page.Events
 	if !q.Forward {
 		events = slices.Clone(events)
 		slices.Reverse(events)
@@ -120,5 +158,5 @@ func (h *History) pageWithContent(ctx context.Context, page Page, q Query) (Page
 		slices.Reverse(events)
 	}
 	page.Events = events
-	return page, nil
+	return page
 }

@@ -11,7 +11,8 @@
 //   - A forward page for a client has no gaps: each lost event is replaced by an event without content.
 //   - A backfill records an event as lost only after all regions and the database have confirmed that they lack it.
 //   - Backfills take turns a page at a time. One that has failed, or whose history region differs, delays no other.
-//   - Content that is missing from the database is read from any region that has it.
+//   - Content that is missing from the database is read from any region that has it. Once all have responded without
+//     it, readers get a lost event. Other replicas get the trimmed event instead, never an empty or deleted one.
 //
 // # Left to others
 //

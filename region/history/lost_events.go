@@ -27,16 +27,7 @@ func addLostEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query, 
 	// addLost adds the missing events of an origin up to seq. at is the stamp of event seq.
 	addLost := func(origin string, seq uint64, at event.Stamp) {
 		for next := have.Get(origin) + 1; next <= seq && len(events) < q.Limit; next++ {
-			e := &event.Event{
-				Conv:   c.ID,
-				Origin: origin,
-				Seq:    next,
-				Stamp:  at.Plus(int64(next - seq)),
-				From:   lostSender,
-				Kind:   event.KindLost,
-			}
-			e.Key = e.ID().String()
-			events = append(events, e)
+			events = append(events, lostEvent(c.ID, event.ID{Origin: origin, Seq: next}, at.Plus(int64(next-seq))))
 			have = have.With(origin, next)
 		}
 	}
@@ -65,6 +56,19 @@ func addLostEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query, 
 
 // lostSender is the sender of lost events.
 const lostSender = "-"
+
+// lostEvent returns the event that stands in for one that is lost.
+func lostEvent(conv event.Conv, id event.ID, at event.Stamp) *event.Event {
+	return &event.Event{
+		Conv:   conv,
+		Origin: id.Origin,
+		Seq:    id.Seq,
+		Stamp:  at,
+		From:   lostSender,
+		Key:    id.String(),
+		Kind:   event.KindLost,
+	}
+}
 
 // isComplete reports whether a page has no gaps after the cursor after. The last page must reach upto.
 func isComplete(after, upto event.Cursor, page Page) bool {
@@ -104,3 +108,6 @@ func pageOfLostConversation(ctx context.Context, sh shard.Shard, q Query) (Page,
 	}
 	return emptyPage(q)
 }
+
+// IsLost reports whether an event stands in for one that is lost, or whose content is.
+func IsLost(e *event.Event) bool { return e.Kind == event.KindLost }

@@ -1,32 +1,62 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// The database may lack content that the log has trimmed. That happens if the log was recovered from a backup, and the
-// region has dropped the replica since. The regions that have a replica then supply the content, until the
-// database has copied it again.
+// The database may lack content that the log has trimmed. That happens if the database was restored from an old dump,
+// or if the log was recovered from a backup, and the region has dropped the replica since. The other regions then
+// supply the content, until the database has copied it again.
+//
+// If nobody has it, readers get a lost event. Logs keep the trimmed event and copy it as it is, so it can still be
+// deleted, and a newer dump brings its content back.
+
+// independenceTimeout is how long a move waits for a database that it can do without.
+const independenceTimeout = time.Second
 
 // CheckIndependent returns ErrUnavailable while this region may need another one for the content of a conversation's
 // trimmed events. Until then, other regions must keep their replicas.
 func (h *History) CheckIndependent(ctx context.Context, conv event.Conv) error {
-	b, err := h.recoveredWithDatabase(ctx, conv)
-	if err != nil || b == nil {
+	if h.database == nil {
+		return nil
+	}
+
+	sh := h.shards.Of(conv)
+	b, err := sh.Bootstrap(ctx)
+	if err != nil {
 		return err
 	}
-	if isCopying, err := h.database.IsCopying(ctx, b, conv); err != nil || !isCopying {
+	stored, err := sh.StorePosition(ctx)
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, conv)
+
+	// An outage doesn't stop other moves: the former home's database keeps what is dropped meanwhile, and checks later.
+	needsDatabase := commitlog.IDOf(b).IsRecovered()
+	if !needsDatabase {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, independenceTimeout)
+		defer cancel()
+	}
+
+	isCopying, err := h.database.IsCopying(ctx, b, stored.Row, conv)
+	switch {
+	case err != nil && needsDatabase:
+		return err
+	case err == nil && isCopying:
+		return fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, conv)
+	}
+	return nil
 }
 
 // checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.
@@ -46,23 +76,43 @@ func (h *History) checkRestored(ctx context.Context, conv event.Conv) error {
 	return nil
 }
 
-// recoveredWithDatabase returns the bootstrap of a conversation's shard if the log was recovered and has a database.
-// Otherwise it returns nil.
-func (h *History) recoveredWithDatabase(ctx context.Context, conv event.Conv) (*logpb.Bootstrap, error) {
-	if h.database == nil {
-		return nil, nil
+// resolveTrimmed gives a page's trimmed events their content from any region, or else replaces them with lost events.
+func (h *History) resolveTrimmed(ctx context.Context, page Page, q Query) (Page, error) {
+	page, err := h.FindMissing(ctx, page, q)
+	if err != nil {
+		return Page{}, err
 	}
-	b, err := h.shards.Of(conv).Bootstrap(ctx)
-	if err != nil || !commitlog.IDOf(b).IsRecovered() {
-		return nil, err
+
+	for i, e := range page.Events {
+		if !e.Stored {
+			continue
+		}
+		if len(q.AskedRegions) > 0 { // only an earlier version asks like this, and it might store the lost event
+			return Page{}, fmt.Errorf("%w: event %s of %s is missing from the database",
+				shard.ErrUnavailable, e.ID(), e.Conv)
+		}
+		page.Events[i] = lostEvent(e.Conv, e.ID(), e.Stamp)
 	}
-	return b, nil
+	return page, nil
 }
 
-// Contents implements ContentSource. It reads from the region's database, which must be set, and asks the other regions
-// for the rest. Events that nobody has are left out, which is an error only while a region doesn't respond.
+// FindMissing looks in all regions for the content of a page's trimmed events, and shortens the page to q.Bytes. An
+// error means that more may be found later. The page is valid even then.
+func (h *History) FindMissing(ctx context.Context, page Page, q Query) (Page, error) {
+	ids := TrimmedIDs(page.Events)
+	if len(ids) == 0 {
+		return page, nil
+	}
+
+	found, err := h.Contents(ctx, page.Events[0].Conv, ids)
+	page.Events = withContents(page.Events, found)
+	return shorten(page, q), err
+}
+
+// Contents implements ContentSource. It reads from the region's database, and asks the other regions for the rest.
+// Events that nobody has are left out, which is an error only while a region doesn't respond.
 func (h *History) Contents(ctx context.Context, conv event.Conv, ids []event.ID) (map[event.ID]Content, error) {
-	found, err := h.database.Contents(ctx, conv, ids)
+	found, err := h.ownContents(ctx, conv, ids)
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +132,7 @@ func (h *History) Contents(ctx context.Context, conv event.Conv, ids []event.ID)
 		}
 	}
 	if err != nil && len(missingFrom(found, missing)) > 0 {
-		return nil, fmt.Errorf("%w: ask other regions for events of %s that are missing from the database: %w",
+		return found, fmt.Errorf("%w: ask other regions for events of %s that are missing from the database: %w",
 			shard.ErrUnavailable, conv, err)
 	}
 	return found, nil
@@ -114,6 +164,7 @@ func (h *History) contentsIn(
 			AskedRegions:  []string{h.name},
 			LocalOnly:     true,
 			AllowsTrimmed: true,
+			Wanted:        wanted,
 		})
 		if err != nil {
 			return nil, err
@@ -130,6 +181,31 @@ func (h *History) contentsIn(
 		wanted = slices.DeleteFunc(wanted, func(id event.ID) bool { return id.Seq <= after.Get(id.Origin) })
 	}
 	return found, nil
+}
+
+// pageOfLeftovers returns the content of the events q.Wanted that the database has although the log doesn't, because a
+// restore has brought back the rows of a dropped replica. The events have only their IDs besides.
+func (h *History) pageOfLeftovers(ctx context.Context, c *state.View, q Query) (Page, error) {
+	ids := slices.DeleteFunc(slices.Clone(q.Wanted), func(id event.ID) bool {
+		return id.Seq > c.HistoryStart.Get(id.Origin)
+	})
+	if len(ids) == 0 || h.database == nil {
+		return Page{}, nil
+	}
+
+	found, err := h.database.Contents(ctx, c.ID, ids)
+	if err != nil {
+		return Page{}, err
+	}
+
+	slices.SortFunc(ids, func(a, b event.ID) int { return cmp.Compare(a.Seq, b.Seq) })
+	var events []*event.Event
+	for _, id := range ids {
+		if _, ok := found[id]; ok {
+			events = append(events, lostEvent(c.ID, id, event.Stamp{}))
+		}
+	}
+	return shorten(Page{Events: withContents(events, found), More: true}, q), nil // the log's own events follow
 }
 
 // cursorsAround returns the closest cursors between which some events lie.

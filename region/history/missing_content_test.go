@@ -19,6 +19,8 @@ func (emptyDatabase) Contents(context.Context, event.Conv, []event.ID) (map[even
 	return map[event.ID]history.Content{}, nil
 }
 
+func (emptyDatabase) ReportMissing(context.Context, int, event.Conv) {}
+
 // regionsWithContent has two regions: bb, which returns one event per page, and cc, which returns all at once.
 type regionsWithContent struct {
 	region.OtherRegions
@@ -56,8 +58,9 @@ func TestMissingContentComesFromOtherRegions(t *testing.T) {
 	found, err := h.Contents(t.Context(), room, []event.ID{last.ID(), other.ID(), lost.ID(), first.ID()})
 	require.NoError(t, err, "all regions have responded")
 	require.Equal(t, want, found)
-	_, err = h.WithContent(t.Context(), []*event.Event{lost})
-	require.ErrorContains(t, err, "event aa.1/2 of "+room.String()+" is missing from the database")
+	events, err := h.WithContent(t.Context(), []*event.Event{lost})
+	require.NoError(t, err)
+	require.Equal(t, event.KindLost, events[0].Kind)
 
 	others.errOfCC = context.DeadlineExceeded
 	found, err = h.Contents(t.Context(), room, []event.ID{first.ID(), other.ID(), last.ID()})

@@ -37,8 +37,11 @@ type Query struct {
 	// are missing here. With LocalOnly, no region is asked for such events.
 	AskedRegions []string
 	LocalOnly    bool
-	// AllowsTrimmed returns an event whose content is missing from the database with Stored set, instead of an error.
+	// AllowsTrimmed returns an event with Stored set if its content is missing from the database of the region that has
+	// the event. No other region is asked for the content: FindMissing does that.
 	AllowsTrimmed bool
+	// Wanted lists the events of a forward page whose content another region is looking for.
+	Wanted []event.ID
 }
 
 // Page is the result of a Query: events in order, the oldest first.
@@ -97,7 +100,14 @@ func (h *History) readPage(ctx context.Context, conv event.Conv, q Query) (Page,
 	if len(q.Messages) > 0 {
 		return h.pageOfMessages(ctx, sh, c, q)
 	}
+	if page, err := h.pageOfLeftovers(ctx, c, q); err != nil || len(page.Events) > 0 {
+		return page, err
+	}
+
 	page, err := h.page(ctx, sh, c, q)
+	if err == nil && !q.AllowsTrimmed {
+		page, err = h.resolveTrimmed(ctx, page, q)
+	}
 	if err == nil && q.CountReplies {
 		page.Threads, err = threadsOf(ctx, sh, conv, q.Member, page)
 	}
@@ -162,15 +172,19 @@ func (h *History) page(ctx context.Context, sh shard.Shard, c *state.View, q Que
 	if err != nil {
 		return Page{}, err
 	}
-	page, err := h.pageWithContent(ctx, Page{
-		Events:   stored.Events,
+	events, err := h.withOwnContent(ctx, stored.Events)
+	if err != nil {
+		return Page{}, err
+	}
+	page := shorten(Page{
+		Events:   events,
 		More:     stored.More,
 		BeforeAt: local.Before,
 		Thread:   q.Thread,
 		Replies:  RepliesTo(stored.Events, stored.ReplyCounts),
 	}, q)
-	if err != nil || (older == nil && !needsEarlier(c, q, page)) {
-		return page, err
+	if older == nil && !needsEarlier(c, q, page) {
+		return page, nil
 	}
 	if older == nil {
 		q.BeforeAt = local.Before
@@ -227,6 +241,7 @@ func (h *History) pageBelowHistoryStart(ctx context.Context, c *state.View, q Qu
 		return Page{}, shard.ErrUnavailable
 	}
 	q.AskedRegions = append(slices.Clip(q.AskedRegions), h.name)
+	q.AllowsTrimmed = true // the first region to ask looks for missing content
 	if q.Upto == nil {
 		q.Upto = c.HistoryStart
 	} else {

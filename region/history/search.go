@@ -33,9 +33,35 @@ type SearchResult struct {
 // Search finds messages in the conversations q.Convs or, if that is empty, in all conversations of the user. The
 // history region finds the messages below a conversation's history start.
 func (h *History) Search(ctx context.Context, q commitlog.Search) (SearchResult, error) {
+	for {
+		result, matches, err := h.findMatches(ctx, q)
+		if err != nil {
+			return SearchResult{}, err
+		}
+
+		for _, m := range matches {
+			e, err := h.withLatestText(ctx, m)
+			if err != nil {
+				return SearchResult{}, err
+			}
+			if e != nil {
+				result.Messages = append(result.Messages, FoundMessage{e, m.SortKey})
+			}
+			q.After = m.SortKey
+		}
+
+		areAllLost := len(matches) > 0 && len(result.Messages) == 0
+		if !areAllLost || !result.More { // a client can't continue from an empty page
+			return result, nil
+		}
+	}
+}
+
+// findMatches returns a result without its messages, and those messages as the logs have them.
+func (h *History) findMatches(ctx context.Context, q commitlog.Search) (SearchResult, []commitlog.FoundMessage, error) {
 	found, err := h.searchShards(ctx, q)
 	if err != nil {
-		return SearchResult{}, err
+		return SearchResult{}, nil, err
 	}
 	found = append(found, h.searchEarlier(ctx, q, found)...)
 	var result SearchResult
@@ -58,14 +84,7 @@ func (h *History) Search(ctx context.Context, q commitlog.Search) (SearchResult,
 	if len(all) > q.Limit {
 		all, result.More = all[:q.Limit], true
 	}
-	for _, m := range all {
-		e, err := h.withLatestText(ctx, m)
-		if err != nil {
-			return SearchResult{}, err
-		}
-		result.Messages = append(result.Messages, FoundMessage{e, m.SortKey})
-	}
-	return result, nil
+	return result, all, nil
 }
 
 // searchShards searches in this region's log. A lost shard makes the result incomplete, unless it has the only
@@ -117,14 +136,14 @@ func (h *History) searchEarlier(ctx context.Context, q commitlog.Search, found [
 	return answers
 }
 
-// withLatestText returns a message with the content of its latest edit.
+// withLatestText returns a message with the content of its latest edit, or nil if either is lost.
 func (h *History) withLatestText(ctx context.Context, m commitlog.FoundMessage) (*event.Event, error) {
 	events := []*event.Event{m.Message}
 	if m.Edit != nil {
 		events = append(events, m.Edit)
 	}
 	events, err := h.WithContent(ctx, events)
-	if err != nil {
+	if err != nil || slices.ContainsFunc(events, IsLost) {
 		return nil, err
 	}
 	if m.Edit == nil {

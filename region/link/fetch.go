@@ -34,12 +34,13 @@ type missing struct {
 // nor its history region has are recorded as lost. Otherwise later events would wait for them.
 func (r *reader) fetch(ctx context.Context, m missing) error {
 	q := history.Query{
-		Forward:      true,
-		After:        m.after,
-		Upto:         m.upto,
-		Limit:        knob.FetchedEvents.Or(maxFetchEvents),
-		Bytes:        maxFetchBytes,
-		AskedRegions: []string{r.region.Name()},
+		Forward:       true,
+		After:         m.after,
+		Upto:          m.upto,
+		Limit:         knob.FetchedEvents.Or(maxFetchEvents),
+		Bytes:         maxFetchBytes,
+		AskedRegions:  []string{r.region.Name()},
+		AllowsTrimmed: true,
 	}
 	for more := !q.After.Covers(q.Upto); more; {
 		page, err := r.peer.page(ctx, m.conv, q)
@@ -50,6 +51,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		if err != nil {
 			return err
 		}
+		page, _ = r.region.History.FindMissing(ctx, page, q) // the rest is copied as missing
 		more = page.More
 		if more && len(page.Events) == 0 {
 			return fmt.Errorf("%s sent an empty page but indicated that there are more", r.peer.name)
@@ -76,7 +78,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		if len(items) == 0 {
 			continue
 		}
-		if err := r.check(items); err != nil {
+		if err := r.check(ctx, items); err != nil {
 			return err
 		}
 		if err := m.write(items); err != nil {

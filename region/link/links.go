@@ -462,6 +462,7 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 		AskedRegions:  q.AskedRegions,
 		LocalOnly:     q.LocalOnly,
 		AllowsTrimmed: q.AllowsTrimmed,
+		Wanted:        logpb.FromIDs(q.Wanted),
 		ThreadOrigin:  q.Thread.Origin,
 		ThreadSeq:     q.Thread.Seq,
 		CountReplies:  q.CountReplies,

@@ -250,7 +250,7 @@ func (r *reader) localShard() shard.Shard { return r.region.Shards()[r.shard] }
 
 // replicate writes rows to the log, together with the position. It fetches missing earlier events first.
 func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
-	if err := r.check(rows.GetItems()); err != nil {
+	if err := r.check(ctx, rows.GetItems()); err != nil {
 		return err
 	}
 	for {
@@ -352,7 +352,7 @@ func (r *reader) writeFetched(ctx context.Context, rows *linkpb.Rows, items []*l
 }
 
 // check refuses invalid events, which would harm every reader of the log, and rooms that may not be stored here.
-func (r *reader) check(items []*logpb.ReplicationItem) error {
+func (r *reader) check(ctx context.Context, items []*logpb.ReplicationItem) error {
 	maxTS := r.peer.now().Add(maxClockAhead).UnixMilli()
 	for _, item := range items {
 		if err := r.checkZone(item); err != nil {
@@ -366,7 +366,7 @@ func (r *reader) check(items []*logpb.ReplicationItem) error {
 			err = e.Check()
 		}
 		if err == nil && e.Stored {
-			err = errors.New("event has no content")
+			err = r.checkMissingContent(ctx, e)
 		}
 		if err != nil {
 			return fmt.Errorf("invalid event from %s: %w", r.peer.name, err)
@@ -376,6 +376,15 @@ func (r *reader) check(items []*logpb.ReplicationItem) error {
 		}
 	}
 	return nil
+}
+
+// checkMissingContent returns an error unless the log can store an event whose content is missing.
+func (r *reader) checkMissingContent(ctx context.Context, e *event.Event) error {
+	b, err := r.localShard().Bootstrap(ctx)
+	if err != nil || b.GetInUse() >= state.VersionMissingContent {
+		return err
+	}
+	return fmt.Errorf("the content of event %s is missing: finalize the upgrade to copy it as missing", e.ID())
 }
 
 // warnClockAhead logs an error if a region stamps events far in the future, at most once per alarmInterval.

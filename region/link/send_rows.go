@@ -51,12 +51,12 @@ func (s *Service) appendItems(
 ) ([]*logpb.ReplicationItem, error) {
 	switch c := r.Change.(type) {
 	case *state.EventAdded:
-		withContent, err := s.region.History.WithContent(ctx, []*event.Event{c.Event})
+		e, err := s.region.History.ForReplica(ctx, c.Event)
 		if err != nil {
 			return nil, err
 		}
 		items = append(items, &logpb.ReplicationItem{
-			Event:        logpb.FromEvent(withContent[0]),
+			Event:        logpb.FromEvent(e),
 			Destinations: r.Destinations,
 			Trace:        s.traceOf(shard, c),
 		})

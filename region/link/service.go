@@ -312,6 +312,7 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		AskedRegions:  q.GetAskedRegions(),
 		LocalOnly:     q.GetLocalOnly(),
 		AllowsTrimmed: q.GetAllowsTrimmed(),
+		Wanted:        logpb.ToIDs(q.GetWanted()),
 		Thread:        event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()},
 		CountReplies:  q.GetCountReplies(),
 		Messages:      logpb.ToIDs(q.GetMessages()),

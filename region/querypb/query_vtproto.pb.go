@@ -2944,6 +2944,18 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 			dAtA[i] = 0xe2
 		}
 	}
+	if m.IsUntrimmed {
+		i--
+		if m.IsUntrimmed {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0x90
+	}
 	if m.UnstoredSince != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.UnstoredSince))
 		i--
@@ -5485,6 +5497,9 @@ func (m *AskReply) SizeVT() (n int) {
 	}
 	if m.UnstoredSince != 0 {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.UnstoredSince))
+	}
+	if m.IsUntrimmed {
+		n += 3
 	}
 	if len(m.Zones) > 0 {
 		for _, e := range m.Zones {
@@ -12680,6 +12695,26 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 962:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsUntrimmed", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsUntrimmed = bool(v != 0)
 		case 1020:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Zones", wireType)

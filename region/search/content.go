@@ -2,7 +2,6 @@ package search
 
 import (
 	"context"
-	"errors"
 
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -15,9 +14,6 @@ type eventID struct {
 	conv event.Conv
 	id   event.ID
 }
-
-var errNoHistory = errors.New(
-	"older messages are in the database, but this node has no database configured: set store.url")
 
 // withContent returns messages and edits with the content that only the database has. Events that it has lost stay
 // empty.
@@ -32,9 +28,6 @@ func (x *indexSet) withContent(ctx context.Context, sources []source) ([]source,
 	}
 	if len(stored) == 0 {
 		return sources, nil
-	}
-	if x.cfg.History == nil {
-		return nil, errNoHistory
 	}
 	contents := make(map[eventID]history.Content)
 	for conv, ids := range stored {

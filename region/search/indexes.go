@@ -30,7 +30,7 @@ type Config struct {
 	Shards func() []*commitlog.Shard
 	// Dir is the folder of the log. Indexes in it whose shard the node does not hold are removed.
 	Dir string
-	// History has the content that was removed from the log; nil without a database.
+	// History has the content that was removed from the log.
 	History history.ContentSource
 	Logger  *slog.Logger
 

@@ -92,10 +92,14 @@ var storePositionQuery = register(query[noArgs, state.StorePosition]{
 	decodeRequest: decodeNoArgs,
 	read:          func(l leader, _ noArgs) (state.StorePosition, error) { return l.StorePosition() },
 	encodeReply: func(p state.StorePosition) *reply {
-		return &reply{StoredRow: p.Row, UnstoredSince: p.UnstoredSince}
+		return &reply{StoredRow: p.Row, UnstoredSince: p.UnstoredSince, IsUntrimmed: p.IsUntrimmed}
 	},
 	decodeReply: func(a *reply) (state.StorePosition, error) {
-		return state.StorePosition{Row: a.GetStoredRow(), UnstoredSince: a.GetUnstoredSince()}, nil
+		return state.StorePosition{
+			Row:           a.GetStoredRow(),
+			UnstoredSince: a.GetUnstoredSince(),
+			IsUntrimmed:   a.GetIsUntrimmed(),
+		}, nil
 	},
 })
 

@@ -155,6 +155,9 @@ func (w *writer) backfillPage(ctx context.Context, conv event.Conv) (hasMore boo
 	}
 
 	if !view.NeedsReplica { // history doesn't come to a region that its users have left, unless it is already there
+		if areLeftovers, err := w.hasLeftovers(ctx, view); err != nil || areLeftovers {
+			return false, err
+		}
 		if hasRows, err := w.s.hasOlderRows(ctx, view); err != nil || !hasRows {
 			return false, err
 		}

@@ -16,6 +16,9 @@ type Backlog struct {
 	// UnrestoredWhy names up to maxNamed of them, each with its reason.
 	Unrestored    uint64
 	UnrestoredWhy []string
+
+	// Missing counts the trimmed events whose content no region has, unless an operator has accepted their loss.
+	Missing uint64
 }
 
 // Backlog returns the backlog of a shard that this node writes to the database. It returns false for other shards,
@@ -41,6 +44,7 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 		b.Err = *failure
 	}
 	b.Unrestored, b.UnrestoredWhy = w.unrestored.describe()
+	b.Missing = uint64(w.missingEvents.Load())
 	return b, true
 }
 

@@ -43,7 +43,7 @@ func (w *writer) eraseInBatches(ctx context.Context, c *changes, at position) er
 		err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 			more = false // a transaction may run again
 			w.queuePosition(b, queries, at, at)
-			if first && len(c.dropped) > 0 {
+			if first && len(c.dropped) > 0 && !c.dropsLeftovers {
 				b.Queue(queries["delete_older"], c.region, c.dropped)
 			}
 			if len(c.withDeletions) == 0 {

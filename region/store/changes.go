@@ -37,6 +37,12 @@ type changes struct {
 	homes   map[string]*logpb.UserHome
 	records recordColumns
 
+	// toCopyAgain has the conversations whose events are to be compared with the partition, from the first one on.
+	toCopyAgain map[event.Conv]struct{}
+
+	// dropsLeftovers keeps the dropped conversations in the table "older" until their rows are gone.
+	dropsLeftovers bool
+
 	keepsEvents bool // events that the database has already stay as they are
 
 	sealed sealedChanges // set by Store.encrypt
@@ -66,6 +72,8 @@ func newChanges(region string) *changes {
 		marks:   make(map[memberID]event.Cursor),
 		partial: make(map[event.Conv]string),
 		homes:   make(map[string]*logpb.UserHome),
+
+		toCopyAgain: make(map[event.Conv]struct{}),
 	}
 }
 
@@ -101,7 +109,9 @@ func (c *changes) add(ctx context.Context, shard shard.Shard, r *state.Row) erro
 }
 
 func (c *changes) addEvent(ctx context.Context, shard shard.Shard, e *event.Event) error {
-	if !e.Stored { // otherwise the database has the content already
+	if e.Stored { // it has arrived without its content, unless the database already has that
+		c.toCopyAgain[e.Conv] = struct{}{}
+	} else {
 		c.events[eventID{e.Conv, e.ID()}] = e
 		if err := c.recordDeletion(ctx, shard, e); err != nil {
 			return err
@@ -212,6 +222,7 @@ func isOutdatedDrop(ctx context.Context, shard shard.Shard, conv event.Conv, row
 func (c *changes) dropReplica(conv event.Conv) {
 	c.dropped = append(c.dropped, conv)
 	delete(c.convs, conv)
+	delete(c.toCopyAgain, conv)
 	maps.DeleteFunc(c.events, func(id eventID, _ *event.Event) bool { return id.conv == conv })
 	maps.DeleteFunc(c.members, func(id memberID, _ *event.Member) bool { return id.conv == conv })
 	maps.DeleteFunc(c.marks, func(id memberID, _ event.Cursor) bool { return id.conv == conv })
@@ -261,7 +272,7 @@ func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
 		b.Queue(queries["older_wait"], c.region, c.withDeletions)
 	}
 	if len(c.dropped) > 0 {
-		for _, table := range []string{"events", "members", "marks", "conversations", "older"} {
+		for _, table := range []string{"older", "events", "members", "marks", "conversations"} { // a copy ends first
 			b.Queue(queries["delete_"+table], c.region, c.dropped)
 		}
 	}

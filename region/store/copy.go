@@ -71,7 +71,10 @@ func (w *writer) writeCopy(ctx context.Context, c *changes, at, next position) e
 	if err := w.keepUnrestored(ctx, c); err != nil {
 		return err
 	}
-	return w.writeChanges(ctx, c, at, next, "older_again")
+	if err := w.keepLeftovers(ctx, c); err != nil {
+		return err
+	}
+	return w.writeChanges(ctx, c, at, next)
 }
 
 // copyConversation adds a conversation in its current state, or deletes it if this region has no events of it.
@@ -99,6 +102,6 @@ func (w *writer) copyConversation(ctx context.Context, c *changes, snapshot *log
 	}
 	c.convs[conv] = conversationName{kind: view.Kind, name: view.Name, zone: view.Zone}
 	c.addReadMarks(conv, snapshot.GetReadMarks()...)
-	c.withOlderEvents = append(c.withOlderEvents, conv)
+	c.toCopyAgain[conv] = struct{}{}
 	return c.addAllMembers(ctx, w.shard, conv)
 }

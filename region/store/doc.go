@@ -10,6 +10,8 @@
 //     So the region reads that history by itself, and deletions reach it (backfill.go).
 //   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
+//   - Restoring a dump that is younger than log.keep loses nothing (trim.go). An older one loses only the content that
+//     is in no log and no partition (leftovers.go), and Backlog counts those events.
 //   - Bad data holds up neither that restore nor later rows. Backlog names it, and it is retried.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks,
 //     up to Config.MaxBacklogBytes.
@@ -24,7 +26,7 @@
 // # Writing and restoring
 //
 // The leader of each shard writes the shard's rows, the records that they have changed, and its new position in one
-// transaction (writer.go, records.go). The log then trims the content that is older than log.keep.
+// transaction (writer.go, records.go). The log then trims the content that the database has had for log.keep.
 //
 // A restore first brings back the records that end access, such as revocations. Each conversation follows, and then the
 // other records (restore.go). state/database.go explains what happens when the restored data is older than what the log

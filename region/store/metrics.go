@@ -18,6 +18,8 @@ var (
 		"Limit for parley_store_lag_bytes (store.unflushed_bytes).", []string{"shard"}, nil)
 	lagSeconds = prometheus.NewDesc("parley_store_lag_seconds", "Time since the database was last caught up.",
 		[]string{"shard"}, nil)
+	missingEvents = prometheus.NewDesc("parley_store_missing_events",
+		"Events whose content neither the database nor another region has.", []string{"shard"}, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -26,6 +28,7 @@ func (s *Store) Describe(to chan<- *prometheus.Desc) {
 	to <- lagBytes
 	to <- limitBytes
 	to <- lagSeconds
+	to <- missingEvents
 }
 
 // collectTimeout bounds the time for the backlog of all shards.
@@ -52,5 +55,6 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 				shard)
 		}
 		to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), shard)
+		to <- prometheus.MustNewConstMetric(missingEvents, prometheus.GaugeValue, float64(b.Missing), shard)
 	}
 }

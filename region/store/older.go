@@ -4,72 +4,134 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/job"
 )
 
-// pageEvents is how many older events are copied at a time.
-const pageEvents = 500
+// The table "older" lists the conversations with events that the log's rows can't bring to the partition: those that
+// copyState leaves out, and trimmed ones that the partition lacks. Before entry version 8, it also lists those with
+// events from before the region had a replica: see backfill.go.
+//
+// If no region has the content of some events, their conversation stays listed with their number, for the status.
+
+const (
+	// pageEvents is how many older events are copied at a time, and pageTasks how many conversations are listed.
+	pageEvents, pageTasks = 500, 100
+	// recountInterval is how often missing content is looked for again. It may also have been deleted.
+	recountInterval = 10 * time.Minute
+)
+
+// olderTask is a row of the table "older".
+type olderTask struct {
+	Conv       event.Conv
+	Done       string     // a cursor that covers the events that are copied
+	Requested  *time.Time // changes when the copy has to start again
+	Missing    int64      // how many events have no content anywhere; 0 until the copy has ended
+	IsAccepted bool       // an operator has given up on them
+}
 
 // IsCopying implements history.Database.
-func (s *Store) IsCopying(ctx context.Context, b *logpb.Bootstrap, conv event.Conv) (bool, error) {
+func (s *Store) IsCopying(ctx context.Context, b *logpb.Bootstrap, stored uint64, conv event.Conv) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	number := int(b.GetShard())
 	at, err := s.position(ctx, number)
-	if err != nil || at.origin != b.GetOrigin() {
+	isRecovering := at.origin != b.GetOrigin() && commitlog.IDOf(b).IsRecovered()
+	if err != nil || isRecovering || at.row < stored {
 		return true, err // the writer has yet to list what it must copy
 	}
-	pending, err := queryPage(ctx, s, "older_has", pgx.RowTo[event.Conv], number, conv)
+	return s.hasOlderTask(ctx, number, conv)
+}
+
+// hasOlderTask reports whether the table "older" has unfinished work for a conversation.
+func (s *Store) hasOlderTask(ctx context.Context, shard int, conv event.Conv) (bool, error) {
+	pending, err := queryPage(ctx, s, "older_has", pgx.RowTo[event.Conv], shard, conv)
 	return len(pending) > 0, err
 }
 
-// copyOlderEvents copies the events that copyState leaves out, one conversation after the other. Before entry version
-// 8, it also copies those from before the region had a replica: see backfill.go. It returns only after an error.
-func (w *writer) copyOlderEvents(ctx context.Context) error {
-	for {
-		conv, done, err := w.nextOlderEvents(ctx)
+// ReportMissing implements history.Database. It lists the conversation, so that the shard's leader examines it.
+func (s *Store) ReportMissing(ctx context.Context, shard int, conv event.Conv) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	_ = s.runBatch(ctx, func(b *pgx.Batch, queries map[string]string) { // or the next read does
+		b.Queue(queries["older_add"], s.cfg.Region, shard, []event.Conv{conv})
+	})
+}
+
+// startOlderCopies works on the table "older" until the function that it returns is called.
+func (w *writer) startOlderCopies(ctx context.Context) (stop func()) {
+	j := job.Job{
+		Name:       "database_copy",
+		Failure:    "cannot copy older events to the database: retrying",
+		Interval:   time.Minute,
+		MaxBackoff: 10 * time.Second,
+		Wake:       w.olderEventsAdded,
+	}
+
+	var recountedAt time.Time
+	round := func(ctx context.Context) error {
+		recounts := time.Since(recountedAt) >= recountInterval
+		if recounts {
+			defer func() { recountedAt = time.Now() }()
+		}
+		return w.copyOlderRound(ctx, recounts)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		w.s.cfg.Jobs.Run(ctx, j, round, "shard", w.number)
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
+}
+
+// copyOlderRound goes through the table once, and counts the missing events. A conversation that fails delays no other.
+func (w *writer) copyOlderRound(ctx context.Context, recounts bool) (failure error) {
+	var missing int64
+	for after := (event.Conv{}); ; {
+		tasks, err := queryPage(ctx, w.s, "older_next", pgx.RowToAddrOfStructByPos[olderTask],
+			w.number, after, pageTasks)
 		if err != nil {
 			return err
 		}
-		if conv.IsZero() {
-			select {
-			case <-w.olderEventsAdded:
+
+		for _, task := range tasks {
+			after = task.Conv
+			if task.IsAccepted && task.Missing > 0 {
 				continue
-			case <-ctx.Done():
-				return ctx.Err()
 			}
+			if task.Missing == 0 || recounts {
+				failure = cmp.Or(failure, w.runOlderTask(ctx, task))
+			}
+			missing += task.Missing
+			w.missingEvents.Store(max(w.missingEvents.Load(), missing)) // the round may take hours
 		}
-		if err := w.copyOlderPage(ctx, conv, done); err != nil {
-			return err
+
+		if len(tasks) < pageTasks {
+			w.missingEvents.Store(missing)
+			return failure
 		}
 	}
 }
 
-// nextOlderEvents returns a conversation with older events to copy, or the zero ID if there is none. done covers the
-// events that are copied already.
-func (w *writer) nextOlderEvents(ctx context.Context) (conv event.Conv, done event.Cursor, err error) {
-	err = w.s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		text := ""
-		err := w.s.pool.QueryRow(ctx, queries["older_next"], w.s.cfg.Region, w.number).Scan(&conv, &text)
-		if errors.Is(err, pgx.ErrNoRows) {
-			return nil
-		}
-		if err == nil {
-			done, err = event.ParseCursor(text)
-		}
-		return err
-	})
-	return conv, done, err
-}
-
-// copyOlderPage copies the next page of a conversation's events. done covers the events that are copied already.
-func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.Cursor) error {
-	view, err := w.shard.Conversation(ctx, conv)
+// runOlderTask copies a conversation, or checks the rows that are left of it. It updates task.Missing.
+func (w *writer) runOlderTask(ctx context.Context, task *olderTask) error {
+	view, err := w.shard.Conversation(ctx, task.Conv)
 	if err != nil {
 		return err
 	}
@@ -77,68 +139,129 @@ func (w *writer) copyOlderPage(ctx context.Context, conv event.Conv, done event.
 	if err != nil {
 		return err
 	}
+
+	if isOwnedByLog && isDropped(view) {
+		err = w.checkLeftovers(ctx, task, view)
+	} else {
+		err = w.copyOlderEvents(ctx, task, view, isOwnedByLog)
+	}
+	if err != nil && !errors.Is(err, errPositionMoved) { // otherwise the task was removed, or is to start again
+		return fmt.Errorf("conversation %s: %w", task.Conv, err)
+	}
+	return nil
+}
+
+// copyOlderEvents copies the events of a conversation, whose view may be nil. It goes on past missing content, even
+// while a region that may have it is unreachable, because the later pages also apply deletions.
+func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *state.View, isOwnedByLog bool) error {
+	after, err := event.ParseCursor(task.Done)
+	if err != nil {
+		return err
+	}
 	if view != nil && (isOwnedByLog || !view.NeedsReplica) { // history doesn't come to a region without members
-		done = done.Max(view.HistoryStart)
+		after = after.Max(view.HistoryStart)
 	}
 
-	var page history.Page
-	if view != nil && !done.Covers(view.Head) {
-		// Includes events above the history start, because copyState has no rows for them.
-		page, err = w.region.History.Page(ctx, conv, history.Query{
-			Forward:       true,
-			After:         done,
-			Upto:          view.Head,
-			Limit:         pageEvents,
-			Bytes:         1 << 20,
-			AllowsTrimmed: true, // content that nobody has must not hold up the rest
-		})
+	var missing int64
+	var unanswered error
+	for more := view != nil && !after.Covers(view.Head); more; {
+		q := olderQuery(view, after)
+		page, err := w.region.History.Page(ctx, task.Conv, q)
 		if err != nil {
 			return err
 		}
+		page, err = w.region.History.FindMissing(ctx, page, q)
+		unanswered = cmp.Or(unanswered, err)
+
+		after, more = pastPage(after, page), page.More
+		missing += int64(len(history.TrimmedIDs(page.Events)))
+		if missing == 0 {
+			task.Done = after.String()
+			job.ReportProgress(ctx)
+		}
+		if err := w.writeOlderEvents(ctx, task, page.Events); err != nil {
+			return err
+		}
 	}
+
+	if unanswered != nil {
+		return unanswered
+	}
+	return w.finishOlderTask(ctx, task, missing, isOwnedByLog)
+}
+
+// olderQuery selects the next page of a conversation's events.
+func olderQuery(view *state.View, after event.Cursor) history.Query {
+	return history.Query{
+		Forward:       true,
+		After:         after,
+		Upto:          view.Head,
+		Limit:         pageEvents,
+		Bytes:         1 << 20,
+		AllowsTrimmed: true,
+	}
+}
+
+// pastPage advances a cursor past a forward page.
+func pastPage(after event.Cursor, page history.Page) event.Cursor {
+	for _, e := range page.Events {
+		after = after.With(e.Origin, e.Seq)
+	}
+	return after
+}
+
+// writeOlderEvents writes events, and a task's progress. Only the events without content replace rows, because the
+// others may have expired or been deleted since they were read.
+func (w *writer) writeOlderEvents(ctx context.Context, task *olderTask, events []*event.Event) error {
 	if err := cmp.Or(w.checkPlace(ctx), w.checkEncryption(ctx)); err != nil {
 		return err
 	}
-	for _, e := range page.Events {
-		done = done.With(e.Origin, e.Seq)
-	}
-	whole, emptied := w.olderChanges(conv, page)
-	if !page.More && !isOwnedByLog {
-		emptied.withDeletions = []event.Conv{conv} // applies deletions that were written during the copy
+
+	whole, emptied := newChanges(w.s.cfg.Region), newChanges(w.s.cfg.Region)
+	whole.keepsEvents = true
+	for _, e := range events {
+		switch {
+		case e.Stored, history.IsLost(e):
+		case e.HasContent():
+			whole.events[eventID{task.Conv, e.ID()}] = e
+		default:
+			emptied.events[eventID{task.Conv, e.ID()}] = e
+		}
 	}
 	if err := cmp.Or(w.s.encrypt(whole), w.s.encrypt(emptied)); err != nil {
 		return err
 	}
+
 	return w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
-		if page.More {
-			b.Queue(queries["older_done"], w.s.cfg.Region, w.number, conv, done.String())
-		} else {
-			b.Queue(queries["older_remove"], w.s.cfg.Region, w.number, conv)
-		}
+		b.Queue(queries["older_done"], w.s.cfg.Region, w.number, task.Conv, task.Requested, task.Done, nil)
 		whole.queue(b, queries)
 		emptied.queue(b, queries)
 	})
 }
 
-// olderChanges returns the changes for a page's events with and without content. Only the latter replace rows, because
-// an event may have expired or been deleted since the page was read.
-func (w *writer) olderChanges(conv event.Conv, page history.Page) (whole, emptied *changes) {
-	whole, emptied = newChanges(w.s.cfg.Region), newChanges(w.s.cfg.Region)
-	whole.keepsEvents = true
-	missing := 0
-	for _, e := range page.Events {
-		switch {
-		case e.Stored:
-			missing++
-		case e.HasContent():
-			whole.events[eventID{conv, e.ID()}] = e
-		case e.Kind != event.KindLost:
-			emptied.events[eventID{conv, e.ID()}] = e
+// finishOlderTask removes a task, or records how many of its events are missing.
+func (w *writer) finishOlderTask(ctx context.Context, task *olderTask, missing int64, isOwnedByLog bool) error {
+	c := newChanges(w.s.cfg.Region)
+	if !isOwnedByLog {
+		c.withDeletions = []event.Conv{task.Conv} // applies deletions that were written during the copy
+	}
+
+	err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
+		if missing > 0 {
+			b.Queue(queries["older_done"], w.s.cfg.Region, w.number, task.Conv, task.Requested, task.Done, missing)
+		} else {
+			b.Queue(queries["older_remove"], w.s.cfg.Region, w.number, task.Conv, task.Requested)
 		}
+		c.queue(b, queries)
+	})
+	if err != nil {
+		return err
 	}
-	if missing > 0 {
+
+	if missing > task.Missing {
 		w.log.Error("the content of older messages is lost: neither the database nor another region has it",
-			"conv", conv, "events", missing)
+			"conv", task.Conv, "events", missing)
 	}
-	return whole, emptied
+	task.Missing = missing
+	return nil
 }

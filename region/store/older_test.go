@@ -78,7 +78,7 @@ func far(room event.Conv, seq int, e event.Event) *event.Event {
 func (s *testRegion) copied(st *Store, url string) {
 	s.t.Helper()
 	s.written(st)
-	for len(rows(s.t, url, "SELECT done FROM older")) > 0 { // polls the table
+	for len(rows(s.t, url, "SELECT done FROM older WHERE missing IS NULL")) > 0 { // polls the table
 	}
 }
 

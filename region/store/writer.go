@@ -1,10 +1,13 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -34,7 +38,7 @@ type writer struct {
 	number           int // of the shard
 	shard            shard.Shard
 	log              *slog.Logger
-	olderEventsAdded chan struct{} // has a signal when there are older events to copy
+	olderEventsAdded job.Signal
 
 	isLeader      atomic.Bool      // this node writes the shard
 	writtenUpTo   atomic.Uint64    // last row written
@@ -46,7 +50,9 @@ type writer struct {
 
 	failure atomic.Pointer[error] // the error that stops writing; nil while rows are written
 
-	unrestored unrestoredSet
+	unrestored    unrestoredSet
+	leftovers     leftovers
+	missingEvents atomic.Int64 // see Backlog.Missing
 }
 
 // Follow writes the shards of the region's log that this node leads, until Close. It must be called only once.
@@ -60,7 +66,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 			number:           i,
 			shard:            shard,
 			log:              s.cfg.Logger.With("shard", i),
-			olderEventsAdded: make(chan struct{}, 1),
+			olderEventsAdded: job.NewSignal(),
 		}
 		writers = append(writers, w)
 		s.running.Go(func() {
@@ -70,9 +76,6 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 				defer w.isLeader.Store(false)
 				var background sync.WaitGroup
 				defer background.Wait()
-				background.Go(func() {
-					w.retry(ctx, "cannot copy older events to the database: retrying", w.copyOlderEvents)
-				})
 				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob, w.expireRound, "shard", i) })
 				background.Go(func() { w.checkBacklog(ctx) })
 				if i == 0 {
@@ -190,7 +193,7 @@ func (w *writer) follow(ctx context.Context) error {
 		return err
 	}
 	defer w.startRetries(ctx)()
-	if err := w.reportRestore(ctx, after); err != nil {
+	if err := cmp.Or(w.reportRestore(ctx, after), w.resetLeftovers(ctx)); err != nil {
 		return err
 	}
 	trimmed, err := w.lastTrimmedRow(ctx)
@@ -214,6 +217,7 @@ func (w *writer) follow(ctx context.Context) error {
 
 	older := w.startBackfills(ctx)
 	defer older.stop()
+	defer w.startOlderCopies(ctx)()
 
 	for hasRecords, isConfirmed := false, false; ; {
 		b, err := feed.Next(ctx)
@@ -224,6 +228,9 @@ func (w *writer) follow(ctx context.Context) error {
 			isConfirmed, err = w.confirmRecords(ctx)
 		}
 		if err != nil {
+			return err
+		}
+		if err := w.deleteLeftovers(ctx, at); err != nil {
 			return err
 		}
 		if len(b.Rows) == 0 {
@@ -286,12 +293,16 @@ func (w *writer) write(
 			return err
 		}
 	}
-	return w.writeChanges(ctx, c, at, next, "older_add")
+	if b.Rows[0].N <= w.leftovers.lastOldRow {
+		if err := w.keepLeftovers(ctx, c); err != nil {
+			return err
+		}
+	}
+	return w.writeChanges(ctx, c, at, next)
 }
 
-// writeChanges writes changes and the position after them. The statement
-// olderStatement records the conversations whose older events are to be copied.
-func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position, olderStatement string) error {
+// writeChanges writes changes and the position after them.
+func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position) error {
 	if err := w.checkPlace(ctx); err != nil {
 		return err
 	}
@@ -309,11 +320,14 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 		c.queue(b, queries)
 		w.queueRecords(b, queries, c.records)
 		if len(c.withOlderEvents) > 0 {
-			b.Queue(queries[olderStatement], w.s.cfg.Region, w.number, c.withOlderEvents)
+			b.Queue(queries["older_add"], w.s.cfg.Region, w.number, c.withOlderEvents)
+		}
+		if len(c.toCopyAgain) > 0 {
+			b.Queue(queries["older_again"], w.s.cfg.Region, w.number, slices.Collect(maps.Keys(c.toCopyAgain)))
 		}
 	})
-	if err == nil {
-		w.signalOlderEvents(c)
+	if err == nil && len(c.withOlderEvents)+len(c.toCopyAgain) > 0 {
+		w.olderEventsAdded.Send()
 	}
 	return err
 }
@@ -329,17 +343,6 @@ func (w *writer) checkPlace(ctx context.Context) error {
 func (w *writer) queuePosition(b *pgx.Batch, queries map[string]string, at, next position) {
 	b.Queue(queries["written"], w.s.cfg.Region, w.number, next.origin, int64(next.row), at.origin, int64(at.row),
 		int64(next.tenure), []byte(next.tenures))
-}
-
-// signalOlderEvents wakes copyOlderEvents if the changes add older events to copy.
-func (w *writer) signalOlderEvents(c *changes) {
-	if len(c.withOlderEvents) == 0 {
-		return
-	}
-	select {
-	case w.olderEventsAdded <- struct{}{}:
-	default: // a signal is pending
-	}
 }
 
 // transact is runBatch for statements of which the first must change a row. Otherwise it returns errPositionMoved.

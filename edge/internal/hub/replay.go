@@ -69,14 +69,14 @@ func (s *Subscriber) deliverLocked(lc *localConversation, delivered event.Cursor
 			return false
 		}
 	}
-	// The events in a gap are lost with their log. Pages have a replacement for each.
-	hasGap := delivered.Get(m.Event.Origin)+1 < m.Event.Seq
-	if !hasGap && s.welcomed && s.queue.PushEvent(m) {
+	// Only pages have replacements for the lost events in a gap, and the content of trimmed events.
+	needsPage := delivered.Get(m.Event.Origin)+1 < m.Event.Seq || m.Event.Stored
+	if !needsPage && s.welcomed && s.queue.PushEvent(m) {
 		s.noteQueuedLocked(m.Event)
 		return true
 	}
 	s.setPositionLocked(lc.id, &replayPosition{cursor: delivered, isBehind: true})
-	if hasGap {
+	if needsPage {
 		s.startReplayLocked()
 	}
 	return false

@@ -3,12 +3,14 @@ package admin
 import (
 	"context"
 	"encoding/hex"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -180,7 +182,8 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	case conv.IsEncrypted():
 		return withReportersText(ctx, sh, x, m)
 	}
-	if events, err = b.Region.History.WithContent(ctx, events); err != nil {
+	events, err = b.Region.History.WithContent(ctx, events)
+	if err != nil || slices.ContainsFunc(events, history.IsLost) {
 		return nil, err
 	}
 	message, version := events[0], events[len(events)-1]

@@ -20,11 +20,12 @@ func searchPart(n *Node) part {
 	}
 	return part{
 		start: func(context.Context) error {
-			cfg := search.Config{Shards: n.cluster.LocalShards, Dir: n.cfg.DataDir, Logger: n.log}
-			if n.database != nil {
-				cfg.History = n.region.History
-			}
-			n.search = search.Start(cfg)
+			n.search = search.Start(search.Config{
+				Shards:  n.cluster.LocalShards,
+				Dir:     n.cfg.DataDir,
+				History: n.region.History,
+				Logger:  n.log,
+			})
 			n.startedSearch.Store(&n.search)
 			n.metrics.register(n.search)
 			return nil

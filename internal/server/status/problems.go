@@ -157,6 +157,10 @@ func (l *problemList) addShard(s *admin.Status, shard report.Shard) {
 			rowCount(b.Rows), size(b.Bytes), seconds(b.Seconds), because(b.Why))
 	}
 	if b := shard.Backlog; b != nil {
+		if b.Missing > 0 {
+			l.add(where, "events whose content is missing from the database and from all regions: %d. "+
+				"Restore a newer dump, or accept the loss", b.Missing)
+		}
 		for _, why := range b.UnrestoredWhy {
 			l.add(where, "not restored from the database: %s", why)
 		}

@@ -299,6 +299,14 @@ func (w *writer) disks() []nodeAlert {
 			description: "The commit log keeps growing, because it retains all rows that are not yet in the database.",
 		},
 		{
+			name:        "ParleyContentMissing",
+			severity:    ticket,
+			expr:        ofLeader("shard", "parley_store_missing_events") + " > 0",
+			after:       5 * time.Minute,
+			summary:     "The database in {{ $labels.region }} lacks the content of {{ $value }} events",
+			description: "No other region has it, so users see these events as lost. A newer dump may bring it back.",
+		},
+		{
 			name:     "ParleyStoreNearLimit",
 			severity: page,
 			expr: ofLeader("shard", "parley_store_lag_bytes") + " / " +

@@ -31,9 +31,22 @@ func (s *Server) Dump(t testing.TB, url string) {
 // Restore replaces a database with its latest Dump. Its clients lose their connections.
 func (s *Server) Restore(t testing.TB, url string) {
 	t.Helper()
+	s.Replace(t, url, s.load(t, url))
+}
+
+// Copy returns a new database with the contents that another one has now. It replaces that one's Dump.
+func (s *Server) Copy(t testing.TB, url string) string {
+	t.Helper()
+	s.Dump(t, url)
+	return s.load(t, url)
+}
+
+// load returns a new database with the latest Dump of another one.
+func (s *Server) load(t testing.TB, url string) string {
+	t.Helper()
 	restored := s.Database(t)
 	s.Run(t, "pg_restore", "--single-transaction", "--dbname="+restored, nameOf(t, url)+".dump")
-	s.Replace(t, url, restored)
+	return restored
 }
 
 // Replace gives a database the name of another one, which it removes. Clients of the latter lose their connections.

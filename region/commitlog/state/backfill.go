@@ -87,8 +87,12 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 			e.Files = t.filesOf(item)
 			err = e.Check()
 		}
-		if err != nil || e.Conv != id || e.Stored || e.Seq > c.historyStart.Get(e.Origin) {
+		if err != nil || e.Conv != id || e.Seq > c.historyStart.Get(e.Origin) {
 			return refuse(BadRequest, "event %d: want an unmodified one from below the history start: %v", i, err), nil
+		}
+		if e.Stored && t.version < VersionMissingContent {
+			return refuse(BadRequest, "the content of event %s is missing: finalize the upgrade to copy it as missing",
+				e.ID()), nil
 		}
 		if t.version < versionMessageFields {
 			e.Mentions, e.Thread, e.Forwarded = nil, event.ID{}, "" // earlier versions lack these fields

@@ -12,6 +12,8 @@ type StorePosition struct {
 	Row uint64 // the database has all rows up to this one
 	// UnstoredSince is a time, in Unix milliseconds, at which the log had later rows already. It is 0 if none is known.
 	UnstoredSince int64
+	// IsUntrimmed means that the log has never left content to a database.
+	IsUntrimmed bool
 }
 
 // StorePosition returns the position of the database, for a leader that cannot ask the database. Rows have no time, so
@@ -22,7 +24,7 @@ func (r Reader) StorePosition() (StorePosition, error) {
 	if err != nil {
 		return StorePosition{}, err
 	}
-	p := StorePosition{Row: max(meta.GetStored(), meta.GetCompacted())}
+	p := StorePosition{Row: max(meta.GetStored(), meta.GetCompacted()), IsUntrimmed: meta.GetTrimmed() == 0}
 	rows, err := r.Rows(p.Row, maxTrimRows)
 	if err != nil {
 		return StorePosition{}, err

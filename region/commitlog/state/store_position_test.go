@@ -25,7 +25,7 @@ func TestStorePositionHasTheTimeOfTheFirstRowThatWaits(t *testing.T) {
 	stored := uint64(len(aa.live))
 	do(&logpb.Command{TrimContent: &logpb.TrimContent{Upto: stored}})
 	do(&logpb.Command{Compact: &logpb.Compact{}})
-	require.Equal(t, StorePosition{Row: stored}, position())
+	require.Equal(t, StorePosition{Row: stored, IsUntrimmed: true}, position())
 
 	aa.clock += 60_000
 	last := aa.live[stored-1].Event()

@@ -110,6 +110,10 @@ func (t *txn) trimEvent(e *event.Event, row uint64) error {
 	if !e.HasContent() || e.ServerMade() || e.Kind == event.KindDelete || (c != nil && c.lastListed == e.ID()) {
 		return nil
 	}
+	hasUserText := !e.IsRoomChange() || e.Kind == event.KindRename || e.Kind == event.KindTopic
+	if !hasUserText && t.version >= versionKeptSettings {
+		return nil // another replica needs the text to apply the change, even if the database has lost it
+	}
 	if isLast, err := t.isLastMessage(c, e); isLast || err != nil {
 		return err
 	}

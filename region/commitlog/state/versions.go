@@ -252,4 +252,8 @@ const (
 	VersionDatabaseBackfill = 8
 	// versionTrimByReceipt is the first version that counts the age of content from when the database received it.
 	versionTrimByReceipt = 8
+	// versionKeptSettings is the first version that doesn't trim changes of settings, bans, roles and pins.
+	versionKeptSettings = 8
+	// VersionMissingContent is the first version in which a replica accepts a trimmed event whose content is missing.
+	VersionMissingContent = 8
 )

@@ -1222,6 +1222,7 @@ type PageRequest struct {
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                       // as in ReadRequest
 	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`                                     // the region that asks
 	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // content that is missing from the database is no error; earlier versions ignore it
+	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Query; earlier versions ignore it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1394,6 +1395,13 @@ func (x *PageRequest) GetAllowsTrimmed() bool {
 		return x.AllowsTrimmed
 	}
 	return false
+}
+
+func (x *PageRequest) GetWanted() []*logpb.Pos {
+	if x != nil {
+		return x.Wanted
+	}
+	return nil
 }
 
 type PageReply struct {
@@ -2170,7 +2178,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
 	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\x95\x05\n" +
+	"\x04home\x18\x01 \x01(\tR\x04home\"\xc2\x05\n" +
 	"\vPageRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -2194,7 +2202,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\bmessages\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\bmessages\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
 	"\x06region\x18\xe9\a \x01(\tR\x06region\x12&\n" +
-	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\"\xc1\x02\n" +
+	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\x12+\n" +
+	"\x06wanted\x18\xf5\x1c \x03(\v2\x12.parley.log.v1.PosR\x06wanted\"\xc1\x02\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -2362,63 +2371,64 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	33, // 12: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
 	33, // 13: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
 	33, // 14: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	36, // 15: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	37, // 16: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	38, // 17: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	26, // 18: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	33, // 19: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	28, // 20: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 21: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 22: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 23: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 24: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	15, // 25: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	39, // 26: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	40, // 27: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	41, // 28: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	17, // 29: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	19, // 30: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	24, // 31: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	20, // 32: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	22, // 33: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 34: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	42, // 35: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	43, // 36: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 37: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 38: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	44, // 39: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	30, // 40: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	45, // 41: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	46, // 42: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	27, // 43: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 44: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 45: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 46: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 47: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	16, // 48: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	47, // 49: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	48, // 50: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	49, // 51: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	18, // 52: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	50, // 53: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	25, // 54: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	21, // 55: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	23, // 56: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 57: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	51, // 58: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 59: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	52, // 60: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	52, // 61: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	53, // 62: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 63: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	54, // 64: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	55, // 65: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	27, // 66: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	44, // [44:67] is the sub-list for method output_type
-	21, // [21:44] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	33, // 15: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
+	36, // 16: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	37, // 17: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	38, // 18: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	26, // 19: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	33, // 20: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	28, // 21: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 22: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 23: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 24: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 25: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	15, // 26: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	39, // 27: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	40, // 28: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	41, // 29: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	17, // 30: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	19, // 31: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	24, // 32: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	20, // 33: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	22, // 34: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 35: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	42, // 36: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	43, // 37: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 38: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 39: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	44, // 40: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	30, // 41: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	45, // 42: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	46, // 43: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	27, // 44: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 45: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 46: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 47: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 48: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	16, // 49: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	47, // 50: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	48, // 51: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	49, // 52: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	18, // 53: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	50, // 54: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	25, // 55: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	21, // 56: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	23, // 57: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 58: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	51, // 59: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 60: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	52, // 61: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	52, // 62: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	53, // 63: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 64: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	54, // 65: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	55, // 66: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	27, // 67: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	45, // [45:68] is the sub-list for method output_type
+	22, // [22:45] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }

@@ -1199,6 +1199,22 @@ func (m *PageRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.Wanted) > 0 {
+		for iNdEx := len(m.Wanted) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.Wanted[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+			i--
+			dAtA[i] = 0x1
+			i--
+			dAtA[i] = 0xe7
+			i--
+			dAtA[i] = 0xaa
+		}
+	}
 	if m.AllowsTrimmed {
 		i--
 		if m.AllowsTrimmed {
@@ -2601,6 +2617,12 @@ func (m *PageRequest) SizeVT() (n int) {
 	}
 	if m.AllowsTrimmed {
 		n += 4
+	}
+	if len(m.Wanted) > 0 {
+		for _, e := range m.Wanted {
+			l = e.SizeVT()
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
 	}
 	n += len(m.unknownFields)
 	return n
@@ -6309,6 +6331,40 @@ func (m *PageRequest) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.AllowsTrimmed = bool(v != 0)
+		case 3701:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Wanted", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Wanted = append(m.Wanted, &logpb.Pos{})
+			if err := m.Wanted[len(m.Wanted)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

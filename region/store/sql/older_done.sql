@@ -1,1 +1,2 @@
-UPDATE older SET done = $4 WHERE region = $1::region_type AND shard = $2 AND conv = $3
+UPDATE older SET done = $5, missing = coalesce($6::int8, missing)
+WHERE region = $1::region_type AND shard = $2 AND conv = $3 AND requested IS NOT DISTINCT FROM $4::timestamptz

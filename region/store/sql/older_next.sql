@@ -1,1 +1,2 @@
-SELECT conv, done FROM older WHERE region = $1::region_type AND shard = $2 ORDER BY conv LIMIT 1
+SELECT conv, done, requested, coalesce(missing, 0), coalesce(accepted, false) FROM older
+WHERE region = $1::region_type AND shard = $2 AND conv > $3 ORDER BY conv LIMIT $4

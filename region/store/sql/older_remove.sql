@@ -1,1 +1,2 @@
-DELETE FROM older WHERE region = $1::region_type AND shard = $2 AND conv = $3
+DELETE FROM older
+WHERE region = $1::region_type AND shard = $2 AND conv = $3 AND requested IS NOT DISTINCT FROM $4::timestamptz

@@ -1334,6 +1334,7 @@ type Backlog struct {
 	Error         string                 `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`                                         // why rows cannot be written; empty if they can
 	Unrestored    uint64                 `protobuf:"varint,2150,opt,name=unrestored,proto3" json:"unrestored,omitempty"`                           // how many things could not be restored from the database
 	UnrestoredWhy []string               `protobuf:"bytes,2151,rep,name=unrestored_why,json=unrestoredWhy,proto3" json:"unrestored_why,omitempty"` // names the first of them, each with its reason
+	Missing       uint64                 `protobuf:"varint,2152,opt,name=missing,proto3" json:"missing,omitempty"`                                 // how many events have lost their content
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1408,6 +1409,13 @@ func (x *Backlog) GetUnrestoredWhy() []string {
 		return x.UnrestoredWhy
 	}
 	return nil
+}
+
+func (x *Backlog) GetMissing() uint64 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
 }
 
 var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescriptor
@@ -1523,7 +1531,7 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\abacklog\x18\x02 \x01(\v2\x19.parley.report.v1.BacklogR\abacklog\";\n" +
 	"\x06Format\x12\x15\n" +
 	"\x06in_use\x18\x01 \x01(\rR\x05inUse\x12\x1a\n" +
-	"\bpossible\x18\x02 \x01(\rR\bpossible\"\xad\x01\n" +
+	"\bpossible\x18\x02 \x01(\rR\bpossible\"\xc8\x01\n" +
 	"\aBacklog\x12\x12\n" +
 	"\x04rows\x18\x01 \x01(\x04R\x04rows\x12\x14\n" +
 	"\x05bytes\x18\x02 \x01(\x04R\x05bytes\x12\x19\n" +
@@ -1532,7 +1540,8 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"unrestored\x18\xe6\x10 \x01(\x04R\n" +
 	"unrestored\x12&\n" +
-	"\x0eunrestored_why\x18\xe7\x10 \x03(\tR\runrestoredWhy2G\n" +
+	"\x0eunrestored_why\x18\xe7\x10 \x03(\tR\runrestoredWhy\x12\x19\n" +
+	"\amissing\x18\xe8\x10 \x01(\x04R\amissing2G\n" +
 	"\x06Report\x12=\n" +
 	"\x04Tell\x12\x1d.parley.report.v1.TellRequest\x1a\x16.parley.report.v1.NodeB@Z>github.com/parley-chat/parley/cluster/report/internal/reportpbb\x06proto3"
 

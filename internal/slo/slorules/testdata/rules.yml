@@ -277,6 +277,15 @@ groups:
           description: The commit log keeps growing, because it retains all rows that are not yet in the database.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleystorebehind"
           summary: The database in {{ $labels.region }} is {{ $value | humanizeDuration }} behind
+      - alert: ParleyContentMissing
+        expr: max by (region, shard) (last_over_time(parley_store_missing_events[2m])) > 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          description: No other region has it, so users see these events as lost. A newer dump may bring it back.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleycontentmissing"
+          summary: The database in {{ $labels.region }} lacks the content of {{ $value }} events
       - alert: ParleyExportBehind
         expr: max by (region, target) (last_over_time(parley_export_lag_seconds[2m])) > 600
         for: 5m

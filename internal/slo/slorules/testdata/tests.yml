@@ -292,6 +292,8 @@ tests:
     input_series:
       - { series: 'parley_store_lag_seconds{region="us-east", node="us-east-1", shard="0"}', values: '900x20 stale' }
       - { series: 'parley_store_lag_seconds{region="us-east", node="us-east-2", shard="0"}', values: '_x23 900x10' }
+      - { series: 'parley_store_missing_events{region="us-east", node="us-east-1", shard="0"}', values: '5x20 stale' }
+      - { series: 'parley_store_missing_events{region="us-east", node="us-east-2", shard="0"}', values: '_x23 5x10' }
       - { series: 'parley_store_lag_bytes{region="us-east", node="us-east-1", shard="0"}', values: '80x20 stale' }
       - { series: 'parley_store_lag_bytes{region="us-east", node="us-east-2", shard="0"}', values: '_x23 80x10' }
       - { series: 'parley_store_limit_bytes{region="us-east", node="us-east-1", shard="0"}', values: '100x20 stale' }
@@ -304,6 +306,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="ParleyStoreBehind"}', value: 1 }
           - { labels: '{alertname="ParleyStoreNearLimit"}', value: 1 }
+          - { labels: '{alertname="ParleyContentMissing"}', value: 1 }
           - { labels: '{alertname="ParleyExportBehind"}', value: 1 }
 
   - name: a region is gone for ten minutes, and another one is linked but has never started

@@ -1,0 +1,241 @@
+package scenarios
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// The messages of an oldDump's room, with its newer and its older dump.
+var (
+	allTexts    = []string{"tea first", "tea by ann", "tea by amy", "last"}
+	withTwoLost = []string{"tea first", event.KindLost, event.KindLost, "last"}
+)
+
+// oldDump is a room of ann and amy in aa, whose commit log has trimmed it. Of two dumps, the older lacks two messages.
+type oldDump struct {
+	*worldtest.World
+
+	t            *testing.T
+	server       *storetest.Server
+	database     string
+	older, newer string // databases with the dumps' contents
+	aa, bb       *worldtest.Region
+	home         *site // aa
+	room         event.Conv
+	first        event.ID
+}
+
+// withOldDump runs a test in virtual time. The region cc has no database. ben, of bb, has left the room before its
+// second message.
+func withOldDump(t *testing.T, test func(*testing.T, *oldDump)) {
+	server := storetest.Shared(t)
+	cfg := worldtest.Config{
+		Database: server.Database(t),
+		Configure: func(c *config.Config) {
+			c.Log.Keep = 2 * time.Second
+			if c.Region == "cc" {
+				c.Store.URL = ""
+			}
+		},
+	}
+	run(t, cfg, func(t *testing.T, w *world) {
+		d := &oldDump{World: w.World, t: t, server: server, database: cfg.Database, aa: w.Region("aa"), bb: w.Region("bb")}
+		d.home = w.aa
+		ann, amy, ben := d.aa.SignIn("ann"), d.aa.SignIn("amy"), d.bb.SignIn("ben")
+		d.room = amy.CreateRoom("tea", ann, ben)
+		require.NoError(t, amy.Remove(t.Context(), d.room, "ben"))
+		d.first = amy.Say(d.room, allTexts[0])
+		d.waitForRows("aa", allTexts[0])
+		d.older = server.Copy(t, d.database)
+
+		ann.Say(d.room, allTexts[1])
+		amy.Say(d.room, allTexts[2])
+		amy.Say(d.room, allTexts[3])
+		d.waitForRows("aa", allTexts...)
+		d.newer = server.Copy(t, d.database)
+		d.trim()
+		test(t, d)
+	})
+}
+
+func (d *oldDump) trim() { time.Sleep(3 * time.Second) } // virtual time
+
+func (d *oldDump) restore(dump string) { d.server.Replace(d.t, d.database, dump) }
+
+func (d *oldDump) query(ctx context.Context, statement string, args ...any) ([]string, error) {
+	conn, err := pgx.Connect(ctx, d.database)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close(ctx)
+
+	rows, _ := conn.Query(ctx, statement, args...)
+	return pgx.CollectRows(rows, pgx.RowTo[string])
+}
+
+func (d *oldDump) waitFor(what string, want []string, read func(context.Context) ([]string, error)) {
+	d.t.Helper()
+	d.WaitUntil(what, func(ctx context.Context) error {
+		have, err := read(ctx)
+		if err == nil && !slices.Equal(have, want) {
+			return fmt.Errorf("have %q, want %q", have, want)
+		}
+		return err
+	})
+}
+
+// waitForRows waits until a region's partition has messages with exactly these texts.
+func (d *oldDump) waitForRows(region string, want ...string) {
+	d.t.Helper()
+	d.waitFor(region+"'s partition is right", want, func(ctx context.Context) ([]string, error) {
+		return d.query(ctx, "SELECT text FROM events WHERE region = $1 AND conv = $2 AND kind = 'message' ORDER BY ts, n",
+			region, d.room)
+	})
+}
+
+func messagesAndLosses(events []*event.Event) (texts []string) {
+	for _, e := range events {
+		switch e.Kind {
+		case event.KindMessage:
+			texts = append(texts, e.Text)
+		case event.KindLost:
+			texts = append(texts, event.KindLost)
+		}
+	}
+	return texts
+}
+
+// requireHistory checks the first history that a user gets without an error.
+func (d *oldDump) requireHistory(u *worldtest.User, want ...string) {
+	d.t.Helper()
+	var events []*event.Event
+	d.WaitUntil("the history is available", func(ctx context.Context) (err error) {
+		events, err = u.ReadAll(ctx, d.room)
+		return err
+	})
+	require.Equal(d.t, want, messagesAndLosses(events))
+}
+
+func (d *oldDump) waitForStatus(in *worldtest.Region, missing uint64) {
+	d.t.Helper()
+	d.waitFor("the status counts the missing events", []string{fmt.Sprint(missing)}, func(ctx context.Context) ([]string, error) {
+		status, err := in.Admin().Status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		backlog := status.Shards[d.room.Shard(len(status.Shards))].Backlog
+		if backlog == nil {
+			return nil, nil
+		}
+		return []string{fmt.Sprint(backlog.Missing)}, nil
+	})
+}
+
+func (d *oldDump) moveBoth(to string) {
+	d.t.Helper()
+	for _, user := range []string{"ann", "amy"} {
+		d.WaitUntil(user+" has moved", func(context.Context) error { return d.home.tryRehome(user, to) })
+	}
+	d.waitForRows("aa")
+}
+
+func TestOldDumpLosesOnlyWhatItLacks(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		d.waitForStatus(d.aa, 2)
+		amy := d.aa.SignIn("amy")
+		d.requireHistory(amy, withTwoLost...)
+
+		found, err := amy.Search(t.Context(), wire.Search{Query: "tea", Limit: 1})
+		require.NoError(t, err)
+		require.Len(t, found.Results, 1)
+		require.Equal(t, "tea first", found.Results[0].Event.Text)
+
+		returning := d.Connect("ann", client.Config{
+			URLs:    d.aa.URLs(),
+			Token:   client.StaticToken(d.Token("ann", "aa")),
+			Cursors: map[event.Conv]event.Cursor{d.room: {{Origin: d.first.Origin, Seq: d.first.Seq}}},
+		})
+		returning.WaitFor(d.room, "last")
+		require.Equal(t, withTwoLost[1:], messagesAndLosses(returning.Received()))
+
+		d.Isolate("cc")
+		_, err = amy.ReadAll(t.Context(), d.room)
+		require.Error(t, err, "cc may have the content")
+		d.Heal()
+
+		d.aa.Restart()
+		d.waitForStatus(d.aa, 2)
+		_, err = d.query(t.Context(), "UPDATE older SET accepted = true WHERE missing > 0")
+		require.NoError(t, err)
+		d.waitForStatus(d.aa, 0)
+	})
+}
+
+// bb's former replica fetches the events over its link, and cc reads them from aa.
+func TestMissingContentHoldsUpNoNewMember(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		amy, ben, cat := d.aa.SignIn("amy"), d.bb.SignIn("ben"), d.Region("cc").SignIn("cat")
+		require.NoError(t, amy.Add(t.Context(), d.room, "ben", "cat"))
+		amy.Say(d.room, "live")
+		for _, u := range []*worldtest.User{ben, cat} {
+			u.WaitFor(d.room, "live")
+			d.requireHistory(u, append(withTwoLost, "live")...)
+		}
+		d.waitForStatus(d.bb, 2)
+
+		d.restore(d.newer)
+		d.waitForRows("bb", append(allTexts, "live")...)
+		d.waitForStatus(d.bb, 0)
+	})
+}
+
+func TestNewerDumpHealsAfterAMoveButNotAfterAnErasure(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		d.moveBoth("bb")
+		amy := d.bb.SignIn("amy")
+		d.requireHistory(amy, withTwoLost...)
+		d.waitForStatus(d.bb, 2)
+
+		amy.Say(d.room, "moved")
+		result, err := d.bb.Admin().Erase(t.Context(), admin.EraseRequest{User: "ann"})
+		require.NoError(t, err)
+		require.Empty(t, result.Error)
+		d.trim()
+
+		d.restore(d.newer) // only aa's partition has the room
+		want := []string{"tea first", "", "tea by amy", "last", "moved"}
+		d.requireHistory(amy, want...)
+		d.waitForRows("bb", want...)
+		d.waitForRows("aa")
+		d.waitForStatus(d.bb, 0)
+	})
+}
+
+func TestMissingContentMovesToARegionWithoutADatabase(t *testing.T) {
+	withOldDump(t, func(_ *testing.T, d *oldDump) {
+		d.restore(d.older)
+		d.moveBoth("cc")
+		amy := d.Region("cc").SignIn("amy")
+		d.requireHistory(amy, withTwoLost...)
+
+		d.restore(d.newer)
+		d.requireHistory(amy, allTexts...)
+	})
+}

@@ -1,0 +1,132 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+)
+
+// A dump from before a move has the user's history only in the partition of their former home. After its restore, these
+// leftovers of a dropped replica may be the only copy. So a writer that catches up doesn't delete a replica's rows
+// right away. It lists the conversation in the table "older", and deletes them once the history region has the content.
+
+// leftovers is the state of one run of writer.follow.
+type leftovers struct {
+	// lastOldRow is the log's last row when the run began. Later drops can't precede a restore.
+	lastOldRow uint64
+	// unneeded passes conversations to the writer, which alone can tell that no later row has brought them back.
+	unneeded chan event.Conv
+}
+
+// resetLeftovers forgets what was checked, because the database may have been restored since.
+func (w *writer) resetLeftovers(ctx context.Context) error {
+	last, err := w.shard.LastRow(ctx)
+	w.leftovers = leftovers{lastOldRow: last, unneeded: make(chan event.Conv, pageTasks)}
+	return err
+}
+
+// isDropped reports whether the region has given up its replica of a conversation, whose view may be nil.
+func isDropped(view *state.View) bool {
+	return view != nil && len(view.Head) > 0 && !hasEvents(view) && !view.NeedsReplica
+}
+
+// hasLeftovers reports whether a conversation's rows are waiting to be checked and deleted.
+func (w *writer) hasLeftovers(ctx context.Context, view *state.View) (bool, error) {
+	if !isDropped(view) {
+		return false, nil
+	}
+	return w.s.hasOlderTask(ctx, w.number, view.ID)
+}
+
+// keepLeftovers lists the replicas that some changes would drop for a check instead.
+func (w *writer) keepLeftovers(ctx context.Context, c *changes) error {
+	if len(c.dropped) == 0 {
+		return nil
+	}
+	if isOwned, err := w.isOwnedByLog(ctx); err != nil || !isOwned {
+		return err // an earlier binary would copy the conversation's history here
+	}
+
+	var dropped []event.Conv
+	for _, conv := range c.dropped {
+		view, err := w.shard.Conversation(ctx, conv)
+		if err != nil {
+			return err
+		}
+		if view == nil || view.Settings.IsDeleted() || hasEvents(view) {
+			dropped = append(dropped, conv)
+		} else {
+			c.toCopyAgain[conv] = struct{}{}
+		}
+	}
+	c.dropped = dropped
+	return nil
+}
+
+// checkLeftovers has the writer delete the rows of a dropped replica, unless the history region lacks their content.
+// That region then copies it. Meanwhile, each check applies the conversation's deletions to the rows.
+func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *state.View) error {
+	more, err := w.s.hasOlderRows(ctx, view)
+	if err != nil {
+		return err
+	}
+
+	needed := 0
+	for after := (event.Cursor{}); more; {
+		page, err := w.region.History.Page(ctx, task.Conv, olderQuery(view, after))
+		if err != nil {
+			return err
+		}
+		after, more = pastPage(after, page), page.More
+
+		found, err := w.s.Contents(ctx, task.Conv, history.TrimmedIDs(page.Events))
+		if err != nil {
+			return err
+		}
+		needed += len(found)
+
+		emptied := slices.DeleteFunc(page.Events, (*event.Event).HasContent)
+		if err := w.writeOlderEvents(ctx, task, emptied); err != nil {
+			return err
+		}
+	}
+	if needed > 0 {
+		return fmt.Errorf("keeping a dropped replica's rows until %s has copied %d of them", view.HistoryRegion, needed)
+	}
+
+	select {
+	case w.leftovers.unneeded <- task.Conv:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// deleteLeftovers deletes the rows that checkLeftovers has found to be unneeded.
+func (w *writer) deleteLeftovers(ctx context.Context, at position) error {
+	for range len(w.leftovers.unneeded) {
+		conv := <-w.leftovers.unneeded
+		view, err := w.shard.Conversation(ctx, conv)
+		if err != nil {
+			return err
+		}
+		if !isDropped(view) {
+			continue
+		}
+
+		c := newChanges(w.s.cfg.Region)
+		c.dropReplica(conv)
+		c.dropsLeftovers = true // or a sweep could find the remaining rows, and bring the replica back
+		if err := w.keepUnrestored(ctx, c); err != nil {
+			return err
+		}
+		if err := w.writeChanges(ctx, c, at, at); err != nil {
+			return err
+		}
+	}
+	return nil
+}
