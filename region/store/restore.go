@@ -113,14 +113,21 @@ func queryPage[T any](
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
 	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		rows, err := s.pool.Query(ctx, queries[query], append([]any{s.cfg.Region}, args...)...)
-		if err == nil {
-			all, err = pgx.CollectRows(rows, scan)
+		b := &pgx.Batch{} // one round trip, and one implicit transaction
+		if isPaged(queries[query]) && queries["region_type"] == postgres.region {
+			b.Queue(queries["custom_plans"])
 		}
-		return err
+		b.Queue(queries[query], append([]any{s.cfg.Region}, args...)...).Query(func(rows pgx.Rows) (err error) {
+			all, err = pgx.CollectRows(rows, scan)
+			return err
+		})
+		return s.pool.SendBatch(ctx, b).Close()
 	})
 	return all, err
 }
+
+// isPaged reports whether a query returns only the first rows of a range, so that it must not sort the range.
+func isPaged(query string) bool { return strings.Contains(query, "LIMIT") }
 
 // restoreUsers registers the users whose home was this region, if the log no longer knows them.
 func (w *writer) restoreUsers(ctx context.Context) error {

@@ -163,6 +163,10 @@ func (r *rewrite) run(ctx context.Context, table sealedTable, first, last []any)
 		return crdb.ExecuteCtx(ctx, func(ctx context.Context, _ ...any) error {
 			r.changes, r.done, r.unreadable = map[int]*changes{}, keyring.Counts{}, nil // a transaction may run again
 			return pgx.BeginFunc(ctx, r.s.pool, func(tx pgx.Tx) error {
+				if _, err := tx.Exec(ctx, queries["custom_plans"]); err != nil {
+					return err
+				}
+
 				args := slices.Concat([]any{r.s.cfg.Region}, first, last, []any{scanRows})
 				rows, err := tx.Query(ctx, queries["lock_"+table.name], args...)
 				if err != nil {
