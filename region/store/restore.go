@@ -181,24 +181,42 @@ func scanConversation(row pgx.CollectableRow) (c storedConversation, err error) 
 	return c, err
 }
 
-// heads returns the cursors up to which the database has the events of conversations.
+// heads returns the cursors up to which the database has the events of conversations. Each transaction finds one more
+// origin of every conversation, and reads only that origin's last event.
 func (w *writer) heads(ctx context.Context, all []storedConversation) (map[event.Conv]event.Cursor, error) {
-	ids := make([]event.Conv, len(all))
-	for i, c := range all {
-		ids[i] = c.id
+	const aboveAllOrigins = "\x7f" // they are printable ASCII
+	last := make(map[event.Conv]event.Pos, len(all))
+	for _, c := range all {
+		last[c.id] = event.Pos{Origin: aboveAllOrigins}
 	}
-	type head struct {
-		conv event.Conv
-		at   event.Pos
-	}
-	rows, err := queryPage(ctx, w.s, "restore_heads", func(row pgx.CollectableRow) (h head, err error) {
-		return h, row.Scan(&h.conv, &h.at.Origin, &h.at.Seq)
-	}, ids)
+
 	heads := make(map[event.Conv]event.Cursor, len(all))
-	for _, h := range rows {
-		heads[h.conv] = heads[h.conv].With(h.at.Origin, h.at.Seq)
+	for len(last) > 0 {
+		var found map[event.Conv]event.Pos
+		err := w.s.runBatch(ctx, func(b *pgx.Batch, queries map[string]string) {
+			found = map[event.Conv]event.Pos{} // a transaction may run again
+			b.Queue(queries["custom_plans"])
+			for conv, head := range last {
+				b.Queue(queries["restore_heads"], w.s.cfg.Region, conv, head.Origin).Query(func(rows pgx.Rows) error {
+					var next event.Pos
+					_, err := pgx.ForEachRow(rows, []any{&next.Origin, &next.Seq}, func() error {
+						found[conv] = next
+						return nil
+					})
+					return err
+				})
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+
+		for conv, head := range found {
+			heads[conv] = heads[conv].With(head.Origin, head.Seq)
+		}
+		last = found
 	}
-	return heads, err
+	return heads, nil
 }
 
 // restoreConversation copies a conversation into the log. It returns the number of events written. After bad data, it
