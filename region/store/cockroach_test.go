@@ -140,7 +140,7 @@ func frequentStatements(long, short string) map[string][]any {
 		"delete_events":      {"{" + short + "}"},
 		"delete_events_page": {long, 1000, 5000, 10},
 		"expired_page":       {long, "a.1", 1000, 5000, 10},
-		"restore_events":     {long, 1000, 0, "a.1", "{a.1}", "{1005}", 10},
+		"restore_events":     {long, "a.1", 1000, 10},
 		"restore_heads":      {long, "z"},
 		"restore_older":      {long, 1000, "{a.1}", "{1005}", 10},
 	}

@@ -236,7 +236,7 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 	}
 	events, bad := 0, error(nil)
 	if !logpb.ToCursor(own.GetHeads()).Covers(heads) || len(own.GetGaps()) > 0 {
-		events, bad = w.restoreEvents(ctx, c.id, own)
+		events, bad = w.restoreEvents(ctx, c.id, own, heads)
 		if bad != nil && !isBadData(bad) {
 			return events, bad
 		}

@@ -18,9 +18,9 @@ import (
 
 // restoreEvents writes the events that the log lacks. own is the log's snapshot of the conversation. A damaged event
 // leaves a gap, so that it doesn't hold up those that follow, and the first one is the error. A missing key ends the
-// attempt, because it is likely to be added.
+// attempt, because it is likely to be added. stored has the heads of the database.
 func (w *writer) restoreEvents(
-	ctx context.Context, conv event.Conv, own *logpb.ConversationSnapshot,
+	ctx context.Context, conv event.Conv, own *logpb.ConversationSnapshot, stored event.Cursor,
 ) (events int, damage error) {
 	var erasures history.Erasures
 	if len(own.GetGaps()) > 0 { // no erasure has seen the events that were lost
@@ -32,14 +32,12 @@ func (w *writer) restoreEvents(
 
 	heads := logpb.ToCursor(own.GetHeads())
 	seen := completeUpTo(own) // events up to here are in the log, or read from the database already
-	origins, after := cursorColumns(seen)
-	for last := (event.Place{}); ; {
-		page, err := queryPage(ctx, w.s, "restore_events", scanEvent,
-			conv, last.Stamp.Packed(), int32(last.Stamp.N), last.Origin, origins, after, restoreRows)
+	reader := w.s.newEventReader(conv, seen, stored)
+	for {
+		page, err := reader.nextPage(ctx, restoreRows)
 		if err != nil || len(page) == 0 {
 			return events, cmp.Or(err, damage)
 		}
-		last = page[len(page)-1].Place()
 		var items []*logpb.ReplicationItem
 		for _, e := range page {
 			if lacks(own, e.ID()) {
