@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 
@@ -70,22 +71,31 @@ func isAtLeast(version string, year, release int) bool {
 	return err == nil && (y > year || (y == year && r >= release))
 }
 
-//go:embed sql/*.sql
+//go:embed sql/*.sql sql/postgres/*.sql
 var statements embed.FS
 
 // queries returns the SQL statements by the names of their files. CockroachDB's have all hints but the rejected ones.
+// PostgreSQL has no hints, so sql/postgres replaces the statements whose joins it may plan badly.
 func (s server) queries(rejectedHints ...string) (map[string]string, error) {
 	files, err := fs.Glob(statements, "sql/*.sql")
 	if err != nil {
 		return nil, err
 	}
+	if s == postgres {
+		replacements, err := fs.Glob(statements, "sql/postgres/*.sql")
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, replacements...)
+	}
+
 	all := map[string]string{"region_type": s.region}
 	for _, file := range files {
 		text, err := fs.ReadFile(statements, file)
 		if err != nil {
 			return nil, err
 		}
-		name := strings.TrimSuffix(strings.TrimPrefix(file, "sql/"), ".sql")
+		name := strings.TrimSuffix(path.Base(file), ".sql")
 		all[name] = strings.ReplaceAll(string(text), "region_type", s.region)
 		if s == cockroach {
 			all[name] = applyHints(all[name], rejectedHints)
