@@ -1,9 +1,10 @@
-WITH targets AS (
-  SELECT conv, ref_origin AS origin, ref_seq AS seq FROM events/*crdb @events_pkey*/
-  WHERE region = $1::region_type AND conv = ANY ($2::uuid[]) AND kind = 'delete'
+WITH refs AS (
+  SELECT conv, origin, seq, kind, ref_origin, ref_seq FROM events/*crdb @events_pkey*/
+  WHERE region = $1::region_type AND conv = ANY ($2::uuid[]) AND kind IN ('delete', 'dup')
+), targets AS (
+  SELECT conv, ref_origin AS origin, ref_seq AS seq FROM refs WHERE kind = 'delete'
 ), dups AS (
-  SELECT conv, origin, seq, ref_origin, ref_seq FROM events/*crdb @events_pkey*/
-  WHERE region = $1::region_type AND conv = ANY ($2::uuid[]) AND kind = 'dup'
+  SELECT conv, origin, seq, ref_origin, ref_seq FROM refs WHERE kind = 'dup'
 ), originals AS (
   SELECT conv, origin, seq FROM targets
   UNION SELECT conv, dups.ref_origin, dups.ref_seq FROM dups JOIN targets USING (conv, origin, seq)
