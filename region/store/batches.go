@@ -44,7 +44,7 @@ func (w *writer) eraseInBatches(ctx context.Context, c *changes, at position) er
 			more = false // a transaction may run again
 			w.queuePosition(b, queries, at, at)
 			if first && len(c.dropped) > 0 && !c.dropsLeftovers {
-				b.Queue(queries["delete_older"], c.region, c.dropped)
+				b.Queue(queries["delete_older"], c.region, w.number, c.dropped)
 			}
 			if len(c.withDeletions) == 0 {
 				return

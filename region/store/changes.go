@@ -265,14 +265,15 @@ func (c *changes) addAllMembers(ctx context.Context, shard shard.Shard, conv eve
 // maxMembersRead is how many members are read at a time.
 const maxMembersRead = 1000
 
-// queue adds the statements that write the changes.
-func (c *changes) queue(b *pgx.Batch, queries map[string]string) {
+// queue adds the statements that write the changes of a shard.
+func (c *changes) queue(b *pgx.Batch, queries map[string]string, shard int) {
 	if len(c.withDeletions) > 0 {
 		// Waits for copies in progress, whose last events the deletion below could otherwise miss.
-		b.Queue(queries["older_wait"], c.region, c.withDeletions)
+		b.Queue(queries["older_wait"], c.region, shard, c.withDeletions)
 	}
 	if len(c.dropped) > 0 {
-		for _, table := range []string{"older", "events", "members", "marks", "conversations"} { // a copy ends first
+		b.Queue(queries["delete_older"], c.region, shard, c.dropped) // first, so that no copy adds rows
+		for _, table := range []string{"events", "members", "marks", "conversations"} {
 			b.Queue(queries["delete_"+table], c.region, c.dropped)
 		}
 	}

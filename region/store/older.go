@@ -234,8 +234,8 @@ func (w *writer) writeOlderEvents(ctx context.Context, task *olderTask, events [
 
 	return w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 		b.Queue(queries["older_done"], w.s.cfg.Region, w.number, task.Conv, task.Requested, task.Done, nil)
-		whole.queue(b, queries)
-		emptied.queue(b, queries)
+		whole.queue(b, queries, w.number)
+		emptied.queue(b, queries, w.number)
 	})
 }
 
@@ -252,7 +252,7 @@ func (w *writer) finishOlderTask(ctx context.Context, task *olderTask, missing i
 		} else {
 			b.Queue(queries["older_remove"], w.s.cfg.Region, w.number, task.Conv, task.Requested)
 		}
-		c.queue(b, queries)
+		c.queue(b, queries, w.number)
 	})
 	if err != nil {
 		return err

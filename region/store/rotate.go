@@ -196,7 +196,7 @@ func (r *rewrite) write(ctx context.Context, tx pgx.Tx, queries map[string]strin
 		if err := r.s.encryptWith(r.primary, c); err != nil {
 			return err
 		}
-		c.queue(b, queries)
+		c.queue(b, queries, shard)
 		c.records.queueUpsert(b, queries, c.region, shard)
 	}
 	return tx.SendBatch(ctx, b).Close()

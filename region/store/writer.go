@@ -317,7 +317,7 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 	}
 	err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 		w.queuePosition(b, queries, at, next)
-		c.queue(b, queries)
+		c.queue(b, queries, w.number)
 		w.queueRecords(b, queries, c.records)
 		if len(c.withOlderEvents) > 0 {
 			b.Queue(queries["older_add"], w.s.cfg.Region, w.number, c.withOlderEvents)

@@ -1,1 +1,1 @@
-DELETE FROM older WHERE region = $1::region_type AND conv = ANY ($2::uuid[])
+DELETE FROM older WHERE region = $1::region_type AND shard = $2 AND conv = ANY ($3::uuid[])

@@ -1,1 +1,1 @@
-SELECT conv FROM older WHERE region = $1::region_type AND conv = ANY ($2::uuid[]) FOR UPDATE
+SELECT conv FROM older WHERE region = $1::region_type AND shard = $2 AND conv = ANY ($3::uuid[]) FOR UPDATE
