@@ -157,6 +157,10 @@ check-round-trips: ## count the round trips of a first sign-in, a directory page
 check-scale: ## measure a region with 20,000 users, or with USERS
 	$(SLOW) check-scale -timeout 30m $(if $(USERS),-users $(USERS))
 
+.PHONY: check-plans
+check-plans: ## check how much each SQL statement reads in PostgreSQL tables of a million rows (2 minutes)
+	$(SLOW) check-plans
+
 .PHONY: check-simulation
 check-simulation: ## test whole regions with PostgreSQL in real time, also while it hangs
 	$(SLOW) check-simulation

@@ -18,6 +18,8 @@
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
 //     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
 //   - After Migrate, the database no longer samples content for its statistics. CheckStatistics reports exceptions.
+//   - A statement reads about as many rows as it returns or changes. plans_test.go checks each, and names the
+//     exceptions.
 //   - On CockroachDB, statements on tables with content have hints. One that the server rejects is dropped, and the
 //     operation runs again.
 //   - Nothing of a shard is written while it has pinned rooms that the database may not hold. Its rows wait in the same
