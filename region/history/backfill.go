@@ -193,7 +193,9 @@ func (h *History) completeFromDatabase(ctx context.Context, c *state.View, page 
 		return Page{}, err
 	}
 	for i, e := range stored.Events {
-		stored.Events[i] = erasures.Apply(e)
+		if stored.Events[i], err = erasures.Apply(ctx, e); err != nil {
+			return Page{}, err
+		}
 	}
 
 	shareEvents([]Page{page, stored})

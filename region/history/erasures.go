@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // An erasure finds events through the commit logs. Before entry version 8, a database could have events that no log had
@@ -21,68 +23,87 @@ const (
 	auditPage = 1000
 )
 
-// Erasures has the time of each erased user's latest erasure, in Unix milliseconds.
-type Erasures map[string]int64
+// partialErasure matches the errors that released versions report only after an erasure has begun to delete. An audit
+// entry has nothing else that tells such an erasure from a refused one.
+var partialErasure = regexp.MustCompile(`(?m)^(the erasure in \S+ is incomplete|read [0-9a-f-]{36}|erase topics): `)
+
+// Erasures says who was erased. The zero value has no erasures.
+type Erasures struct {
+	shards shard.Set
+	times  map[string]int64 // of each user's latest erasure, in Unix milliseconds
+}
 
 // Erasures returns the erasures that the audit log has.
 func (h *History) Erasures(ctx context.Context) (Erasures, error) {
-	all := make(Erasures)
+	x := Erasures{shards: h.shards, times: make(map[string]int64)}
+	return x, x.addAuditLog(ctx)
+}
+
+// addAuditLog adds the erasures in the whole audit log.
+func (x Erasures) addAuditLog(ctx context.Context) error {
 	q := &logpb.ListQuery{Kind: logpb.ListQuery_AUDIT, Words: []string{eraseAction}, Limit: auditPage}
 	for {
-		page, err := h.shards[0].List(ctx, q)
+		page, err := x.shards[0].List(ctx, q)
 		if err != nil {
-			return nil, fmt.Errorf("read past erasures: %w", err)
+			return fmt.Errorf("read past erasures: %w", err)
 		}
 
 		for _, item := range page {
-			user, err := h.erasedUser(ctx, item.GetAudit())
-			if err != nil {
-				return nil, err
-			}
-			if user != "" {
-				all[user] = max(all[user], item.GetAudit().GetTime()/1000)
-			}
+			x.addEntry(item.GetAudit())
 			q.After = item.GetKey()
 		}
 		if len(page) < auditPage {
-			return all, nil
+			return nil
 		}
 	}
 }
 
-// erasedUser returns the user whom an entry's command has erased, or "". A command that hasn't succeeded counts if the
-// user is deactivated, which is the first thing that an erasure does.
-func (h *History) erasedUser(ctx context.Context, x *logpb.AuditEntry) (string, error) {
+// addEntry adds an audit entry if it proves that an erasure began. Any doubt keeps the events, which may be the last
+// copy.
+func (x Erasures) addEntry(entry *logpb.AuditEntry) {
+	hasBegun := entry.GetIsFinished() && (entry.GetError() == "" || partialErasure.MatchString(entry.GetError()))
+	if entry.GetAction() != eraseAction || !hasBegun {
+		return
+	}
+
 	var request struct {
 		User      string `json:"user"`
 		OnlyCount bool   `json:"only_count"`
 	}
-	isErasure := x.GetAction() == eraseAction && json.Unmarshal([]byte(x.GetRequest()), &request) == nil
-	if !isErasure || request.OnlyCount || event.CheckUser(request.User) != nil {
-		return "", nil
+	err := json.Unmarshal([]byte(entry.GetRequest()), &request)
+	if err == nil && !request.OnlyCount && event.CheckUser(request.User) == nil {
+		x.times[request.User] = max(x.times[request.User], entry.GetTime()/1000)
 	}
-	if x.GetIsFinished() && x.GetError() == "" {
-		return request.User, nil
-	}
-
-	account, err := h.shards.OfUser(request.User).Account(ctx, request.User)
-	if err != nil || !state.IsDeactivated(account) {
-		return "", err
-	}
-	return request.User, nil
 }
 
 // Apply returns an event without its content if an erasure would have deleted it, and otherwise the event itself.
-func (x Erasures) Apply(e *event.Event) *event.Event {
+func (x Erasures) Apply(ctx context.Context, e *event.Event) (*event.Event, error) {
 	isPermanent := e.ServerMade() || (e.IsRoomChange() && e.Kind != event.KindTopic)
 	if isPermanent || !e.HasContent() {
-		return e
+		return e, nil
 	}
 
 	for _, user := range []string{e.From, state.BotCreator(e.From), e.Forwarded, state.BotCreator(e.Forwarded)} {
-		if e.Stamp.TS < x[user] {
-			return e.Emptied()
+		isErased, err := x.isErasedAfter(ctx, user, e)
+		if err != nil {
+			return nil, err
+		}
+		if isErased {
+			return e.Emptied(), nil
 		}
 	}
-	return e
+	return e, nil
+}
+
+// isErasedAfter reports whether a user was erased after an event was written. An erasure deactivates the user, so
+// without a reactivation, a later stamp only means that a clock was wrong.
+func (x Erasures) isErasedAfter(ctx context.Context, user string, e *event.Event) (bool, error) {
+	erasedAt, isErased := x.times[user]
+	if !isErased || e.Stamp.TS < erasedAt {
+		return isErased, nil
+	}
+
+	// The event's shard restores its accounts before its events. The user's own shard may not have got that far.
+	account, err := x.shards.Of(e.Conv).Account(ctx, user)
+	return state.IsDeactivated(account) && account.GetReactivated() < erasedAt, err
 }

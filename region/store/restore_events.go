@@ -53,7 +53,12 @@ func (w *writer) restoreEvents(
 					lost := &logpb.LostEvents{Conv: conv[:], Heads: []*logpb.Pos{{Origin: e.Origin, Seq: e.Seq - 1}}}
 					items = append(items, &logpb.ReplicationItem{Lost: lost})
 				}
-				items = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(erasures.Apply(e.Event))})
+
+				restored, err := erasures.Apply(ctx, e.Event)
+				if err != nil {
+					return events, err
+				}
+				items = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(restored)})
 				events++
 			}
 			seen = seen.With(e.Origin, e.Seq)
