@@ -3,7 +3,9 @@ package history
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -21,6 +23,8 @@ const (
 	eraseAction = "/erase"
 	// auditPage is how many entries are read at a time.
 	auditPage = 1000
+	// maxErasureRows is how many rows are searched for new erasures. Beyond that, the audit log is read again.
+	maxErasureRows = 10_000
 )
 
 // partialErasure matches the errors that released versions report only after an erasure has begun to delete. An audit
@@ -31,12 +35,68 @@ var partialErasure = regexp.MustCompile(`(?m)^(the erasure in \S+ is incomplete|
 type Erasures struct {
 	shards shard.Set
 	times  map[string]int64 // of each user's latest erasure, in Unix milliseconds
+
+	// origin and row are the position in shard 0 up to which times is complete.
+	origin string
+	row    uint64
 }
 
-// Erasures returns the erasures that the audit log has.
+// Erasures returns the erasures that the audit log has. It continues from its previous result through the rows of shard
+// 0, because the audit log is sorted by time, and entries and their outcomes can arrive late.
 func (h *History) Erasures(ctx context.Context) (Erasures, error) {
-	x := Erasures{shards: h.shards, times: make(map[string]int64)}
-	return x, x.addAuditLog(ctx)
+	bootstrap, err := h.shards[0].Bootstrap(ctx)
+	if err != nil {
+		return Erasures{}, err
+	}
+	row, err := h.shards[0].LastRow(ctx)
+	if err != nil {
+		return Erasures{}, err
+	}
+
+	x := Erasures{shards: h.shards, times: make(map[string]int64), origin: bootstrap.GetOrigin(), row: row}
+	known := h.erasures.Load()
+	isRecent := known != nil && known.origin == x.origin && row <= known.row+maxErasureRows
+	if isRecent {
+		maps.Copy(x.times, known.times)
+		err = x.addRows(ctx, known.row)
+	}
+	if !isRecent || errors.Is(err, shard.ErrCompacted) {
+		err = x.addAuditLog(ctx)
+	}
+	if err != nil {
+		return Erasures{}, err
+	}
+
+	h.erasures.Store(&x)
+	return x, nil
+}
+
+// addRows adds the erasures in the rows that follow after, at least up to x.row.
+func (x Erasures) addRows(ctx context.Context, after uint64) error {
+	if after >= x.row {
+		return nil
+	}
+	feed, err := x.shards[0].Feed(ctx, after, "")
+	if err != nil {
+		return err
+	}
+	defer feed.Close()
+
+	for after < x.row {
+		batch, err := feed.Next(ctx)
+		if err != nil {
+			return err
+		}
+
+		for _, r := range batch.Rows {
+			if change, ok := r.Change.(*state.RecordChanged); ok {
+				entry, _ := change.Record.(*logpb.AuditEntry) // addEntry ignores nil
+				x.addEntry(entry)
+			}
+		}
+		after = batch.Upto
+	}
+	return nil
 }
 
 // addAuditLog adds the erasures in the whole audit log.

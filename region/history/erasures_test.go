@@ -133,3 +133,43 @@ func TestErasureCoversLaterStampsUntilAReactivation(t *testing.T) {
 	require.True(t, r.keepsText("ann", now+20), "a deactivation erases nothing")
 	require.False(t, r.keepsText("ann", now-1))
 }
+
+// watchedShard counts the lists that are read from a shard, and can fail its feeds.
+type watchedShard struct {
+	shard.Client
+	lists   int
+	feedErr error
+}
+
+func (s *watchedShard) Query(ctx context.Context, q shard.Query) error {
+	if q.Request().GetList() != nil {
+		s.lists++
+	}
+	return s.Client.Query(ctx, q)
+}
+
+func (s *watchedShard) Feed(ctx context.Context, after uint64, region string) (shard.Feed, error) {
+	if s.feedErr != nil {
+		return nil, s.feedErr
+	}
+	return s.Client.Feed(ctx, after, region)
+}
+
+func TestAuditLogIsReadOnceAndThenFollowed(t *testing.T) {
+	sh := &watchedShard{Client: regiontest.Open(t, 1, nil)[0]}
+	r, now := newLateRegion(t, shard.Shard{Client: sh}), time.Now().UnixMilli()
+	r.auditErasure("ann", now, true, "")
+	r.auditErasure("ben", now, false, "")
+	require.True(t, r.keepsText("ben", 1))
+
+	r.auditErasure("ben", now, true, "")
+	r.auditErasure("eva", now-time.Hour.Milliseconds(), true, "") // as after a partition
+	for _, user := range []string{"ann", "ben", "eva"} {
+		require.False(t, r.keepsText(user, 1), user)
+	}
+	require.Equal(t, 1, sh.lists)
+
+	sh.feedErr = shard.ErrCompacted
+	r.auditErasure("ida", now, true, "")
+	require.False(t, r.keepsText("ida", 1))
+}

@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
@@ -24,6 +25,8 @@ type History struct {
 	peers    *peers.Peers
 	remote   Remote   // nil if the region never has links
 	database Database // nil without a database
+
+	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 }
 
 // New returns the History of the region with a name.
