@@ -145,6 +145,11 @@ func (c *changes) changeMembers(
 	if isNewReplica || e.Kind == event.KindSetting { // changeRoom finds no roles while a room is hidden
 		return c.addAllMembers(ctx, shard, conv)
 	}
+
+	roles, err := currentRoles(ctx, shard, e)
+	if err != nil {
+		return err
+	}
 	for _, m := range e.Members {
 		switch {
 		case slices.Contains(info.Joined, m.User):
@@ -156,13 +161,7 @@ func (c *changes) changeMembers(
 				m.Home = u.GetHome()
 			}
 
-			own, err := shard.View(ctx, conv, m.User)
-			if err != nil {
-				return err
-			}
-			if own != nil { // a backfilled join comes after the role changes that followed it
-				m.Role = cmp.Or(own.Role, m.Role)
-			}
+			m.Role = cmp.Or(roles[m.User], m.Role) // a backfilled join comes after the role changes that followed it
 			c.members[memberID{conv, m.User}] = &m
 		case slices.Contains(info.Left, m.User):
 			c.members[memberID{conv, m.User}] = nil
@@ -178,17 +177,27 @@ func (c *changes) changeRoom(ctx context.Context, shard shard.Shard, e *event.Ev
 		return err
 	}
 	c.convs[e.Conv] = conversationName{kind: view.Kind, name: view.Name, zone: view.Zone}
+
+	roles, err := currentRoles(ctx, shard, e)
+	if err != nil {
+		return err
+	}
 	for _, m := range e.Members {
-		own, err := shard.View(ctx, e.Conv, m.User)
-		if err != nil {
-			return err
-		}
-		if own != nil { // otherwise the user has left
-			m.Role = own.Role
+		if role, isMember := roles[m.User]; isMember {
+			m.Role = role
 			c.members[memberID{e.Conv, m.User}] = &m
 		}
 	}
 	return nil
+}
+
+// currentRoles returns the roles of the users whom an event names, if they are still in its room.
+func currentRoles(ctx context.Context, shard shard.Shard, e *event.Event) (roles map[string]string, err error) {
+	err = shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
+		roles, err = l.CurrentRoles(e.Conv, e.Members)
+		return err
+	})
+	return roles, err
 }
 
 // recordDeletion records that an event deletes one that was copied from another region.

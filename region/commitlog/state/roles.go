@@ -148,3 +148,29 @@ func (r Reader) allRoles(conv event.Conv) (roles []*logpb.Role, err error) {
 func roleKey(c event.Conv, user string) []byte {
 	return append(append([]byte{tableRole}, c[:]...), user...)
 }
+
+// CurrentRoles returns the roles of those users who are in a room. A hidden room has no members.
+func (r Reader) CurrentRoles(conv event.Conv, users []event.Member) (map[string]string, error) {
+	c, err := r.conversation(conv)
+	if err != nil || c == nil || c.kind == event.ConvDM {
+		return nil, err
+	}
+
+	roles := make(map[string]string, len(users))
+	for _, m := range users {
+		isMember, err := r.isMember(conv, m.User)
+		if err != nil {
+			return nil, err
+		}
+		if !isMember {
+			continue
+		}
+
+		membership, err := r.membership(conv, m.User)
+		if err != nil {
+			return nil, err
+		}
+		roles[m.User] = c.roleOf(membership)
+	}
+	return roles, nil
+}
