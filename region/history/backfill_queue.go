@@ -6,9 +6,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
 )
+
+// stepTimeout is how long a step may make no progress. It outlasts the timeouts of the step's own requests, whose
+// errors say more.
+const stepTimeout = 3 * time.Minute
 
 // BackfillStep copies the next page of a conversation. It returns false once there is nothing left to copy.
 type BackfillStep func(context.Context, event.Conv) (hasMore bool, err error)
@@ -92,7 +97,9 @@ func (q *BackfillQueue) run(ctx context.Context, l lane) {
 			if ctx.Err() != nil {
 				return
 			}
-			hasMore, err := q.step(ctx, conv)
+			stepCtx, cancel := progress.WithTimeout(ctx, stepTimeout)
+			hasMore, err := q.step(stepCtx, conv)
+			cancel()
 			q.finishStep(ctx, l.region, conv, hasMore, err)
 		}
 	}

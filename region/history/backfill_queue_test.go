@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -42,7 +43,7 @@ func TestNoBackfillHoldsUpAnother(t *testing.T) {
 			queue.Add(ctx, event.NewRoom(), "cc")
 		}
 		time.Sleep(time.Hour) // virtual time
-		require.ErrorContains(t, queue.Err(), "(failing conversations: 20): timed out")
+		require.ErrorContains(t, queue.Err(), "(failing conversations: 21)")
 
 		added := time.Now()
 		queue.Add(ctx, wanted, "cc")
@@ -69,5 +70,25 @@ func TestFailedBackfillIsRetriedUntilItSucceeds(t *testing.T) {
 		require.Equal(t, 5, steps)
 		require.NoError(t, queue.Err())
 		require.False(t, queue.Has(conv))
+	})
+}
+
+func TestBackfillFailsOnceItMakesNoProgress(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		hangsAt := time.Now().Add(time.Hour)
+		queue := history.NewBackfillQueue(func(ctx context.Context, _ event.Conv) (bool, error) {
+			for time.Now().Before(hangsAt) && retry.Sleep(ctx, time.Minute) {
+				progress.Report(ctx)
+			}
+			<-ctx.Done()
+			return false, ctx.Err()
+		})
+		t.Cleanup(queue.Wait)
+
+		queue.Add(t.Context(), event.NewRoom(), "bb")
+		time.Sleep(time.Hour) // virtual time
+		require.NoError(t, queue.Err())
+		time.Sleep(5 * time.Minute) // virtual time
+		require.ErrorIs(t, queue.Err(), context.DeadlineExceeded)
 	})
 }

@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -174,7 +175,7 @@ func (w *writer) awaitWritten(ctx context.Context) error {
 
 	for delays := retry.New(5*time.Millisecond, time.Second); w.writtenUpTo.Load() < end; {
 		if !delays.Wait(ctx) {
-			return ctx.Err()
+			return fmt.Errorf("wait for the database to catch up: %w", ctx.Err())
 		}
 	}
 	return nil
