@@ -68,7 +68,7 @@ func queuePending(ctx context.Context, sh shard.Shard, queue *BackfillQueue, aft
 			return conv, err
 		}
 		if c != nil {
-			queue.Add(ctx, conv, c.HistoryRegion)
+			queue.Add(ctx, conv, c.HistoryRegion) // if the queue is full, the next pass finds it again
 		}
 	}
 

@@ -15,6 +15,9 @@ import (
 // errors say more.
 const stepTimeout = 3 * time.Minute
 
+// MaxQueuedBackfills is how many conversations a BackfillQueue holds for each history region.
+const MaxQueuedBackfills = 10_000
+
 // BackfillStep copies the next page of a conversation. It returns false once there is nothing left to copy.
 type BackfillStep func(context.Context, event.Conv) (hasMore bool, err error)
 
@@ -28,6 +31,7 @@ type BackfillQueue struct {
 	mu     sync.Mutex
 	lanes  map[lane][]event.Conv // the waiting conversations of each lane that has a goroutine
 	queued map[event.Conv]bool
+	counts map[string]int       // of the queued conversations, by history region
 	failed map[event.Conv]error // the queued conversations whose latest step has failed
 }
 
@@ -42,19 +46,22 @@ func NewBackfillQueue(step BackfillStep) *BackfillQueue {
 		step:   step,
 		lanes:  make(map[lane][]event.Conv),
 		queued: make(map[event.Conv]bool),
+		counts: make(map[string]int),
 		failed: make(map[event.Conv]error),
 	}
 }
 
 // Add queues a conversation, unless it is queued already. The work continues until ctx ends, which must be the same in
-// all calls.
-func (q *BackfillQueue) Add(ctx context.Context, conv event.Conv, historyRegion string) {
+// all calls. Add returns false if the queue is full, and the caller must then offer the conversation again later.
+func (q *BackfillQueue) Add(ctx context.Context, conv event.Conv, historyRegion string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.queued[conv] {
+	if !q.queued[conv] && q.counts[historyRegion] < MaxQueuedBackfills {
 		q.queued[conv] = true
+		q.counts[historyRegion]++
 		q.pushLocked(ctx, lane{region: historyRegion}, conv)
 	}
+	return q.queued[conv]
 }
 
 // Has reports whether a conversation is queued.
@@ -129,5 +136,6 @@ func (q *BackfillQueue) finishStep(ctx context.Context, region string, conv even
 		q.pushLocked(ctx, lane{region: region}, conv)
 	default:
 		delete(q.queued, conv)
+		q.counts[region]--
 	}
 }

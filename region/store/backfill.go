@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -43,6 +44,9 @@ type backfills struct {
 	queue   *history.BackfillQueue
 	sweptAt time.Time // owned by the job
 
+	// missed counts the reasons for an early sweep: the start, and each conversation that found the queue full.
+	missed atomic.Int64
+
 	ctx     context.Context // ends with stop
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -50,6 +54,7 @@ type backfills struct {
 
 func (w *writer) startBackfills(ctx context.Context) *backfills {
 	b := &backfills{w: w, queue: history.NewBackfillQueue(w.backfillPage)}
+	b.missed.Store(1)
 	b.ctx, b.cancel = context.WithCancel(ctx)
 	b.running.Go(func() { w.s.cfg.Jobs.Run(b.ctx, backfillJob, b.check, "shard", w.number) })
 	return b
@@ -59,6 +64,13 @@ func (b *backfills) stop() {
 	b.cancel()
 	b.running.Wait()
 	b.queue.Wait()
+}
+
+// add queues a conversation, or leaves it to another sweep if the queue is full.
+func (b *backfills) add(conv event.Conv, historyRegion string) {
+	if !b.queue.Add(b.ctx, conv, historyRegion) {
+		b.missed.Add(1)
+	}
 }
 
 // takeOver queues the partial replicas among some changes, if the log owns the partition. The log then also applies
@@ -72,7 +84,7 @@ func (b *backfills) takeOver(c *changes) error {
 	}
 
 	for conv, historyRegion := range c.partial {
-		b.queue.Add(b.ctx, conv, historyRegion)
+		b.add(conv, historyRegion)
 	}
 
 	var withOlderRows []event.Conv
@@ -105,11 +117,12 @@ func (b *backfills) check(ctx context.Context) error {
 		return err
 	}
 
-	if time.Since(b.sweptAt) >= sweepInterval {
+	if missed := b.missed.Load(); missed > 0 || time.Since(b.sweptAt) >= sweepInterval {
 		if err := b.sweep(ctx); err != nil {
 			return err
 		}
 		b.sweptAt = time.Now()
+		b.missed.Add(-missed)
 	}
 	return b.queue.Err()
 }
@@ -128,7 +141,7 @@ func (b *backfills) sweep(ctx context.Context) (failure error) {
 
 		for _, x := range found {
 			if x.HistoryRegion != "" {
-				b.queue.Add(b.ctx, x.Conv, x.HistoryRegion)
+				b.add(x.Conv, x.HistoryRegion)
 			}
 			failure = cmp.Or(failure, b.w.fillGaps(ctx, x))
 		}

@@ -1,14 +1,17 @@
 package store
 
 import (
+	"context"
 	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 )
 
 // eventsRead returns how many rows of events all sessions have read. They report that as they end, so the store must be
@@ -46,4 +49,49 @@ func TestDeletingAnOlderMessageReadsFewRows(t *testing.T) {
 
 	require.Greater(t, rowsRead(state.VersionDatabaseBackfill-1), older, "the count works")
 	require.Less(t, rowsRead(state.Version), 20)
+}
+
+// newLateReplica returns a replica that lacks its only message. Its store is open, but doesn't write yet.
+func newLateReplica(t *testing.T) *movingReplica {
+	r := &movingReplica{url: storetest.Database(t)}
+	migrate(t, r.url)
+	r.testRegion = newTestRegion(t, "us-east", r.url)
+	r.others, r.conv = introduce(r.testRegion, event.Event{Kind: event.KindMessage, Text: "older"})
+	r.openStore()
+	t.Cleanup(r.stopStore)
+	return r
+}
+
+// manualBackfills returns backfills without a job, whose steps do nothing but wait for release.
+func (r *movingReplica) manualBackfills(release <-chan struct{}) *backfills {
+	queue := history.NewBackfillQueue(func(ctx context.Context, _ event.Conv) (bool, error) {
+		select {
+		case <-release:
+		case <-ctx.Done():
+		}
+		return false, nil
+	})
+	r.t.Cleanup(queue.Wait)
+	return &backfills{w: &writer{s: r.store, shard: r.ShardOf(r.conv)}, queue: queue, ctx: r.t.Context()}
+}
+
+func TestBackfillThatFindsTheQueueFullIsQueuedLater(t *testing.T) {
+	t.Parallel()
+	r, release := newLateReplica(t), make(chan struct{})
+	b := r.manualBackfills(release)
+	for range history.MaxQueuedBackfills {
+		b.add(event.NewRoom(), "eu-west")
+	}
+
+	require.NoError(t, b.check(t.Context()))
+	require.False(t, b.queue.Has(r.conv))
+	require.True(t, b.queue.Add(t.Context(), event.NewRoom(), "ap-south"), "each region has its own limit")
+
+	for range history.MaxQueuedBackfills + 1 {
+		release <- struct{}{}
+	}
+	b.queue.Wait()
+	require.NoError(t, b.check(t.Context()))
+	require.True(t, b.queue.Has(r.conv))
+	require.Zero(t, b.missed.Load())
 }
