@@ -127,7 +127,7 @@ func (b *backfills) check(ctx context.Context) error {
 	return b.queue.Err()
 }
 
-// sweep queues each conversation with a history start, and restores the lost events that the database has.
+// sweep queues each conversation that needs a backfill, and restores the lost events that the database has.
 func (b *backfills) sweep(ctx context.Context) (failure error) {
 	for after := (event.Conv{}); retry.Sleep(ctx, sweepPause); {
 		var found []state.Incomplete
@@ -139,10 +139,10 @@ func (b *backfills) sweep(ctx context.Context) (failure error) {
 			return err
 		}
 
+		if err := b.addPartial(ctx, found); err != nil {
+			return err
+		}
 		for _, x := range found {
-			if x.HistoryRegion != "" {
-				b.add(x.Conv, x.HistoryRegion)
-			}
 			failure = cmp.Or(failure, b.w.fillGaps(ctx, x))
 		}
 		if after.IsZero() {
@@ -153,14 +153,55 @@ func (b *backfills) sweep(ctx context.Context) (failure error) {
 	return ctx.Err()
 }
 
+// addPartial queues the current replicas that have a history start, and the former ones that have rows below it.
+func (b *backfills) addPartial(ctx context.Context, found []state.Incomplete) error {
+	var former []event.Conv
+	views := make(map[event.Conv]*state.View)
+	for _, x := range found {
+		view, err := b.w.shard.Conversation(ctx, x.Conv)
+		switch {
+		case err != nil:
+			return err
+		case !isPartial(view):
+		case view.NeedsReplica:
+			b.add(x.Conv, view.HistoryRegion)
+		default:
+			former = append(former, x.Conv)
+			views[x.Conv] = view
+		}
+	}
+	if len(former) == 0 {
+		return nil
+	}
+
+	// One statement rules out the dropped replicas, whose own rows were deleted after their events.
+	kept, err := queryPage(ctx, b.w.s, "conversations_among", pgx.RowTo[event.Conv], former)
+	if err != nil {
+		return err
+	}
+	for _, conv := range kept {
+		hasRows, err := b.w.s.hasOlderRows(ctx, views[conv])
+		if err != nil {
+			return err
+		}
+		if hasRows {
+			b.add(conv, views[conv].HistoryRegion)
+		}
+	}
+	return nil
+}
+
+// isPartial reports whether a conversation has a history start that nothing else will lower. Package history runs the
+// backfills that the log has requested.
+func isPartial(view *state.View) bool {
+	return view != nil && len(view.HistoryStart) > 0 && !view.Settings.IsDeleted() && !view.NeedsBackfill
+}
+
 // backfillPage is the history.BackfillStep for the database.
 func (w *writer) backfillPage(ctx context.Context, conv event.Conv) (hasMore bool, err error) {
 	view, err := w.shard.Conversation(ctx, conv)
-	if err != nil || view == nil {
+	if err != nil || !isPartial(view) {
 		return false, err
-	}
-	if len(view.HistoryStart) == 0 || view.Settings.IsDeleted() || view.NeedsBackfill {
-		return false, nil // package history runs the backfills that the log has requested
 	}
 
 	// Live messages must not find the backlog full, and the rows of a dropped replica must be gone.

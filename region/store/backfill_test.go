@@ -95,3 +95,15 @@ func TestBackfillThatFindsTheQueueFullIsQueuedLater(t *testing.T) {
 	require.True(t, b.queue.Has(r.conv))
 	require.Zero(t, b.missed.Load())
 }
+
+func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	r.drop()
+	r.written(r.store)
+	rows(t, r.url, "ALTER TABLE events RENAME TO unreadable")
+
+	b := r.manualBackfills(nil)
+	require.NoError(t, b.sweep(t.Context()))
+	require.False(t, b.queue.Has(r.conv))
+}

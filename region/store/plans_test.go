@@ -93,6 +93,7 @@ func planCases(size int) []planCase {
 
 	return []planCase{
 		c("conversations", 1, onlyHuge, "{room}", "{name}", `{""}`, `{""}`, null),
+		c("conversations_among", 1, onlyHuge),
 		c("delete_conversations", 1, onlyHuge),
 		c("delete_events", 10, onlySmall),
 		c("delete_events_batch", page, huge, mid, mid+page),

@@ -305,9 +305,8 @@ func backfillKey(c event.Conv) []byte { return append([]byte{tableBackfill}, c[:
 
 // Incomplete is a conversation of which the log lacks some events.
 type Incomplete struct {
-	Conv          event.Conv
-	HistoryRegion string       // "" if it has no history start
-	Gaps          []*logpb.Gap // its lost events
+	Conv event.Conv
+	Gaps []*logpb.Gap // its lost events
 }
 
 // IncompleteConversations examines at most limit conversations whose IDs follow after. next is the value of after for
@@ -321,7 +320,7 @@ func (r Reader) IncompleteConversations(after event.Conv, limit int) (found []In
 
 		id := event.Conv(key[1:])
 		if len(x.GetHistoryStart())+len(x.GetGaps()) > 0 {
-			found = append(found, Incomplete{Conv: id, HistoryRegion: x.GetHistoryRegion(), Gaps: x.GetGaps()})
+			found = append(found, Incomplete{Conv: id, Gaps: x.GetGaps()})
 		}
 
 		limit--
