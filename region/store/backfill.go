@@ -38,7 +38,8 @@ var backfillJob = job.Job{
 	Interval: 10 * time.Second,
 }
 
-// backfills copies the older history of a shard's conversations while their rows are being written.
+// backfills copies the older history of a shard's conversations. It outlasts the writer's errors, and ends with the
+// leadership or when the database is restored.
 type backfills struct {
 	w       *writer
 	queue   *history.BackfillQueue
@@ -47,20 +48,32 @@ type backfills struct {
 	// missed counts the reasons for an early sweep: the start, and each conversation that found the queue full.
 	missed atomic.Int64
 
-	ctx     context.Context // ends with stop
+	ctx     context.Context // ends with stopBackfills
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
 
+// startBackfills returns the shard's backfills, and starts them unless they are running. ctx is the leadership's.
 func (w *writer) startBackfills(ctx context.Context) *backfills {
+	if b := w.backfills.Load(); b != nil {
+		return b
+	}
+
 	b := &backfills{w: w, queue: history.NewBackfillQueue(w.backfillPage)}
 	b.missed.Store(1)
 	b.ctx, b.cancel = context.WithCancel(ctx)
 	b.running.Go(func() { w.s.cfg.Jobs.Run(b.ctx, backfillJob, b.check, "shard", w.number) })
+	w.backfills.Store(b)
 	return b
 }
 
-func (b *backfills) stop() {
+// stopBackfills ends the backfills, if they are running. The next ones begin with a sweep.
+func (w *writer) stopBackfills() {
+	b := w.backfills.Swap(nil)
+	if b == nil {
+		return
+	}
+
 	b.cancel()
 	b.running.Wait()
 	b.queue.Wait()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -106,4 +107,22 @@ func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
 	b := r.manualBackfills(nil)
 	require.NoError(t, b.sweep(t.Context()))
 	require.False(t, b.queue.Has(r.conv))
+}
+
+func TestSweepStartsAgainAfterARestoreButNotAfterAnError(t *testing.T) {
+	t.Parallel()
+	r := newMovingReplica(t, state.Version, 1)
+	w := (*r.store.writers.Load())[r.conv.Shard(len(r.Shards()))]
+	first := w.backfills.Load()
+
+	rows(t, r.url, "ALTER TABLE events RENAME TO unwritable")
+	r.say(r.conv, "ann", "four")
+	require.Eventually(t, func() bool { return w.failure.Load() != nil }, time.Minute, time.Millisecond)
+	rows(t, r.url, "ALTER TABLE unwritable RENAME TO events")
+	r.written(r.store)
+	require.Same(t, first, w.backfills.Load())
+
+	rows(t, r.url, "DELETE FROM written")
+	r.written(r.store)
+	require.NotSame(t, first, w.backfills.Load())
 }

@@ -51,6 +51,7 @@ type writer struct {
 	failure atomic.Pointer[error] // the error that stops writing; nil while rows are written
 
 	unrestored    unrestoredSet
+	backfills     atomic.Pointer[backfills] // nil unless they are running
 	leftovers     leftovers
 	missingEvents atomic.Int64 // see Backlog.Missing
 }
@@ -76,6 +77,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 				defer w.isLeader.Store(false)
 				var background sync.WaitGroup
 				defer background.Wait()
+				defer w.stopBackfills()
 				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob, w.expireRound, "shard", i) })
 				background.Go(func() { w.checkBacklog(ctx) })
 				if i == 0 {
@@ -157,6 +159,7 @@ func (w *writer) retry(ctx context.Context, message string, operation func(conte
 
 // follow writes rows, starting at the position in the database, until an error occurs.
 func (w *writer) follow(ctx context.Context) error {
+	lastWritten := w.writtenUpTo.Load()
 	at, err := w.s.position(ctx, w.number)
 	if err != nil {
 		return err
@@ -165,6 +168,9 @@ func (w *writer) follow(ctx context.Context) error {
 	bootstrap, err := w.shard.Bootstrap(ctx)
 	if err != nil {
 		return err
+	}
+	if at.origin != bootstrap.GetOrigin() || at.row < lastWritten {
+		w.stopBackfills() // a restored database has rows that no sweep has seen
 	}
 	check := &logpb.PositionCheck{
 		Reader:  "the database",
@@ -216,7 +222,6 @@ func (w *writer) follow(ctx context.Context) error {
 	w.failure.Store(nil)
 
 	older := w.startBackfills(ctx)
-	defer older.stop()
 	defer w.startOlderCopies(ctx)()
 
 	for hasRecords, isConfirmed := false, false; ; {
