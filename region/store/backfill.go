@@ -89,13 +89,14 @@ func (b *backfills) add(conv event.Conv, historyRegion string) {
 // takeOver queues the partial replicas among some changes, if the log owns the partition. The log then also applies
 // their deletions, except to rows that it has yet to take over.
 func (b *backfills) takeOver(c *changes) error {
-	if len(c.partial)+len(c.withDeletions) == 0 {
+	if len(c.partial)+len(c.withOlderEvents)+len(c.withDeletions) == 0 {
 		return nil
 	}
 	if isOwned, err := b.w.isOwnedByLog(b.ctx); err != nil || !isOwned {
 		return err
 	}
 
+	c.withOlderEvents = nil // each event has a row of its own, or copyState has listed its conversation
 	for conv, historyRegion := range c.partial {
 		b.add(conv, historyRegion)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -125,4 +126,32 @@ func TestSweepStartsAgainAfterARestoreButNotAfterAnError(t *testing.T) {
 	rows(t, r.url, "DELETE FROM written")
 	r.written(r.store)
 	require.NotSame(t, first, w.backfills.Load())
+}
+
+func TestNewAndReturningReplicasAreCopiedOnlyThroughTheLog(t *testing.T) {
+	t.Parallel()
+	r := newLateReplica(t)
+	rows(t, r.url, "CREATE TABLE listed (conv text)")
+	rows(t, r.url, "CREATE FUNCTION list() RETURNS trigger LANGUAGE plpgsql AS "+
+		"$$ BEGIN INSERT INTO listed VALUES (NEW.conv); RETURN NEW; END $$")
+	rows(t, r.url, "CREATE TRIGGER list AFTER INSERT ON older FOR EACH ROW EXECUTE FUNCTION list()")
+	requireCopied := func() {
+		r.written(r.store)
+		r.backfill()
+		r.written(r.store)
+		r.requireWhole()
+		require.Empty(t, rows(t, r.url, "SELECT conv FROM listed"))
+	}
+
+	r.store.Follow(r.Region, r.log.Leads)
+	requireCopied()
+
+	regiontest.Execute(t, r.UserShard("ann"), &logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "us-east"}})
+	r.drop()
+	r.written(r.store)
+	require.Empty(t, rows(t, r.url, "SELECT text FROM events"))
+
+	back := state.RecordItem(&logpb.UserHome{User: "ann", Home: "us-east", Moves: 4})
+	r.take(r.conv, &logpb.ReplicationBatch{Origin: origin, After: 1, Upto: 2, Items: []*logpb.ReplicationItem{back}})
+	requireCopied()
 }
