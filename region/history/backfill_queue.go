@@ -71,6 +71,13 @@ func (q *BackfillQueue) Has(conv event.Conv) bool {
 	return q.queued[conv]
 }
 
+// Len returns the number of queued conversations.
+func (q *BackfillQueue) Len() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.queued)
+}
+
 // Err returns the error of a conversation that is being retried, or nil if there is none.
 func (q *BackfillQueue) Err() error {
 	q.mu.Lock()

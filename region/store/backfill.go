@@ -125,6 +125,26 @@ func (w *writer) isOwnedByLog(ctx context.Context) (bool, error) {
 	return bootstrap.GetInUse() >= state.VersionDatabaseBackfill, err
 }
 
+// pendingBackfills estimates how many conversations lack their older history. It is 0 only if a sweep has found them
+// all, and they are complete. It is unknown until the log owns the partition.
+func (w *writer) pendingBackfills(ctx context.Context) (count int, isKnown bool) {
+	if isOwned, err := w.isOwnedByLog(ctx); err != nil || !isOwned {
+		return 0, false
+	}
+
+	count = 1 // the sweep has yet to start
+	if b := w.backfills.Load(); b != nil {
+		count = int(min(b.missed.Load(), 1)) + b.queue.Len()
+	}
+
+	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
+		requested, err := l.PendingBackfills(history.MaxQueuedBackfills)
+		count += len(requested)
+		return err
+	})
+	return count, err == nil
+}
+
 // check sweeps if that is due, and returns an error while a backfill is failing.
 func (b *backfills) check(ctx context.Context) error {
 	if isOwned, err := b.w.isOwnedByLog(ctx); err != nil || !isOwned {

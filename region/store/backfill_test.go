@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -154,4 +156,34 @@ func TestNewAndReturningReplicasAreCopiedOnlyThroughTheLog(t *testing.T) {
 	back := state.RecordItem(&logpb.UserHome{User: "ann", Home: "us-east", Moves: 4})
 	r.take(r.conv, &logpb.ReplicationBatch{Origin: origin, After: 1, Upto: 2, Items: []*logpb.ReplicationItem{back}})
 	requireCopied()
+}
+
+func TestMetricShowsWhenTheBackfillsAreComplete(t *testing.T) {
+	t.Parallel()
+	r := newLateReplica(t)
+	others := slowRegion{r.others, make(chan struct{})}
+	r.Region = region.New("us-east", r.Shards(), others)
+	registry := prometheus.NewPedanticRegistry()
+	registry.MustRegister(r.store)
+	isComplete := func() bool {
+		families, _ := registry.Gather()
+		for _, f := range families {
+			if shards := f.GetMetric(); f.GetName() == "parley_store_pending_backfills" && len(shards) == 2 {
+				return shards[0].GetGauge().GetValue()+shards[1].GetGauge().GetValue() == 0
+			}
+		}
+		return false
+	}
+
+	r.store.Follow(r.Region, r.log.Leads)
+	for _, w := range *r.store.writers.Load() {
+		hasSwept := func() bool { b := w.backfills.Load(); return b != nil && b.missed.Load() == 0 }
+		require.Eventually(t, hasSwept, time.Minute, time.Millisecond)
+	}
+	require.False(t, isComplete())
+
+	close(others.isReady)
+	require.Eventually(t, isComplete, time.Minute, time.Millisecond)
+	r.written(r.store)
+	r.requireWhole()
 }

@@ -9,6 +9,9 @@ import (
 )
 
 var (
+	backfillsPending = prometheus.NewDesc("parley_store_pending_backfills",
+		"Approximate number of conversations whose older history is still to be copied from other regions.",
+		[]string{"shard"}, nil)
 	lagRows = prometheus.NewDesc("parley_store_lag_rows",
 		"Commit log rows not yet written to the database, per shard. The shard's leader writes them.",
 		[]string{"shard"}, nil)
@@ -24,6 +27,7 @@ var (
 
 // Describe implements prometheus.Collector.
 func (s *Store) Describe(to chan<- *prometheus.Desc) {
+	to <- backfillsPending
 	to <- lagRows
 	to <- lagBytes
 	to <- limitBytes
@@ -42,7 +46,7 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 	if writers == nil {
 		return
 	}
-	for i := range *writers {
+	for i, w := range *writers {
 		b, known := s.Backlog(ctx, i)
 		if !known {
 			continue
@@ -56,5 +60,8 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 		}
 		to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), shard)
 		to <- prometheus.MustNewConstMetric(missingEvents, prometheus.GaugeValue, float64(b.Missing), shard)
+		if count, isKnown := w.pendingBackfills(ctx); isKnown {
+			to <- prometheus.MustNewConstMetric(backfillsPending, prometheus.GaugeValue, float64(count), shard)
+		}
 	}
 }
