@@ -74,10 +74,12 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	return h.readPage(ctx, conv, q) // the restore may have just ended
 }
 
-// mayBeBackfill reports whether another region asks for all the latest events below its history start.
+// mayBeBackfill reports whether another region asks for all the latest events below its history start. A
+// user's first page differs only in that it counts replies.
 func (q Query) mayBeBackfill() bool {
 	isLatest := !q.Forward && q.Before.IsZero() && q.BeforeAt.Origin == ""
-	return isLatest && len(q.AskedRegions) > 0 && len(q.Upto) > 0 && q.Thread.IsZero() && len(q.Messages) == 0
+	isPlain := q.Thread.IsZero() && len(q.Messages) == 0 && !q.CountReplies
+	return isLatest && isPlain && len(q.AskedRegions) > 0 && len(q.Upto) > 0
 }
 
 func (h *History) readPage(ctx context.Context, conv event.Conv, q Query) (Page, error) {
