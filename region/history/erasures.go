@@ -33,8 +33,8 @@ var partialErasure = regexp.MustCompile(`(?m)^(the erasure in \S+ is incomplete|
 
 // Erasures says who was erased. The zero value has no erasures.
 type Erasures struct {
-	shards shard.Set
-	times  map[string]int64 // of each user's latest erasure, in Unix milliseconds
+	h     *History
+	times map[string]int64 // of each user's latest erasure, in Unix milliseconds
 
 	// origin and row are the position in shard 0 up to which times is complete.
 	origin string
@@ -53,7 +53,7 @@ func (h *History) Erasures(ctx context.Context) (Erasures, error) {
 		return Erasures{}, err
 	}
 
-	x := Erasures{shards: h.shards, times: make(map[string]int64), origin: bootstrap.GetOrigin(), row: row}
+	x := Erasures{h: h, times: make(map[string]int64), origin: bootstrap.GetOrigin(), row: row}
 	known := h.erasures.Load()
 	isRecent := known != nil && known.origin == x.origin && row <= known.row+maxErasureRows
 	if isRecent {
@@ -76,7 +76,7 @@ func (x Erasures) addRows(ctx context.Context, after uint64) error {
 	if after >= x.row {
 		return nil
 	}
-	feed, err := x.shards[0].Feed(ctx, after, "")
+	feed, err := x.h.shards[0].Feed(ctx, after, "")
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (x Erasures) addRows(ctx context.Context, after uint64) error {
 func (x Erasures) addAuditLog(ctx context.Context) error {
 	q := &logpb.ListQuery{Kind: logpb.ListQuery_AUDIT, Words: []string{eraseAction}, Limit: auditPage}
 	for {
-		page, err := x.shards[0].List(ctx, q)
+		page, err := x.h.shards[0].List(ctx, q)
 		if err != nil {
 			return fmt.Errorf("read past erasures: %w", err)
 		}
@@ -163,7 +163,16 @@ func (x Erasures) isErasedAfter(ctx context.Context, user string, e *event.Event
 		return isErased, nil
 	}
 
-	// The event's shard restores its accounts before its events. The user's own shard may not have got that far.
-	account, err := x.shards.Of(e.Conv).Account(ctx, user)
+	sh := x.h.shards.Of(e.Conv)
+	bootstrap, err := sh.Bootstrap(ctx)
+	if err != nil {
+		return false, err
+	}
+	// A restore brings back accounts after events, so the log may still lack a reactivation.
+	if isRestoring, err := x.h.database.IsRestoring(ctx, bootstrap); err != nil || isRestoring {
+		return false, err
+	}
+
+	account, err := sh.Account(ctx, user)
 	return state.IsDeactivated(account) && account.GetReactivated() < erasedAt, err
 }

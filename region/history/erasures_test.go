@@ -26,6 +26,8 @@ type lateRegion struct {
 	others  regionsWithContent
 	rows    []*event.Event // in the database
 	linked  uint64         // the position in bb's log
+
+	isRestoring bool
 }
 
 func newLateRegion(t *testing.T, sh shard.Shard) *lateRegion {
@@ -38,6 +40,10 @@ func newLateRegion(t *testing.T, sh shard.Shard) *lateRegion {
 
 func (r *lateRegion) OlderPage(context.Context, *state.View, int) (history.Page, error) {
 	return history.Page{Events: r.rows}, nil
+}
+
+func (r *lateRegion) IsRestoring(context.Context, *logpb.Bootstrap) (bool, error) {
+	return r.isRestoring, nil
 }
 
 func (r *lateRegion) replicate(batch *logpb.ReplicationBatch) {
@@ -125,6 +131,10 @@ func TestErasureCoversLaterStampsUntilAReactivation(t *testing.T) {
 	r.putAccount("ann", now, now-10)
 	require.False(t, r.keepsText("ann", now+20))
 	require.False(t, r.keepsText("ann:bot", now+20))
+
+	r.isRestoring = true
+	require.True(t, r.keepsText("ann", now+20), "the database may have a reactivation")
+	r.isRestoring = false
 
 	r.putAccount("ann", now, now+10)
 	require.True(t, r.keepsText("ann", now+20))
