@@ -111,14 +111,14 @@ func (s *Store) writeMinutes(ctx context.Context, from, upto int64, readMeasurem
 	})
 }
 
-func (s *Store) deleteOldMeasurements(ctx context.Context) error {
-	return s.query(ctx, func(ctx context.Context, queries map[string]string) error {
-		for {
-			tag, err := s.pool.Exec(ctx, queries["speed_old"], s.cfg.Region, time.Now().Add(-measurementRetention),
-				rowsAtOnce)
-			if err != nil || tag.RowsAffected() < rowsAtOnce {
-				return err
-			}
-		}
-	})
+func (s *Store) deleteOldMeasurements(ctx context.Context) (err error) {
+	before := time.Now().Add(-measurementRetention)
+	for more := true; more && err == nil; {
+		err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
+			tag, err := s.pool.Exec(ctx, queries["speed_old"], s.cfg.Region, before, rowsAtOnce)
+			more = tag.RowsAffected() == rowsAtOnce
+			return err
+		})
+	}
+	return err
 }

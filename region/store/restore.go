@@ -110,8 +110,6 @@ func (w *writer) restoreAgain(ctx context.Context, conv event.Conv) error {
 func queryPage[T any](
 	ctx context.Context, s *Store, query string, scan pgx.RowToFunc[T], args ...any,
 ) (all []T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
 	err = s.query(ctx, func(ctx context.Context, queries map[string]string) error {
 		b := &pgx.Batch{} // one round trip, and one implicit transaction
 		if isPaged(queries[query]) && queries["region_type"] == postgres.region {

@@ -157,9 +157,7 @@ type rewrite struct {
 
 func (r *rewrite) run(ctx context.Context, table sealedTable, first, last []any) error {
 	began := time.Now()
-	limited, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
-	err := r.s.query(limited, func(ctx context.Context, queries map[string]string) error {
+	err := r.s.query(ctx, func(ctx context.Context, queries map[string]string) error {
 		return crdb.ExecuteCtx(ctx, func(ctx context.Context, _ ...any) error {
 			r.changes, r.done, r.unreadable = map[int]*changes{}, keyring.Counts{}, nil // a transaction may run again
 			return pgx.BeginFunc(ctx, r.s.pool, func(tx pgx.Tx) error {

@@ -31,6 +31,9 @@ type Config struct {
 	KeepContent time.Duration
 	// MaxBacklogBytes is the size of a shard's backlog at which the shard refuses new messages; 0 means no limit.
 	MaxBacklogBytes uint64
+	// Timeout bounds each operation on the database, such as a transaction; 0 means defaultTimeout. All nodes must have
+	// the same, so it is only for tests.
+	Timeout time.Duration
 	// OnUnavailable is called when the database stops answering. The function that it returns is called when the
 	// database answers again. Neither may block. OnUnavailable may be nil.
 	OnUnavailable func() (restored func())
@@ -45,6 +48,8 @@ type Config struct {
 }
 
 const (
+	// defaultTimeout is the default of Config.Timeout.
+	defaultTimeout = 30 * time.Second
 	// connectTimeout bounds the time to establish a connection.
 	connectTimeout = 5 * time.Second
 	// maxConnectionAge is how long a connection is used, plus up to connectionJitter. New connections reach nodes
@@ -97,6 +102,7 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.Place == nil {
 		cfg.Place = func() storage.Place { return storage.Place{Kind: storage.Database, Setting: "store.zone"} }
 	}
+	cfg.Timeout = cmp.Or(cfg.Timeout, defaultTimeout)
 	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
 	s := &Store{cfg: cfg, unreadableLog: rate.Sometimes{Interval: time.Minute}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
@@ -152,20 +158,22 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// query runs an operation on the database. If recent ones have failed, it returns ErrUnavailable instead. The operation
-// gets the SQL statements by name. It runs again if the server rejects one of their hints.
-func (s *Store) query(ctx context.Context, operation func(ctx context.Context, queries map[string]string) error) error {
-	_, err := s.breaker.Execute(func() (struct{}, error) {
-		for {
-			queries, err := s.prepare(ctx)
-			if err != nil {
-				return struct{}{}, err
-			}
-			if err = operation(ctx, queries); err == nil || !s.dropRejectedHint(queries, err) {
-				return struct{}{}, explainSchema(err)
-			}
-		}
-	})
+// operationFunc is an operation on the database. It gets the SQL statements by name.
+type operationFunc func(ctx context.Context, queries map[string]string) error
+
+// errTimeout means that an operation has reached Config.Timeout, and not a deadline of its caller.
+var errTimeout = errors.New("the database did not respond")
+
+// query runs an operation for at most Config.Timeout. If recent ones have failed, it returns ErrUnavailable instead.
+func (s *Store) query(ctx context.Context, operation operationFunc) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, s.cfg.Timeout, errTimeout)
+	defer cancel()
+
+	_, err := s.breaker.Execute(func() (struct{}, error) { return struct{}{}, s.runWithHints(ctx, operation) })
+	if err != nil && errors.Is(context.Cause(ctx), errTimeout) {
+		err = fmt.Errorf("%w within %s: %w", errTimeout, s.cfg.Timeout, err)
+	}
+
 	switch {
 	case errors.Is(err, gobreaker.ErrOpenState) || errors.Is(err, gobreaker.ErrTooManyRequests):
 		return &unavailableError{s.lastFailure.Load()}
@@ -174,6 +182,21 @@ func (s *Store) query(ctx context.Context, operation func(ctx context.Context, q
 		s.lastFailure.Store(&text)
 	}
 	return err
+}
+
+// runWithHints runs an operation, and runs it again if the server rejects one of its statements' hints.
+func (s *Store) runWithHints(ctx context.Context, operation operationFunc) error {
+	for {
+		queries, err := s.prepare(ctx)
+		if err != nil {
+			return err
+		}
+
+		err = operation(ctx, queries)
+		if err == nil || !s.dropRejectedHint(queries, err) {
+			return explainSchema(err)
+		}
+	}
 }
 
 // explainSchema adds the remedy to an error about a table or column that the database lacks after an upgrade.

@@ -28,9 +28,6 @@ import (
 // errPositionMoved means that another node has written to the database: a former leader or the present one.
 var errPositionMoved = errors.New("another node wrote to the database")
 
-// writeTimeout bounds the time for a transaction.
-const writeTimeout = 30 * time.Second
-
 // writer writes one shard of the region's log to the database.
 type writer struct {
 	s                *Store
@@ -370,8 +367,6 @@ func (s *Store) transact(ctx context.Context, queue queueFunc) error {
 // error the transaction may have been committed: the caller must read again what it depends on, such as the position.
 // Serialization failures are certain not to be committed, and are retried here.
 func (s *Store) runBatch(ctx context.Context, queue queueFunc) error {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
 	return s.query(ctx, func(ctx context.Context, queries map[string]string) error {
 		return crdb.ExecuteCtx(ctx, func(ctx context.Context, _ ...any) error {
 			b := &pgx.Batch{} // a batch remembers the connection on which it was sent
