@@ -3,10 +3,12 @@ package store
 import (
 	"context"
 	"log/slog"
+	"math"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/storetest"
@@ -51,4 +53,97 @@ func TestOperationsHaveADeadline(t *testing.T) {
 
 	_, err := openReader(t, url, 50*time.Millisecond).position(t.Context(), 0)
 	require.ErrorContains(t, err, "the database did not respond within 50ms")
+}
+
+// fillPool opens all connections of a store.
+func fillPool(t *testing.T, st *Store) {
+	t.Helper()
+	_, err := st.prepare(t.Context())
+	require.NoError(t, err)
+	for range st.pool.Config().MaxConns {
+		conn, err := st.pool.Acquire(t.Context())
+		require.NoError(t, err)
+		defer conn.Release()
+	}
+}
+
+// missDeadline runs a statement that outlasts the deadline of its caller.
+func missDeadline(t *testing.T, st *Store) {
+	t.Helper()
+	conn, err := st.pool.Acquire(t.Context())
+	require.NoError(t, err)
+	defer conn.Release()
+
+	for !conn.Conn().IsClosed() { // the deadline may pass before anything is sent
+		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+		err := st.query(ctx, func(ctx context.Context, _ map[string]string) error {
+			_, err := conn.Exec(ctx, "SELECT pg_sleep(10)")
+			return err
+		})
+		cancel()
+		require.Error(t, err)
+	}
+}
+
+func TestOneSilentConnectionReplacesThePool(t *testing.T) {
+	t.Parallel()
+	proxy := newSilencer(t, migratedDatabase(t))
+	st := openReader(t, proxy.url+"&pool_max_conns=6", shortTimeout)
+	fillPool(t, st)
+
+	proxy.silence()
+	missDeadline(t, st)
+	require.Eventually(t, func() bool { return st.pool.Stat().TotalConns() == 0 }, time.Minute, time.Millisecond)
+}
+
+func TestACallersDeadlineKeepsTheOtherConnections(t *testing.T) {
+	t.Parallel()
+	st := openReader(t, migratedDatabase(t)+"&pool_max_conns=3", time.Hour)
+	fillPool(t, st)
+
+	missDeadline(t, st)
+	require.Eventually(t, func() bool { return st.pool.Stat().AcquiredConns() == 0 }, time.Minute, time.Millisecond)
+	require.EqualValues(t, 2, st.pool.Stat().IdleConns())
+}
+
+func TestCancelRequestToASilentServerEnds(t *testing.T) {
+	t.Parallel()
+	proxy := newSilencer(t, storetest.Database(t))
+	conn, err := openReader(t, proxy.url, shortTimeout).pool.Acquire(t.Context())
+	require.NoError(t, err)
+	defer conn.Release()
+
+	proxy.upTo.Store(math.MaxInt64)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	conn.Conn().PgConn().CancelRequest(ctx)
+	require.NoError(t, ctx.Err())
+}
+
+func TestWritesResumeAfterConnectionsGoSilent(t *testing.T) {
+	t.Parallel()
+	proxy := newSilencer(t, migratedDatabase(t))
+	site := newTestRegion(t, "us-east", proxy.url)
+	site.cfg.Timeout = shortTimeout
+	st := site.open()
+	defer st.Close()
+	room := site.room("ann")
+	site.waitForEmptyBacklog(st)
+
+	proxy.silence()
+	site.say(room, "ann", "hello")
+	site.waitForEmptyBacklog(st)
+}
+
+// waitForEmptyBacklog is like written, but uses none of the store's connections.
+func (s *testRegion) waitForEmptyBacklog(st *Store) {
+	s.t.Helper()
+	for shard := range s.Shards() {
+		require.EventuallyWithT(s.t, func(c *assert.CollectT) {
+			b, known := st.Backlog(s.t.Context(), shard)
+			require.True(c, known)
+			require.NoError(c, b.Err)
+			require.Zero(c, b.Rows)
+		}, time.Minute, 5*time.Millisecond)
+	}
 }

@@ -15,6 +15,7 @@
 //   - Bad data holds up neither that restore nor later rows. Backlog names it, and it is retried.
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks,
 //     up to Config.MaxBacklogBytes.
+//   - Every operation of a Store has a deadline. One silent connection replaces all of them (connections.go).
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
 //     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
 //   - After Migrate, the database no longer samples content for its statistics. CheckStatistics reports exceptions.

@@ -10,14 +10,13 @@ import (
 
 // spreadConnection makes each new connection to CockroachDB start with another host. pgx tries hosts in order, so the
 // first would get all connections. For PostgreSQL the order stays, because it may put the primary before its standbys.
-func (s *Store) spreadConnection(_ context.Context, c *pgx.ConnConfig) error {
+func (s *Store) spreadConnection(c *pgx.ConnConfig) {
 	s.mu.Lock()
 	isCockroach := s.queries["region_type"] == cockroach.region
 	s.mu.Unlock()
 	if isCockroach {
 		rotateHosts(&c.Config, s.hostTurn.Add(1))
 	}
-	return nil
 }
 
 // rotateHosts makes the hosts, and the addresses of each host, take turns at being first. The others remain fallbacks.

@@ -107,8 +107,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, unreadableLog: rate.Sometimes{Interval: time.Minute}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.hostTurn.Store(rand.Uint32N(1 << 16)) //nolint:gosec // only so that nodes start with different hosts
-	c.BeforeConnect = s.spreadConnection
-	c.AfterConnect = forceCustomPlans
+	s.configurePool(c)
 	if s.pool, err = pgxpool.NewWithConfig(s.ctx, c); err != nil {
 		return nil, fmt.Errorf("store: %w", err)
 	}

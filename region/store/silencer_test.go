@@ -1,0 +1,79 @@
+package store
+
+import (
+	"bytes"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/stretchr/testify/require"
+)
+
+// silencer is a proxy for a PostgreSQL server. A connection that it has silenced passes on nothing, not even its end.
+type silencer struct {
+	url string
+
+	accepted atomic.Int64 // numbers the connections
+	upTo     atomic.Int64 // the number of the last silent connection
+	// before makes the open connections go silent just before a client's text reaches the server. It is then cleared.
+	before atomic.Pointer[string]
+}
+
+// newSilencer listens until the test ends.
+func newSilencer(t *testing.T, url string) *silencer {
+	t.Helper()
+	c, err := pgx.ParseConfig(url)
+	require.NoError(t, err)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	s := &silencer{url: "postgres://" + c.User + "@" + l.Addr().String() + "/" + c.Database + "?sslmode=disable"}
+
+	var running sync.WaitGroup
+	t.Cleanup(func() {
+		l.Close()
+		running.Wait()
+	})
+	running.Go(func() {
+		for {
+			client, err := l.Accept()
+			if err != nil {
+				return
+			}
+			defer client.Close()
+
+			server, err := net.Dial(pgconn.NetworkAddress(c.Host, c.Port))
+			if err != nil {
+				return
+			}
+			defer server.Close()
+
+			number := s.accepted.Add(1)
+			running.Go(func() { s.pass(server, client, number) })
+			running.Go(func() { s.pass(client, server, number) })
+		}
+	})
+	return s
+}
+
+// silence silences the open connections. New ones work.
+func (s *silencer) silence() { s.upTo.Store(s.accepted.Load()) }
+
+func (s *silencer) pass(to, from net.Conn, number int64) {
+	isSilent := func() bool { return number <= s.upTo.Load() }
+	relay(to, from, func(data []byte) bool {
+		if text := s.before.Load(); text != nil {
+			if start, _, found := bytes.Cut(data, []byte(*text)); found {
+				s.silence()
+				to.Write(start)
+				s.before.Store(nil)
+			}
+		}
+		return !isSilent()
+	})
+	if !isSilent() {
+		to.Close()
+	}
+}
