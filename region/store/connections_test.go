@@ -147,3 +147,16 @@ func (s *testRegion) waitForEmptyBacklog(st *Store) {
 		}, time.Minute, 5*time.Millisecond)
 	}
 }
+
+// As after a failover, the open connections are read-only, and new ones can write.
+func TestReadOnlyConnectionsAreReplaced(t *testing.T) {
+	t.Parallel()
+	site := newTestRegion(t, "us-east", migratedDatabase(t)+"&pool_max_conns=1&target_session_attrs=read-write")
+	st := site.open()
+	defer st.Close()
+
+	_, err := st.pool.Exec(t.Context(), "SET default_transaction_read_only = on")
+	require.NoError(t, err)
+	site.room("ann")
+	site.waitForEmptyBacklog(st)
+}

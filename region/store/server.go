@@ -161,6 +161,7 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 const (
 	featureNotSupported   = "0A000"
 	uniqueViolation       = "23505"
+	readOnlyTransaction   = "25006"
 	insufficientPrivilege = "42501"
 	lockNotAvailable      = "55P03"
 	undefinedColumn       = "42703"

@@ -172,6 +172,9 @@ func (s *Store) query(ctx context.Context, operation operationFunc) error {
 	if err != nil && errors.Is(context.Cause(ctx), errTimeout) {
 		err = fmt.Errorf("%w within %s: %w", errTimeout, s.cfg.Timeout, err)
 	}
+	if hasCode(err, readOnlyTransaction) {
+		s.pool.Reset() // after a failover, only new connections look for the primary
+	}
 
 	switch {
 	case errors.Is(err, gobreaker.ErrOpenState) || errors.Is(err, gobreaker.ErrTooManyRequests):
