@@ -20,12 +20,21 @@ func (s *Store) replyTimeout() time.Duration { return s.cfg.Timeout / 10 }
 func (s *Store) configurePool(c *pgxpool.Config) {
 	c.PingTimeout = cmp.Or(c.PingTimeout, s.replyTimeout())
 	c.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
+		s.refreshPassword(c)
 		s.spreadConnection(c)
 		limitCancelRequests(c, s.replyTimeout())
 		return nil
 	}
 	c.AfterConnect = forceCustomPlans
 	c.BeforeClose = s.resetIfSilent
+}
+
+// refreshPassword gives a new connection the password that PGPASSFILE has now. If the file has none, the password from
+// the time of Open remains.
+func (s *Store) refreshPassword(c *pgx.ConnConfig) {
+	if current, err := parse(s.cfg.URL); err == nil {
+		c.Password = cmp.Or(current.ConnConfig.Password, c.Password)
+	}
 }
 
 // resetIfSilent replaces all connections if one that was interrupted turns out to be silent. Connections go silent

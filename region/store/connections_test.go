@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"math"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -159,4 +161,18 @@ func TestReadOnlyConnectionsAreReplaced(t *testing.T) {
 	require.NoError(t, err)
 	site.room("ann")
 	site.waitForEmptyBacklog(st)
+}
+
+func TestNewConnectionsReadThePasswordFile(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "pgpass")
+	t.Setenv("PGPASSFILE", file)
+	t.Setenv("PGPASSWORD", "")
+	require.NoError(t, os.WriteFile(file, []byte("*:*:*:parley:old\n"), 0o600))
+	st := openReader(t, storetest.Database(t), 0)
+
+	require.NoError(t, os.WriteFile(file, []byte("*:*:*:parley:new\n"), 0o600))
+	conn, err := st.pool.Acquire(t.Context())
+	require.NoError(t, err)
+	defer conn.Release()
+	require.Equal(t, "new", conn.Conn().Config().Password)
 }
