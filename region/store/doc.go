@@ -16,6 +16,7 @@
 //   - Sending a message does not wait for the database. While it is unavailable, the log keeps the rows that it lacks,
 //     up to Config.MaxBacklogBytes.
 //   - Every operation of a Store has a deadline. One silent connection replaces all of them (connections.go).
+//   - A transaction that a dead node has left open is ended, so that its locks don't stop the next leader (locks.go).
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
 //     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
 //   - After Migrate, the database no longer samples content for its statistics. CheckStatistics reports exceptions.
@@ -53,5 +54,5 @@
 //
 // A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy,
 // backfill and expire older events, retry a restore, trim the log, and watch the backlog. The leader of shard 0 also
-// rotates keys. Close ends them all.
+// rotates keys. One goroutine checks for locks while operations are slow. Close ends them all.
 package store

@@ -160,7 +160,7 @@ func (r *rewrite) run(ctx context.Context, table sealedTable, first, last []any)
 	err := r.s.query(ctx, func(ctx context.Context, queries map[string]string) error {
 		return crdb.ExecuteCtx(ctx, func(ctx context.Context, _ ...any) error {
 			r.changes, r.done, r.unreadable = map[int]*changes{}, keyring.Counts{}, nil // a transaction may run again
-			return pgx.BeginFunc(ctx, r.s.pool, func(tx pgx.Tx) error {
+			return r.s.inTransaction(ctx, func(tx pgx.Tx) error {
 				if _, err := tx.Exec(ctx, queries["custom_plans"]); err != nil {
 					return err
 				}

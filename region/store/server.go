@@ -26,12 +26,15 @@ var (
 	cockroach = server{name: "CockroachDB", migrations: "migrations/cockroach", region: "crdb_internal_region"}
 )
 
-// connect opens a single connection, for a command.
+// connect opens a single connection, for a command. Its application name differs from the nodes', so that they don't
+// take a long migration for an abandoned transaction.
 func connect(ctx context.Context, url string) (*pgx.Conn, error) {
 	cfg, err := parse(url)
 	if err != nil {
 		return nil, err
 	}
+	cfg.ConnConfig.RuntimeParams["application_name"] += " maintenance"
+
 	conn, err := pgx.ConnectConfig(ctx, cfg.ConnConfig)
 	if err != nil {
 		return nil, fmt.Errorf("store: %w", err)

@@ -48,7 +48,7 @@ type Config struct {
 }
 
 const (
-	// defaultTimeout is the default of Config.Timeout.
+	// defaultTimeout is the default of Config.Timeout. Raising it lets nodes of this version end live transactions.
 	defaultTimeout = 30 * time.Second
 	// connectTimeout bounds the time to establish a connection.
 	connectTimeout = 5 * time.Second
@@ -73,6 +73,10 @@ type Store struct {
 	unreadableLog rate.Sometimes
 	// hostTurn selects the first host for the next connection to CockroachDB.
 	hostTurn atomic.Uint32
+
+	slow slowOperations
+	// locksLog limits the log messages about failures to check locks.
+	locksLog rate.Sometimes
 
 	mu sync.Mutex
 	// SQL statements by the names of their files; nil until the type of the server is known; guarded by mu.
@@ -104,7 +108,12 @@ func Open(cfg Config) (*Store, error) {
 	}
 	cfg.Timeout = cmp.Or(cfg.Timeout, defaultTimeout)
 	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
-	s := &Store{cfg: cfg, unreadableLog: rate.Sometimes{Interval: time.Minute}}
+	s := &Store{
+		cfg:           cfg,
+		unreadableLog: rate.Sometimes{Interval: time.Minute},
+		slow:          slowOperations{added: make(chan struct{}, 1)},
+		locksLog:      rate.Sometimes{Interval: relogInterval},
+	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.hostTurn.Store(rand.Uint32N(1 << 16)) //nolint:gosec // only so that nodes start with different hosts
 	s.configurePool(c)
@@ -167,6 +176,7 @@ var errTimeout = errors.New("the database did not respond")
 func (s *Store) query(ctx context.Context, operation operationFunc) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, s.cfg.Timeout, errTimeout)
 	defer cancel()
+	defer s.slow.track(s.slowAfter())()
 
 	_, err := s.breaker.Execute(func() (struct{}, error) { return struct{}{}, s.runWithHints(ctx, operation) })
 	if err != nil && errors.Is(context.Cause(ctx), errTimeout) {

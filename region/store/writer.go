@@ -92,6 +92,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 		})
 	}
 	s.writers.Store(&writers)
+	s.running.Go(func() { s.watchLocks(s.ctx) })
 }
 
 // backlogInterval is how often the size of the backlog is checked.
@@ -371,7 +372,7 @@ func (s *Store) runBatch(ctx context.Context, queue queueFunc) error {
 		return crdb.ExecuteCtx(ctx, func(ctx context.Context, _ ...any) error {
 			b := &pgx.Batch{} // a batch remembers the connection on which it was sent
 			queue(b, queries)
-			err := pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error { return tx.SendBatch(ctx, b).Close() })
+			err := s.inTransaction(ctx, func(tx pgx.Tx) error { return tx.SendBatch(ctx, b).Close() })
 			if err != nil && !errors.Is(err, errPositionMoved) {
 				return fmt.Errorf("store: %w", err)
 			}
