@@ -135,7 +135,7 @@ type Voter struct {
 type Backlog struct {
 	Rows    uint64  `json:"rows"`
 	Bytes   uint64  `json:"bytes"`         // an estimate
-	Seconds float64 `json:"seconds"`       // since the database last contained all rows
+	Seconds float64 `json:"seconds"`       // the age of the oldest row
 	Why     string  `json:"why,omitempty"` // the reason why the leader cannot write to the database
 
 	// Unrestored counts the conversations, users and records that a recovery could not restore from the database.

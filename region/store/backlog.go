@@ -9,7 +9,7 @@ import (
 type Backlog struct {
 	Rows  uint64
 	Bytes uint64        // an estimate
-	Age   time.Duration // time since the database last had all rows; 0 if it has them now
+	Age   time.Duration // of the oldest row; 0 if there is none
 	Err   error         // the error that stops writing; nil while rows are written
 
 	// Unrestored counts the conversations, users and records that could not be restored to a recovered log.
@@ -33,9 +33,10 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 	if err != nil {
 		return Backlog{}, false
 	}
-	upto := max(w.assumedUpTo.Load(), w.writtenUpTo.Load())
+	upto := w.backlogStart()
 	if end > upto {
-		b.Rows, b.Age = end-upto, time.Since(w.caughtUpAt.Load())
+		b.Rows = end - upto
+		b.Age = w.arrivals.observe(upto, end, time.Now())
 	}
 	if b.Bytes, err = w.shard.BytesAfter(ctx, upto); err != nil {
 		return Backlog{}, false
@@ -47,6 +48,9 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 	b.Missing = uint64(w.missingEvents.Load())
 	return b, true
 }
+
+// backlogStart returns the row after which the backlog begins.
+func (w *writer) backlogStart() uint64 { return max(w.assumedUpTo.Load(), w.writtenUpTo.Load()) }
 
 // resumeBacklog takes the backlog of the former leader from the log, because the database may be unavailable. The
 // position only describes the backlog: trimming and compaction wait for the database, which may have been restored
@@ -61,7 +65,9 @@ func (w *writer) resumeBacklog(ctx context.Context) {
 	if p.UnstoredSince > 0 {
 		since = since.Add(-max(0, time.Since(time.UnixMilli(p.UnstoredSince))))
 	}
+	end, _ := w.shard.LastRow(ctx) // without it, the rows count from when they are first seen
+	w.arrivals.reset(end, since)
+
 	w.assumedUpTo.Store(p.Row)
-	w.caughtUpAt.Store(since)
 	w.failure.Store(nil)
 }

@@ -46,6 +46,7 @@
 // # Edge cases and reasons
 //
 //   - A new leader that can't reach the database may overcount the backlog by a minute of rows.
+//   - The rows that a new leader finds unwritten all count as old as the first one after the log's StorePosition.
 //   - In the events table, the bits of ts above the low 42 are the epoch, which is usually 0. In the speed table, the
 //     column "what" is "delivery", its parts "commit" and "hand", the requests "connect" and "send", the clients'
 //     "wait", or a region's "probe" of the source. A key rotation keeps one connection busy for a third of the time.

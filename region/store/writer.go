@@ -37,16 +37,16 @@ type writer struct {
 	log              *slog.Logger
 	olderEventsAdded job.Signal
 
-	isLeader      atomic.Bool      // this node writes the shard
-	writtenUpTo   atomic.Uint64    // last row written
-	assumedUpTo   atomic.Uint64    // last row written according to the log; 0 once the database has answered
-	trimmedUpTo   atomic.Uint64    // last row whose content was trimmed from the log
-	caughtUpAt    clock.AtomicTime // when the database last had all rows
-	isBacklogFull atomic.Bool      // the backlog has reached MaxBacklogBytes
-	hasRecords    atomic.Bool      // see Store.HasRecords
+	isLeader      atomic.Bool   // this node writes the shard
+	writtenUpTo   atomic.Uint64 // last row written
+	assumedUpTo   atomic.Uint64 // last row written according to the log; 0 once the database has answered
+	trimmedUpTo   atomic.Uint64 // last row whose content was trimmed from the log
+	isBacklogFull atomic.Bool   // the backlog has reached MaxBacklogBytes
+	hasRecords    atomic.Bool   // see Store.HasRecords
 
 	failure atomic.Pointer[error] // the error that stops writing; nil while rows are written
 
+	arrivals      arrivals
 	unrestored    unrestoredSet
 	backfills     atomic.Pointer[backfills] // nil unless they are running
 	leftovers     leftovers
@@ -95,28 +95,43 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 	s.running.Go(func() { s.watchLocks(s.ctx) })
 }
 
-// backlogInterval is how often the size of the backlog is checked.
+// backlogInterval is how often the backlog is checked.
 const backlogInterval = 250 * time.Millisecond
 
-// checkBacklog updates isBacklogFull until ctx ends.
+// checkBacklog updates arrivals and isBacklogFull until ctx ends.
 func (w *writer) checkBacklog(ctx context.Context) {
 	defer w.isBacklogFull.Store(false)
-	for w.s.cfg.MaxBacklogBytes > 0 {
-		if bytes, err := w.shard.BytesAfter(ctx, w.writtenUpTo.Load()); err == nil {
-			if full := bytes >= w.s.cfg.MaxBacklogBytes; w.isBacklogFull.Swap(full) != full {
-				if full {
-					w.log.Error("rejecting messages: the database backlog is full. Restore access to the database",
-						"waiting_bytes", bytes, "unflushed_bytes", w.s.cfg.MaxBacklogBytes)
-				} else {
-					w.log.Info("accepting messages again", "waiting_bytes", bytes)
-				}
-			}
+	for {
+		if end, err := w.shard.LastRow(ctx); err == nil {
+			w.arrivals.observe(w.backlogStart(), end, time.Now())
 		}
+		if w.s.cfg.MaxBacklogBytes > 0 {
+			w.checkBacklogSize(ctx)
+		}
+
 		select {
 		case <-clock.Tick(backlogInterval):
 		case <-ctx.Done():
 			return
 		}
+	}
+}
+
+// checkBacklogSize updates isBacklogFull, and logs a change.
+func (w *writer) checkBacklogSize(ctx context.Context) {
+	bytes, err := w.shard.BytesAfter(ctx, w.writtenUpTo.Load())
+	if err != nil {
+		return
+	}
+
+	isFull := bytes >= w.s.cfg.MaxBacklogBytes
+	wasFull := w.isBacklogFull.Swap(isFull)
+	switch {
+	case isFull && !wasFull:
+		w.log.Error("rejecting messages: the database backlog is full. Restore access to the database",
+			"waiting_bytes", bytes, "unflushed_bytes", w.s.cfg.MaxBacklogBytes)
+	case wasFull && !isFull:
+		w.log.Info("accepting messages again", "waiting_bytes", bytes)
 	}
 }
 
@@ -243,7 +258,6 @@ func (w *writer) follow(ctx context.Context) error {
 			} else if stored != at {
 				return errPositionMoved
 			}
-			w.caughtUpAt.Store(time.Now())
 			continue
 		}
 		next, err := w.advance(ctx, at, bootstrap.GetOrigin(), b.Upto, b.Tenure)
@@ -255,9 +269,6 @@ func (w *writer) follow(ctx context.Context) error {
 		}
 		at = next
 		w.writtenUpTo.Store(at.row)
-		if end, err := w.shard.LastRow(ctx); err == nil && end <= at.row {
-			w.caughtUpAt.Store(time.Now())
-		}
 	}
 }
 
