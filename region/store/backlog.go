@@ -1,7 +1,11 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"strings"
 	"time"
 )
 
@@ -10,7 +14,7 @@ type Backlog struct {
 	Rows  uint64
 	Bytes uint64        // an estimate
 	Age   time.Duration // of the oldest row; 0 if there is none
-	Err   error         // the error that stops writing; nil while rows are written
+	Err   error         // why the backlog doesn't move; nil while rows are written
 
 	// Unrestored counts the conversations, users and records that could not be restored to a recovered log.
 	// UnrestoredWhy names up to maxNamed of them, each with its reason.
@@ -41,12 +45,60 @@ func (s *Store) Backlog(ctx context.Context, shard int) (b Backlog, known bool) 
 	if b.Bytes, err = w.shard.BytesAfter(ctx, upto); err != nil {
 		return Backlog{}, false
 	}
-	if failure := w.failure.Load(); failure != nil {
-		b.Err = *failure
-	}
+	b.Err = w.explainBacklog(b.Age)
 	b.Unrestored, b.UnrestoredWhy = w.unrestored.describe()
 	b.Missing = uint64(w.missingEvents.Load())
 	return b, true
+}
+
+// explainBacklog returns why a backlog of some age doesn't move, or nil if it does. The text has no times or counts,
+// because status merges the shards that have the same reason.
+func (w *writer) explainBacklog(age time.Duration) error {
+	var failure error
+	if last := w.failure.Load(); last != nil {
+		failure = *last
+	}
+
+	isStalled := min(age, time.Since(w.progressAt.Load())) > 2*w.s.slowAfter() // by then, locks have been checked
+	if !isStalled {
+		return failure
+	}
+
+	activity := w.describeActivity()
+	switch {
+	case failure == nil:
+		return errors.New(cmp.Or(activity, "writing a large change"))
+	case activity == "":
+		return failure
+	}
+	return fmt.Errorf("%s (last error: %w)", activity, failure)
+}
+
+// describeActivity returns the writer's task and what the store waits for, or "" if there is neither.
+func (w *writer) describeActivity() string {
+	var parts []string
+	if task := w.task.Load(); task != nil {
+		parts = append(parts, *task)
+	}
+
+	if b := w.s.slow.blocker.Load(); b != nil {
+		parts = append(parts, fmt.Sprintf("blocked by a lock of database process %d (%q)", b.PID, b.Application))
+	} else if w.s.slow.count.Load() > 0 {
+		parts = append(parts, "a statement is slow, or the database is not responding")
+	}
+	return strings.Join(parts, ": ")
+}
+
+// beginTask names long work for which the rows have to wait, until end is called.
+func (w *writer) beginTask(name string) (end func()) {
+	w.task.Store(&name)
+	return func() { w.task.Store(nil) }
+}
+
+// noteProgress records that nothing holds up the backlog.
+func (w *writer) noteProgress() {
+	w.progressAt.Store(time.Now())
+	w.failure.Store(nil)
 }
 
 // backlogStart returns the row after which the backlog begins.
@@ -69,5 +121,5 @@ func (w *writer) resumeBacklog(ctx context.Context) {
 	w.arrivals.reset(end, since)
 
 	w.assumedUpTo.Store(p.Row)
-	w.failure.Store(nil)
+	w.noteProgress()
 }

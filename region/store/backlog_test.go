@@ -2,13 +2,17 @@ package store
 
 import (
 	"errors"
+	"fmt"
+	"math"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -62,4 +66,69 @@ func TestTheBacklogOutlastsALeader(t *testing.T) {
 	require.Equal(t, uint64(2), b.Rows)
 	require.GreaterOrEqual(t, b.Age, waited-time.Millisecond)
 	require.Zero(t, st.WrittenUpTo(room.Shard(2)), "the log removes rows only when the database has confirmed them")
+}
+
+// waitForReason waits until the backlog of a room's shard has a reason with a text.
+func waitForReason(t *testing.T, st *Store, room event.Conv, text string) {
+	t.Helper()
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		b, _ := st.Backlog(t.Context(), room.Shard(2))
+		require.ErrorContains(c, b.Err, text)
+	}, time.Minute, time.Millisecond)
+}
+
+func TestTheBacklogNamesTheHolderOfALock(t *testing.T) {
+	t.Parallel()
+	site := newTestRegion(t, "us-east", migratedDatabase(t))
+	site.cfg.Timeout = shortTimeout
+	holder := beginWith(t, site.cfg.URL+"&application_name=psql", "LOCK TABLE events")
+	room := site.room("ann")
+	st := site.open()
+	defer st.Close()
+
+	reason := fmt.Sprintf(`blocked by a lock of database process %d ("psql")`, holder.PgConn().PID())
+	waitForReason(t, st, room, reason+" (last error: ")
+
+	require.NoError(t, holder.Close(t.Context()))
+	site.waitForEmptyBacklog(st)
+}
+
+func TestTheBacklogSaysThatAStatementHangs(t *testing.T) {
+	t.Parallel()
+	proxy := newSilencer(t, storetest.Database(t))
+	proxy.upTo.Store(math.MaxInt64)
+	site := newTestRegion(t, "us-east", proxy.url)
+	site.cfg.Timeout = shortTimeout
+	st := site.open()
+	defer st.Close()
+
+	waitForReason(t, st, site.room("ann"), "the database is not responding")
+}
+
+func TestTheBacklogNamesARestoreOrACopy(t *testing.T) {
+	t.Parallel()
+	for reason, cause := range map[string]func(*testRegion, event.Conv){
+		"restoring the commit log": func(site *testRegion, room event.Conv) {
+			rows(site.t, site.cfg.URL, "INSERT INTO written (region, shard, origin, upto) VALUES ('us-east', $1, 'us-east.1', 1)",
+				room.Shard(2))
+		},
+		"copying the commit log's state": func(site *testRegion, room event.Conv) {
+			last, err := site.ShardOf(room).LastRow(site.t.Context())
+			require.NoError(site.t, err)
+			site.do(room, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: last, Before: math.MaxInt64}})
+		},
+	} {
+		t.Run(reason, func(t *testing.T) {
+			site := newTestRegion(t, "us-east", migratedDatabase(t))
+			site.cfg.Timeout = shortTimeout
+			room := site.room("ann")
+			cause(site, room)
+			site.say(room, "ann", "waits")
+			beginWith(t, site.cfg.URL, "LOCK TABLE conversations")
+
+			st := site.open()
+			defer st.Close()
+			waitForReason(t, st, room, reason)
+		})
+	}
 }

@@ -22,6 +22,7 @@ func (w *writer) lastTrimmedRow(ctx context.Context) (row uint64, err error) {
 // restored database, and for a recovered log. The events follow in the background. copyState returns the position at
 // row trimmed. Later rows must still be written, because the log trims them without waiting for the copy.
 func (w *writer) copyState(ctx context.Context, at position, trimmed uint64) (position, error) {
+	defer w.beginTask("copying the commit log's state to the database")()
 	w.log.Info("the commit log has trimmed its older rows: copying the state to the database")
 	bootstrap, err := w.shard.Bootstrap(ctx) // after the row, which its tenure must cover
 	if err != nil {

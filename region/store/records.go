@@ -43,6 +43,8 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 			return err == nil, err
 		}
 	}
+
+	defer w.beginTask("copying records to the database")()
 	if restored < state.VersionDatabaseCopies {
 		early, late := state.CopyPrefixes(bootstrap.GetInUse())
 		if err := w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, slices.Concat(early, late)...); err != nil {

@@ -39,6 +39,7 @@ func (s *Store) IsRestoring(ctx context.Context, b *logpb.Bootstrap) (bool, erro
 // restoreLog writes the users, conversations, events and records of the shard that only the database has into the log,
 // whose entries have this version. Nothing is written to the database meanwhile.
 func (w *writer) restoreLog(ctx context.Context, version uint32) error {
+	defer w.beginTask("restoring the commit log from the database")()
 	w.log.Info("the commit log was bootstrapped again: restoring missing events from the database")
 	early, late := state.CopyPrefixes(version)
 	if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, early...); err != nil {

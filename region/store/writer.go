@@ -44,7 +44,9 @@ type writer struct {
 	isBacklogFull atomic.Bool   // the backlog has reached MaxBacklogBytes
 	hasRecords    atomic.Bool   // see Store.HasRecords
 
-	failure atomic.Pointer[error] // the error that stops writing; nil while rows are written
+	failure    atomic.Pointer[error]  // the error that stops writing; nil while rows are written
+	task       atomic.Pointer[string] // see beginTask; nil if there is none
+	progressAt clock.AtomicTime       // see noteProgress
 
 	arrivals      arrivals
 	unrestored    unrestoredSet
@@ -232,7 +234,6 @@ func (w *writer) follow(ctx context.Context) error {
 	defer feed.Close()
 	w.writtenUpTo.Store(after)
 	w.assumedUpTo.Store(0)
-	w.failure.Store(nil)
 
 	older := w.startBackfills(ctx)
 	defer w.startOlderCopies(ctx)()
@@ -258,6 +259,7 @@ func (w *writer) follow(ctx context.Context) error {
 			} else if stored != at {
 				return errPositionMoved
 			}
+			w.noteProgress()
 			continue
 		}
 		next, err := w.advance(ctx, at, bootstrap.GetOrigin(), b.Upto, b.Tenure)
@@ -268,6 +270,7 @@ func (w *writer) follow(ctx context.Context) error {
 			return err
 		}
 		at = next
+		w.noteProgress()
 		w.writtenUpTo.Store(at.row)
 	}
 }
