@@ -36,7 +36,7 @@ func Migrate(ctx context.Context, url string, regions Regions) (names []string, 
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
+	defer func() { err = errors.Join(explainPooler(err), conn.Close(ctx)) }()
 	kind, err := serverOf(ctx, conn)
 	if err != nil {
 		return nil, err

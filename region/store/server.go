@@ -165,10 +165,12 @@ const (
 	featureNotSupported   = "0A000"
 	uniqueViolation       = "23505"
 	readOnlyTransaction   = "25006"
+	undefinedStatement    = "26000"
 	insufficientPrivilege = "42501"
 	lockNotAvailable      = "55P03"
 	undefinedColumn       = "42703"
 	undefinedTable        = "42P01"
+	duplicateStatement    = "42P05"
 	duplicateTable        = "42P07"
 )
 

@@ -179,6 +179,7 @@ func (s *Store) query(ctx context.Context, operation operationFunc) error {
 	defer s.slow.track(s.slowAfter())()
 
 	_, err := s.breaker.Execute(func() (struct{}, error) { return struct{}{}, s.runWithHints(ctx, operation) })
+	err = explainPooler(err)
 	if err != nil && errors.Is(context.Cause(ctx), errTimeout) {
 		err = fmt.Errorf("%w within %s: %w", errTimeout, s.cfg.Timeout, err)
 	}
@@ -215,6 +216,14 @@ func (s *Store) runWithHints(ctx context.Context, operation operationFunc) error
 func explainSchema(err error) error {
 	if hasCode(err, undefinedTable) || hasCode(err, undefinedColumn) {
 		return fmt.Errorf("the database schema is out of date: run parley store migrate: %w", err)
+	}
+	return err
+}
+
+// explainPooler adds the remedy to an error about a prepared statement that belongs to another session.
+func explainPooler(err error) error {
+	if hasCode(err, undefinedStatement) || hasCode(err, duplicateStatement) {
+		return fmt.Errorf("with PgBouncer, add default_query_exec_mode=cache_describe to the database's URL: %w", err)
 	}
 	return err
 }

@@ -40,6 +40,7 @@ var Programs = []Program{
 	{Name: "npm", Debian: "npm"},
 	{Name: "openssl", Debian: "openssl"},
 	{Name: "pebble", Debian: "pebble"}, // the ACME server
+	{Name: "pgbouncer", Debian: "pgbouncer"},
 	{Name: "prometheus-alertmanager", Debian: "prometheus-alertmanager"},
 	{Name: "promtool", Debian: "prometheus"},
 	{Name: "browser-modules", NPM: "edge/web/browser"},
