@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/storetest"
@@ -177,4 +178,24 @@ func relay(to, from net.Conn, pass func(data []byte) bool) {
 			return
 		}
 	}
+}
+
+// A dump of a new installation has no position. Behind a pooler, the writer may see no error when it is restored.
+func TestWriteFailsIfTheDatabaseHasLostItsPosition(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	migrate(t, url)
+	st, err := Open(Config{URL: url, Region: "us-east"})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, st.Close()) }()
+
+	move := func(at, next position) error {
+		return st.transact(t.Context(), func(b *pgx.Batch, queries map[string]string) {
+			(&writer{s: st}).queuePosition(b, queries, at, next)
+		})
+	}
+	first, second := position{origin: origin, row: 1}, position{origin: origin, row: 2}
+	require.ErrorIs(t, move(first, second), errPositionMoved)
+	require.NoError(t, move(position{}, first))
+	require.NoError(t, move(first, second))
 }
