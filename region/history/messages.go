@@ -53,19 +53,20 @@ func (h *History) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.V
 func (h *History) latestMessages(
 	ctx context.Context, sh shard.Shard, c *state.View, q Query,
 ) (found map[event.ID]*event.Event, examined int, err error) {
-	events, err := sh.Messages(ctx, c.ID, q.Messages, q.Member)
-	if err == nil {
-		events, err = h.WithContent(ctx, events)
+	stored, err := sh.Messages(ctx, c.ID, q.Messages, q.Member)
+	if err != nil {
+		return nil, 0, err
 	}
+	events, err := h.WithContent(ctx, stored)
 	if err != nil {
 		return nil, 0, err
 	}
 	found, edits := make(map[event.ID]*event.Event), make(map[event.ID]*event.Event)
-	for _, e := range events {
+	for i, e := range stored {
 		if e.Kind == event.KindEdit {
-			edits[e.Ref] = e
+			edits[e.Ref] = events[i]
 		} else {
-			found[e.ID()] = e
+			found[e.ID()] = events[i]
 		}
 	}
 	examined = len(q.Messages)
@@ -91,9 +92,10 @@ func (h *History) latestMessages(
 		}
 	}
 	for id, e := range found {
-		if e.Kind != event.KindMessage || e.IsDeleted() {
+		edit := edits[id]
+		if e.Kind != event.KindMessage || e.IsDeleted() || (edit != nil && IsLost(edit)) {
 			delete(found, id)
-		} else if edit := edits[id]; edit != nil {
+		} else if edit != nil {
 			found[id] = withEdit(e, edit)
 		}
 	}

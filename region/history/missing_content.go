@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -20,9 +19,6 @@ import (
 //
 // If nobody has it, readers get a lost event. Logs keep the trimmed event and copy it as it is, so it can still be
 // deleted, and a newer dump brings its content back.
-
-// independenceTimeout is how long a move waits for a database that it can do without.
-const independenceTimeout = time.Second
 
 // CheckIndependent returns ErrUnavailable while this region may need another one for the content of a conversation's
 // trimmed events. Until then, other regions must keep their replicas.
@@ -41,22 +37,14 @@ func (h *History) CheckIndependent(ctx context.Context, conv event.Conv) error {
 		return err
 	}
 
-	// An outage doesn't stop other moves: the former home's database keeps what is dropped meanwhile, and checks later.
-	needsDatabase := commitlog.IDOf(b).IsRecovered()
-	if !needsDatabase {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, independenceTimeout)
-		defer cancel()
+	if !commitlog.IDOf(b).IsRecovered() && !stored.HasLostTrimmed {
+		return nil // the database has all trimmed content, so a move needn't wait for it
 	}
 
-	isCopying, err := h.database.IsCopying(ctx, b, stored.Row, conv)
-	switch {
-	case err != nil && needsDatabase:
+	if isCopying, err := h.database.IsCopying(ctx, b, stored.Row, conv); err != nil || !isCopying {
 		return err
-	case err == nil && isCopying:
-		return fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, conv)
 	}
-	return nil
+	return fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, conv)
 }
 
 // checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.

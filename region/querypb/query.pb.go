@@ -2679,6 +2679,7 @@ type AskReply struct {
 	StoredRow            uint64                        `protobuf:"varint,960,opt,name=stored_row,json=storedRow,proto3" json:"stored_row,omitempty"`
 	UnstoredSince        int64                         `protobuf:"varint,961,opt,name=unstored_since,json=unstoredSince,proto3" json:"unstored_since,omitempty"` // Unix milliseconds
 	IsUntrimmed          bool                          `protobuf:"varint,962,opt,name=is_untrimmed,json=isUntrimmed,proto3" json:"is_untrimmed,omitempty"`
+	HasLostTrimmed       bool                          `protobuf:"varint,963,opt,name=has_lost_trimmed,json=hasLostTrimmed,proto3" json:"has_lost_trimmed,omitempty"`
 	Zones                []*logpb.Zone                 `protobuf:"bytes,1020,rep,name=zones,proto3" json:"zones,omitempty"`
 	Placement            *logpb.Placement              `protobuf:"bytes,1100,opt,name=placement,proto3" json:"placement,omitempty"`
 	KeysInUse            *logpb.KeysInUse              `protobuf:"bytes,1900,opt,name=keys_in_use,json=keysInUse,proto3" json:"keys_in_use,omitempty"`
@@ -3062,6 +3063,13 @@ func (x *AskReply) GetUnstoredSince() int64 {
 func (x *AskReply) GetIsUntrimmed() bool {
 	if x != nil {
 		return x.IsUntrimmed
+	}
+	return false
+}
+
+func (x *AskReply) GetHasLostTrimmed() bool {
+	if x != nil {
+		return x.HasLostTrimmed
 	}
 	return false
 }
@@ -3907,7 +3915,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\xf2\x13\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x9d\x14\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3967,7 +3975,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12&\n" +
 	"\x0eunstored_since\x18\xc1\a \x01(\x03R\runstoredSince\x12\"\n" +
-	"\fis_untrimmed\x18\xc2\a \x01(\bR\visUntrimmed\x12*\n" +
+	"\fis_untrimmed\x18\xc2\a \x01(\bR\visUntrimmed\x12)\n" +
+	"\x10has_lost_trimmed\x18\xc3\a \x01(\bR\x0ehasLostTrimmed\x12*\n" +
 	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\x127\n" +
 	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\x129\n" +
 	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUse\"\x97\x02\n" +

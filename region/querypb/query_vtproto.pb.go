@@ -2944,6 +2944,18 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 			dAtA[i] = 0xe2
 		}
 	}
+	if m.HasLostTrimmed {
+		i--
+		if m.HasLostTrimmed {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x3c
+		i--
+		dAtA[i] = 0x98
+	}
 	if m.IsUntrimmed {
 		i--
 		if m.IsUntrimmed {
@@ -5499,6 +5511,9 @@ func (m *AskReply) SizeVT() (n int) {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.UnstoredSince))
 	}
 	if m.IsUntrimmed {
+		n += 3
+	}
+	if m.HasLostTrimmed {
 		n += 3
 	}
 	if len(m.Zones) > 0 {
@@ -12715,6 +12730,26 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.IsUntrimmed = bool(v != 0)
+		case 963:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field HasLostTrimmed", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.HasLostTrimmed = bool(v != 0)
 		case 1020:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Zones", wireType)

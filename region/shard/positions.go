@@ -92,13 +92,19 @@ var storePositionQuery = register(query[noArgs, state.StorePosition]{
 	decodeRequest: decodeNoArgs,
 	read:          func(l leader, _ noArgs) (state.StorePosition, error) { return l.StorePosition() },
 	encodeReply: func(p state.StorePosition) *reply {
-		return &reply{StoredRow: p.Row, UnstoredSince: p.UnstoredSince, IsUntrimmed: p.IsUntrimmed}
+		return &reply{
+			StoredRow:      p.Row,
+			UnstoredSince:  p.UnstoredSince,
+			IsUntrimmed:    p.IsUntrimmed,
+			HasLostTrimmed: p.HasLostTrimmed,
+		}
 	},
 	decodeReply: func(a *reply) (state.StorePosition, error) {
 		return state.StorePosition{
-			Row:           a.GetStoredRow(),
-			UnstoredSince: a.GetUnstoredSince(),
-			IsUntrimmed:   a.GetIsUntrimmed(),
+			Row:            a.GetStoredRow(),
+			UnstoredSince:  a.GetUnstoredSince(),
+			IsUntrimmed:    a.GetIsUntrimmed(),
+			HasLostTrimmed: a.GetHasLostTrimmed(),
 		}, nil
 	},
 })

@@ -121,5 +121,6 @@ func (w *writer) resumeBacklog(ctx context.Context) {
 	w.arrivals.reset(end, since)
 
 	w.assumedUpTo.Store(p.Row)
+	w.writtenUpTo.Store(0) // the log would take the row of an earlier leadership for a restore
 	w.noteProgress()
 }

@@ -83,6 +83,12 @@ func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *stat
 		}
 		after, more = pastPage(after, page), page.More
 
+		if isLastCopy, err := w.hasLostEvents(ctx, task.Conv, page); err != nil {
+			return err
+		} else if isLastCopy {
+			return w.finishOlderTask(ctx, task, 0, true) // a backfill makes the rows a former replica
+		}
+
 		found, err := w.s.Contents(ctx, task.Conv, history.TrimmedIDs(page.Events))
 		if err != nil {
 			return err
@@ -104,6 +110,19 @@ func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *stat
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// hasLostEvents reports whether the partition has any of a page's lost events, which no log has.
+func (w *writer) hasLostEvents(ctx context.Context, conv event.Conv, page history.Page) (bool, error) {
+	var lost []event.ID
+	for _, e := range page.Events {
+		if history.IsLost(e) {
+			lost = append(lost, e.ID())
+		}
+	}
+
+	found, err := w.s.Contents(ctx, conv, lost)
+	return len(found) > 0, err
 }
 
 // deleteLeftovers deletes the rows that checkLeftovers has found to be unneeded.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -46,8 +45,7 @@ func (s *Store) IsCopying(ctx context.Context, b *logpb.Bootstrap, stored uint64
 
 	number := int(b.GetShard())
 	at, err := s.position(ctx, number)
-	isRecovering := at.origin != b.GetOrigin() && commitlog.IDOf(b).IsRecovered()
-	if err != nil || isRecovering || at.row < stored {
+	if err != nil || at.origin != b.GetOrigin() || at.row < stored {
 		return true, err // the writer has yet to list what it must copy
 	}
 	return s.hasOlderTask(ctx, number, conv)
@@ -145,6 +143,10 @@ func (w *writer) runOlderTask(ctx context.Context, task *olderTask) error {
 	} else {
 		err = w.copyOlderEvents(ctx, task, view, isOwnedByLog)
 	}
+	if err == nil && isOwnedByLog && view != nil && len(view.HistoryStart) > 0 {
+		w.backfills.Load().add(view.ID, view.HistoryRegion) // the log takes over any older rows that remain
+	}
+
 	if err != nil && !errors.Is(err, errPositionMoved) { // otherwise the task was removed, or is to start again
 		return fmt.Errorf("conversation %s: %w", task.Conv, err)
 	}

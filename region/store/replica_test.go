@@ -297,3 +297,24 @@ func TestRecoveryKeepsAReturnedReplicaWhoseLastEventIsDamaged(t *testing.T) {
 	require.Equal(t, []string{"older 0", "one", "two", "three"}, rows(t, r.url, "SELECT text FROM events ORDER BY ts, n"))
 	r.waitForUnrestored(r.store, "conversation "+r.conv.String())
 }
+
+func TestLeftoversStayOnlyIfNoOtherRegionHasThem(t *testing.T) {
+	t.Parallel()
+	for name, isLastCopy := range map[string]bool{"a spare copy": false, "the last copy": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newMovingReplica(t, state.Version, 1)
+			r.backfill()
+			r.lastWritten()
+			r.stopStore()
+			r.drop()
+			if isLastCopy {
+				r.Region = region.New("us-east", r.Shards(), &startOtherRegion{})
+			}
+
+			r.startStore()
+			r.copied(r.store, r.url)
+			require.Equal(t, isLastCopy, len(rows(t, r.url, "SELECT text FROM events WHERE text = 'one'")) > 0)
+		})
+	}
+}

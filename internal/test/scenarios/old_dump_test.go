@@ -239,3 +239,19 @@ func TestMissingContentMovesToARegionWithoutADatabase(t *testing.T) {
 		d.requireHistory(amy, allTexts...)
 	})
 }
+
+// A deletion right after the move is an event in aa's log, which makes the restored rows a former replica.
+func TestRepeatedMoveDeletesACopyThatADumpBroughtBack(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.moveBoth("bb")
+		_, err := d.bb.Admin().Erase(t.Context(), admin.EraseRequest{User: "ann"})
+		require.NoError(t, err)
+		d.trim()
+
+		d.restore(d.newer)
+		want := []string{"tea first", "", "tea by amy", "last"}
+		d.waitForRows("aa", want...)
+		d.moveBoth("bb")
+		d.requireHistory(d.bb.SignIn("amy"), want...)
+	})
+}

@@ -7046,13 +7046,14 @@ type Meta struct {
 	Applied            uint64                 `protobuf:"varint,1,opt,name=applied,proto3" json:"applied,omitempty"` // index of the last applied entry
 	Rows               uint64                 `protobuf:"varint,2,opt,name=rows,proto3" json:"rows,omitempty"`       // number of the last row
 	Bootstrap          *Bootstrap             `protobuf:"bytes,3,opt,name=bootstrap,proto3" json:"bootstrap,omitempty"`
-	Trimmed            uint64                 `protobuf:"varint,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                                      // number of the last row that TrimContent has examined
-	Stored             uint64                 `protobuf:"varint,5,opt,name=stored,proto3" json:"stored,omitempty"`                                        // number of the last row that the database has, as far as known
-	Bytes              uint64                 `protobuf:"varint,6,opt,name=bytes,proto3" json:"bytes,omitempty"`                                          // of all rows, as in Row
-	Measured           uint64                 `protobuf:"varint,30,opt,name=measured,proto3" json:"measured,omitempty"`                                   // number of the first row that is not in Measurements; 0 if there is none
-	Version            uint32                 `protobuf:"varint,31,opt,name=version,proto3" json:"version,omitempty"`                                     // the highest version of an entry that was applied
-	Compacted          uint64                 `protobuf:"varint,50,opt,name=compacted,proto3" json:"compacted,omitempty"`                                 // number of the last row that was removed
-	CompactedBytes     uint64                 `protobuf:"varint,51,opt,name=compacted_bytes,json=compactedBytes,proto3" json:"compacted_bytes,omitempty"` // of all rows up to that one
+	Trimmed            uint64                 `protobuf:"varint,4,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                                          // number of the last row that TrimContent has examined
+	Stored             uint64                 `protobuf:"varint,5,opt,name=stored,proto3" json:"stored,omitempty"`                                            // number of the last row that the database has, as far as known
+	HasLostTrimmed     bool                   `protobuf:"varint,3800,opt,name=has_lost_trimmed,json=hasLostTrimmed,proto3" json:"has_lost_trimmed,omitempty"` // the database once lacked rows that were trimmed; from version 8 on
+	Bytes              uint64                 `protobuf:"varint,6,opt,name=bytes,proto3" json:"bytes,omitempty"`                                              // of all rows, as in Row
+	Measured           uint64                 `protobuf:"varint,30,opt,name=measured,proto3" json:"measured,omitempty"`                                       // number of the first row that is not in Measurements; 0 if there is none
+	Version            uint32                 `protobuf:"varint,31,opt,name=version,proto3" json:"version,omitempty"`                                         // the highest version of an entry that was applied
+	Compacted          uint64                 `protobuf:"varint,50,opt,name=compacted,proto3" json:"compacted,omitempty"`                                     // number of the last row that was removed
+	CompactedBytes     uint64                 `protobuf:"varint,51,opt,name=compacted_bytes,json=compactedBytes,proto3" json:"compacted_bytes,omitempty"`     // of all rows up to that one
 	Outcomes           *Outcomes              `protobuf:"bytes,60,opt,name=outcomes,proto3" json:"outcomes,omitempty"`
 	AccountDecisions   []*Pos                 `protobuf:"bytes,2400,rep,name=account_decisions,json=accountDecisions,proto3" json:"account_decisions,omitempty"`           // covers the decisions of all accounts
 	InheritedPositions []*Pos                 `protobuf:"bytes,3600,rep,name=inherited_positions,json=inheritedPositions,proto3" json:"inherited_positions,omitempty"`     // see state/read_positions.go; from version 7 on
@@ -7137,6 +7138,13 @@ func (x *Meta) GetStored() uint64 {
 		return x.Stored
 	}
 	return 0
+}
+
+func (x *Meta) GetHasLostTrimmed() bool {
+	if x != nil {
+		return x.HasLostTrimmed
+	}
+	return false
 }
 
 func (x *Meta) GetBytes() uint64 {
@@ -8404,13 +8412,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xec\b\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\x97\t\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
 	"\tbootstrap\x18\x03 \x01(\v2\x18.parley.log.v1.BootstrapR\tbootstrap\x12\x18\n" +
 	"\atrimmed\x18\x04 \x01(\x04R\atrimmed\x12\x16\n" +
-	"\x06stored\x18\x05 \x01(\x04R\x06stored\x12\x14\n" +
+	"\x06stored\x18\x05 \x01(\x04R\x06stored\x12)\n" +
+	"\x10has_lost_trimmed\x18\xd8\x1d \x01(\bR\x0ehasLostTrimmed\x12\x14\n" +
 	"\x05bytes\x18\x06 \x01(\x04R\x05bytes\x12\x1a\n" +
 	"\bmeasured\x18\x1e \x01(\x04R\bmeasured\x12\x18\n" +
 	"\aversion\x18\x1f \x01(\rR\aversion\x12\x1c\n" +

@@ -7297,6 +7297,20 @@ func (m *Meta) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.HasLostTrimmed {
+		i--
+		if m.HasLostTrimmed {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xed
+		i--
+		dAtA[i] = 0xc0
+	}
 	if m.TimeOfLastEvent != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.TimeOfLastEvent))
 		i--
@@ -10903,6 +10917,9 @@ func (m *Meta) SizeVT() (n int) {
 	}
 	if m.TimeOfLastEvent != 0 {
 		n += 3 + protohelpers.SizeOfVarint(uint64(m.TimeOfLastEvent))
+	}
+	if m.HasLostTrimmed {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -31067,6 +31084,26 @@ func (m *Meta) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 3800:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field HasLostTrimmed", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.HasLostTrimmed = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

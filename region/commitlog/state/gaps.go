@@ -43,6 +43,13 @@ func (c *conversation) addGap(origin string, after, upto uint64) {
 	c.gaps[i].after, c.gaps[i].upto = min(c.gaps[i].after, after), max(c.gaps[i].upto, upto)
 }
 
+// recordAsLost records a gap in place of an event.
+func (t *txn) recordAsLost(c *conversation, id event.ID) {
+	c.skipLost(event.Pos(id))
+	c.addGap(id.Origin, id.Seq-1, id.Seq)
+	t.markDirty(c)
+}
+
 // isInGap reports whether an event lies in a gap.
 func (c *conversation) isInGap(id event.ID) bool {
 	return slices.ContainsFunc(c.gaps, func(g gap) bool {

@@ -70,9 +70,6 @@ func (t *txn) applyRoomEvent(c *conversation, e *event.Event, row *EventAdded) e
 	if e.Kind == event.KindPin || e.Kind == event.KindUnpin {
 		return t.applyPinEvent(c, e)
 	}
-	if e.Kind == event.KindSetting && e.Stored && t.version >= VersionMissingContent {
-		c.addGap(e.Origin, e.Seq-1, e.Seq) // without its text, it is a lost decision
-	}
 	if e.Kind == event.KindSetting {
 		t.setSetting(c, &logpb.RoomSetting{Text: e.Text, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin})
 		if err := t.applyVisibilityEvent(c, e, row); err != nil {

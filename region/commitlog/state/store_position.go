@@ -14,6 +14,8 @@ type StorePosition struct {
 	UnstoredSince int64
 	// IsUntrimmed means that the log has never left content to a database.
 	IsUntrimmed bool
+	// HasLostTrimmed means that the database was once restored from a dump that lacked trimmed rows.
+	HasLostTrimmed bool
 }
 
 // StorePosition returns the position of the database, for a leader that cannot ask the database. Rows have no time, so
@@ -24,7 +26,11 @@ func (r Reader) StorePosition() (StorePosition, error) {
 	if err != nil {
 		return StorePosition{}, err
 	}
-	p := StorePosition{Row: max(meta.GetStored(), meta.GetCompacted()), IsUntrimmed: meta.GetTrimmed() == 0}
+	p := StorePosition{
+		Row:            max(meta.GetStored(), meta.GetCompacted()),
+		IsUntrimmed:    meta.GetTrimmed() == 0,
+		HasLostTrimmed: meta.GetHasLostTrimmed(),
+	}
 	rows, err := r.Rows(p.Row, maxTrimRows)
 	if err != nil {
 		return StorePosition{}, err

@@ -68,6 +68,10 @@ func (t *txn) lastRowToTrim(x *logpb.TrimContent, after uint64) (upto uint64, er
 // addReceipt records since when the database has had the rows up to x.Upto. If it once had later rows, it was restored,
 // and their time starts again when it gets them back.
 func (t *txn) addReceipt(x *logpb.TrimContent, after uint64) error {
+	if x.GetUpto() < t.s.meta.GetTrimmed() {
+		t.s.meta.HasLostTrimmed = true
+	}
+
 	key := receiptKey(x.GetUpto())
 	if err := t.deleteReceipts(append(key, 0), []byte{tableStored + 1}); err != nil {
 		return err

@@ -31,6 +31,11 @@ type eventSource struct {
 // writeEvent writes an event of any origin, with all its effects. The event must be next in its origin's sequence, lie
 // in a gap, or lie below the history start.
 func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) error {
+	if e.Stored && e.Kind == event.KindSetting && t.version >= VersionMissingContent {
+		t.recordAsLost(c, e.ID()) // an earlier version has trimmed it, and it can't be applied without its text
+		return nil
+	}
+
 	e, err := t.withoutErasedTopic(e)
 	if err != nil {
 		return err
