@@ -19,7 +19,7 @@ var (
 		"database. New messages are rejected at store.unflushed_bytes.", []string{"shard"}, nil)
 	limitBytes = prometheus.NewDesc("parley_store_limit_bytes",
 		"Limit for parley_store_lag_bytes (store.unflushed_bytes).", []string{"shard"}, nil)
-	lagSeconds = prometheus.NewDesc("parley_store_lag_seconds", "Age of the oldest row not yet written to the database.",
+	lagSeconds = prometheus.NewDesc("parley_store_lag_seconds", "Age of the oldest row not yet in the database.",
 		[]string{"shard"}, nil)
 	missingEvents = prometheus.NewDesc("parley_store_missing_events",
 		"Events whose content neither the database nor another region has.", []string{"shard"}, nil)

@@ -48,7 +48,7 @@ type Config struct {
 }
 
 const (
-	// defaultTimeout is the default of Config.Timeout. Raising it lets nodes of this version end live transactions.
+	// defaultTimeout is the default of Config.Timeout. Nodes of other versions rely on it (locks.go).
 	defaultTimeout = 30 * time.Second
 	// connectTimeout bounds the time to establish a connection.
 	connectTimeout = 5 * time.Second
