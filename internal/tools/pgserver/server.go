@@ -101,7 +101,7 @@ func find(name string) string {
 // Start starts a stopped server, and returns when it answers.
 func (s *Server) Start(ctx context.Context) error {
 	process := s.Command("postgres", "-D", "data", "-k", s.dir, "-c", "listen_addresses=", "-c", "fsync=off", "-c",
-		"max_connections=50")
+		"max_connections=200")
 	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
