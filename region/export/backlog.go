@@ -55,10 +55,30 @@ func (r *reader) backlog(ctx context.Context) (b Backlog, known bool) {
 	return b, err == nil
 }
 
+// checkpoint is the log's last row at a time.
+type checkpoint struct {
+	row uint64
+	at  time.Time
+}
+
+// noteProgress advances caughtUpAt if the target has reached a goal, which may be zero, and returns the next goal. A
+// distant target of a busy shard never has the latest row, although it keeps up.
+func (r *reader) noteProgress(goal, latest checkpoint) checkpoint {
+	switch sent := r.sentUpTo.Load(); {
+	case sent < goal.row:
+		return goal
+	case sent >= latest.row:
+		r.caughtUpAt.Store(latest.at)
+	case !goal.at.IsZero():
+		r.caughtUpAt.Store(goal.at)
+	}
+	return latest
+}
+
 var (
 	lagRows = prometheus.NewDesc("parley_export_lag_rows", "Commit log rows whose events the export target has "+
 		"not acknowledged yet, per shard. The shard's leader sends them.", []string{"target", "shard"}, nil)
-	lagSeconds = prometheus.NewDesc("parley_export_lag_seconds", "Time since the export target was last caught up.",
+	lagSeconds = prometheus.NewDesc("parley_export_lag_seconds", "Roughly how far the export target is behind.",
 		[]string{"target", "shard"}, nil)
 )
 

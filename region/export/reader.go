@@ -37,7 +37,7 @@ type reader struct {
 	isLeader        atomic.Bool           // this node reads the shard
 	isPositionKnown atomic.Bool           // sentUpTo is valid
 	sentUpTo        atomic.Uint64         // last row whose events the target has confirmed
-	caughtUpAt      clock.AtomicTime      // when the target last had all events
+	caughtUpAt      clock.AtomicTime      // the target has all events from before this time
 	failed          atomic.Pointer[error] // the error that stops the export; nil while events are sent
 	stored          *logpb.ExportPosition // in the log; owned by run
 	storedAt        time.Time             // when stored was written; owned by run
@@ -118,6 +118,7 @@ func (r *reader) follow(ctx context.Context) (err error) {
 		return err
 	}
 	defer feed.Close()
+	var goal checkpoint
 	for {
 		b, err := feed.Next(ctx)
 		if err != nil {
@@ -128,8 +129,8 @@ func (r *reader) follow(ctx context.Context) (err error) {
 		}
 		r.failed.Store(nil) // not sooner, or a target that keeps failing would look healthy during each retry
 		r.sentUpTo.Store(b.Upto)
-		if end, err := r.shard.LastRow(ctx); err == nil && end <= b.Upto {
-			r.caughtUpAt.Store(time.Now())
+		if end, err := r.shard.LastRow(ctx); err == nil {
+			goal = r.noteProgress(goal, checkpoint{end, time.Now()})
 		}
 		if time.Since(r.storedAt) >= positionInterval {
 			if err := r.storePosition(ctx); err != nil {
