@@ -6768,7 +6768,8 @@ func (x *Conversation) GetDroppedRow() uint64 {
 // Thread is the state of a thread in a conversation.
 type Thread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Replies       uint32                 `protobuf:"varint,1,opt,name=replies,proto3" json:"replies,omitempty"` // without the deleted ones
+	Replies       uint32                 `protobuf:"varint,1,opt,name=replies,proto3" json:"replies,omitempty"`     // without the deleted ones
+	Announced     uint32                 `protobuf:"varint,2,opt,name=announced,proto3" json:"announced,omitempty"` // from version 8 on: at least this many of them were there when the marks were last resent
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6806,6 +6807,13 @@ func (*Thread) Descriptor() ([]byte, []int) {
 func (x *Thread) GetReplies() uint32 {
 	if x != nil {
 		return x.Replies
+	}
+	return 0
+}
+
+func (x *Thread) GetAnnounced() uint32 {
+	if x != nil {
+		return x.Announced
 	}
 	return 0
 }
@@ -8390,9 +8398,10 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\x121\n" +
 	"\ahorizon\x18\x9c\x18 \x01(\v2\x16.parley.log.v1.HorizonR\ahorizon\x12 \n" +
 	"\vdropped_row\x18\xf4\x1c \x01(\x04R\n" +
-	"droppedRow\"\"\n" +
+	"droppedRow\"@\n" +
 	"\x06Thread\x12\x18\n" +
-	"\areplies\x18\x01 \x01(\rR\areplies\"R\n" +
+	"\areplies\x18\x01 \x01(\rR\areplies\x12\x1c\n" +
+	"\tannounced\x18\x02 \x01(\rR\tannounced\"R\n" +
 	"\bEventRef\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x0e\n" +

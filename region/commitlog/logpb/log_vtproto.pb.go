@@ -7064,6 +7064,11 @@ func (m *Thread) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Announced != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Announced))
+		i--
+		dAtA[i] = 0x10
+	}
 	if m.Replies != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Replies))
 		i--
@@ -10729,6 +10734,9 @@ func (m *Thread) SizeVT() (n int) {
 	_ = l
 	if m.Replies != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.Replies))
+	}
+	if m.Announced != 0 {
+		n += 1 + protohelpers.SizeOfVarint(uint64(m.Announced))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -29905,6 +29913,25 @@ func (m *Thread) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.Replies |= uint32(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 2:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Announced", wireType)
+			}
+			m.Announced = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Announced |= uint32(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

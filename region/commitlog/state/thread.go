@@ -195,6 +195,9 @@ func (t *txn) countReplies(e *event.Event, by int) error {
 		return err
 	}
 	x.Replies = uint32(int(x.GetReplies()) + by)
+	if by < 0 && x.GetAnnounced() > 0 {
+		x.Announced--
+	}
 	if x.GetReplies() == 0 {
 		return t.delete(dbKey)
 	}

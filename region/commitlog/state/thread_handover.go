@@ -64,6 +64,32 @@ func (t *txn) sendThreadMarks(c *conversation, user string, isLeftOut func(regio
 	return err
 }
 
+// repeatThreadMarks resends the marks of a thread of which only replies are left. The other regions get those replies
+// first, so they can't end the thread again until all of them are deleted. Thread.announced counts down to the first
+// deletion at which that is possible, and the deletions before it resend nothing.
+func (t *txn) repeatThreadMarks(c *conversation, th thread) error {
+	if t.version < versionAnnouncedReplies {
+		return t.changeThreadMarks(c, th, t.repeatThreadMark)
+	}
+
+	for _, root := range th.copies {
+		key, counts := threadKey(c.id, root), &logpb.Thread{}
+		exists, err := t.get(key, counts)
+		if exists {
+			counts.Announced = counts.GetReplies()
+			err = t.put(key, counts)
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	if err := t.announceReplies(c, th.id, c.replicaRegions(t.s.region)); err != nil {
+		return err
+	}
+	return t.changeThreadMarks(c, th, t.repeatThreadMark)
+}
+
 // repeatThreadMark sends a stored mark to the other regions with a replica again.
 func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) error {
 	if user == t.erasedUser {
@@ -74,7 +100,10 @@ func (t *txn) repeatThreadMark(c *conversation, user string, root event.ID) erro
 	if exists, err := t.get(threadMarkKey(c.id, user, root), m); err != nil || !exists || len(to) == 0 {
 		return err
 	}
-	return t.sendThreadMark(c, user, m, to...)
+	if t.version < versionAnnouncedReplies {
+		return t.sendThreadMark(c, user, m, to...)
+	}
+	return t.addThreadMarkRow(c, user, m, to...)
 }
 
 // announceReplies sends the conversation's heads ahead of a mark in a thread whose root is deleted. A region that lacks

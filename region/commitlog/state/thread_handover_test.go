@@ -107,6 +107,30 @@ func TestFollowSurvivesADeletionThatCrossesAReply(t *testing.T) {
 	}
 }
 
+// The marks were resent for the root's deletion. The standby then deletes all replies that it has, twice.
+func TestFollowSurvivesTheDeletionOfAllAnnouncedReplies(t *testing.T) {
+	rs := newRetentionRegions(t, "aa", "bb")
+	aa, bb := rs.at("aa"), rs.at("bb")
+	room := aa.room("a0", "b0")
+	rs.addStandby("a0", "bb")
+	root := bb.say(room, "b0", "root")
+	replies := []event.ID{bb.do(hiddenReply(room, "b0", "one", root)), bb.do(hiddenReply(room, "b0", "two", root))}
+	rs.replicateAll(true)
+	aa.do(markThread(room, "a0", root, new(true)))
+	bb.refer(room, "b0", event.KindDelete, "deletion", root)
+	rs.replicateAll(true)
+
+	for _, key := range []string{"three", "four"} {
+		for _, id := range replies {
+			bb.refer(room, "b0", event.KindDelete, id.String(), id)
+		}
+		require.Zero(t, bb.threadKeys())
+		replies = []event.ID{aa.do(hiddenReply(room, "b0", key, root))}
+		rs.replicateAll(true)
+		require.Equal(t, []string{root.String() + " with 1 unread", key}, bb.followedBy("a0"))
+	}
+}
+
 // The thread ends at the standby, which gets the marks from aa before it gets the reply from cc. cc has joined too late
 // to have any mark.
 func TestFollowSurvivesADeletionThatCrossesAReplyFromAThirdRegion(t *testing.T) {

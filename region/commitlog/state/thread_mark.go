@@ -283,11 +283,19 @@ func compareUse(a, b *logpb.ThreadMark) int {
 	)
 }
 
-// sendThreadMark writes the row of a mark. Earlier versions interpret the row as the user's read mark, so the row
-// repeats that read mark.
+// sendThreadMark sends a mark, after what the destinations need to accept it.
 func (t *txn) sendThreadMark(c *conversation, user string, m *logpb.ThreadMark, destinations ...string) error {
+	if err := t.announceReplies(c, logpb.ToID(m.GetRoot()), destinations); err != nil {
+		return err
+	}
+	return t.addThreadMarkRow(c, user, m, destinations...)
+}
+
+// addThreadMarkRow writes the row of a mark. Earlier versions interpret the row as the user's read mark, so the row
+// repeats that read mark.
+func (t *txn) addThreadMarkRow(c *conversation, user string, m *logpb.ThreadMark, destinations ...string) error {
 	read, err := t.ReadUpTo(c.id, user)
-	if err = cmp.Or(err, t.announceReplies(c, logpb.ToID(m.GetRoot()), destinations)); err != nil {
+	if err != nil {
 		return err
 	}
 	mark := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Private: true, Thread: m}
@@ -328,20 +336,31 @@ func (t *txn) endThread(c *conversation, deleted *event.Event) error {
 	if t.version < VersionThreads || deleted.Kind != event.KindMessage {
 		return nil
 	}
+
+	var counts logpb.Thread
+	if _, err := t.get(threadKey(c.id, rootOrSelf(deleted)), &counts); err != nil || counts.GetAnnounced() > 0 {
+		return err // see repeatThreadMarks
+	}
 	th, err := t.findThread(c.id, rootOrSelf(deleted))
-	if err != nil {
+	if err != nil || (th.root != nil && !th.root.IsDeleted()) {
 		return err
 	}
-	change := t.removeThreadMark
+
 	switch isOver, err := t.isThreadOver(c, th.id); {
 	case err != nil:
 		return err
 	case isOver:
-	case t.version >= versionThreadHandover && th.root != nil && th.root.IsDeleted():
-		change = t.repeatThreadMark
-	default:
-		return nil
+		return t.changeThreadMarks(c, th, t.removeThreadMark)
+	case t.version >= versionThreadHandover && th.root != nil:
+		return t.repeatThreadMarks(c, th)
 	}
+	return nil
+}
+
+// changeThreadMarks calls change for at most maxEndedMarks marks under each copy of a thread's root.
+func (t *txn) changeThreadMarks(
+	c *conversation, th thread, change func(c *conversation, user string, root event.ID) error,
+) error {
 	for _, root := range th.copies {
 		users, err := t.threadReaders(c.id, root, maxEndedMarks)
 		for _, user := range users {

@@ -248,6 +248,8 @@ const (
 	versionListedAfterDrop = 8
 	// versionErasedMarks is the first version in which an erasure's deletions don't resend the user's thread marks.
 	versionErasedMarks = 8
+	// versionAnnouncedReplies is the first version that doesn't resend a thread's marks for every deleted reply.
+	versionAnnouncedReplies = 8
 	// VersionDatabaseBackfill is the first version in which a region with a database backfills all its replicas.
 	VersionDatabaseBackfill = 8
 	// versionTrimByReceipt is the first version that counts the age of content from when the database received it.
