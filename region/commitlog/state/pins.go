@@ -217,12 +217,20 @@ func (t *txn) setPins(c *conversation, pins ...*logpb.Pin) error {
 	return nil
 }
 
-// deletePin removes all stored state about a message's pin.
+// deletePin removes all stored state about a message's pin. It runs for every deleted message, and readers of the pins
+// have to step through tombstones, so it only deletes keys that exist.
 func (t *txn) deletePin(conv event.Conv, id event.ID) error {
-	if err := t.delete(idKey(tablePin, conv, id)); err != nil {
-		return err
+	for _, table := range []byte{tablePin, tableRemovedPin} {
+		key := idKey(table, conv, id)
+		exists, err := t.has(key)
+		if exists {
+			err = t.delete(key)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	return t.delete(idKey(tableRemovedPin, conv, id))
+	return nil
 }
 
 // comparePins compares the places of the events that changed two pins.

@@ -142,3 +142,12 @@ func TestDeletionEndsThePinOfAServerEvent(t *testing.T) {
 		require.Len(t, pins, 3)
 	})
 }
+
+func TestDeletedMessagesDoNotSlowDownReadingPins(t *testing.T) {
+	aa := newRetentionRegions(t, "aa").at("aa")
+	room := aa.room("a0")
+	readPins := func() { aa.requirePins(room) }
+	before := aa.keysReadBy(readPins)
+	aa.refer(room, "a0", event.KindDelete, "deletion", aa.say(room, "a0", "message"))
+	require.Equal(t, before, aa.keysReadBy(readPins))
+}
