@@ -122,7 +122,7 @@ func list(ctx context.Context, s *Session, f *wire.List) (wire.ServerFrame, erro
 		}
 		rest = idsOf(all)
 		for _, v := range all {
-			if v.Last != nil {
+			if v.Last != nil || v.Hidden {
 				full[v.ID] = v
 			}
 		}

@@ -84,3 +84,37 @@ func TestReplicaShowsAHiddenConversationWhoseLaterEventsItLacks(t *testing.T) {
 		require.Equal(t, want, isHidden, "the history starts after %d", seq)
 	}
 }
+
+func (s *testRegion) directWith(user, other string) event.Conv {
+	dm := event.Direct(user, other)
+	create := membership(dm, user, user, other)
+	create.Kind = event.ConvDM
+	s.clock++
+	s.do(&logpb.Command{CreateConversation: create})
+	s.say(dm, other, "hello")
+	return dm
+}
+
+func (s *testRegion) hideDM(dm event.Conv, user string) {
+	s.do(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: dm[:], By: user, Kind: LeaveDM}})
+}
+
+func TestHiddenDMsDoNotUseUpTheCompleteViews(t *testing.T) {
+	aa := newRetentionRegions(t, "aa").at("aa")
+	aa.directWith("a0", "a1")
+	aa.hideDM(aa.directWith("a0", "a2"), "a0")
+	latest := aa.directWith("a0", "a3")
+	before, err := aa.Conversations("a0", 1)
+	require.NoError(t, err)
+	aa.hideDM(latest, "a0")
+
+	updated, err := aa.UpdateConversations("a0", before, map[event.Conv]struct{}{latest: {}}, 1)
+	require.NoError(t, err)
+	listed, err := aa.Conversations("a0", 1)
+	require.NoError(t, err)
+	for _, views := range [][]*View{listed, updated} {
+		require.True(t, views[0].Hidden)
+		require.True(t, views[1].Hidden)
+		require.Len(t, views[2].DirectMembers, 2)
+	}
+}

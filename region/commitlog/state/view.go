@@ -239,7 +239,7 @@ func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, erro
 }
 
 // Conversations returns all conversations of a user, most recently active first. Only the first maxComplete
-// conversations have Last, DirectMembers, Read and Role.
+// conversations have Last, DirectMembers, Read and Role. Those that are Hidden don't count, and may lack these fields.
 func (r Reader) Conversations(user string, maxComplete int) ([]*View, error) {
 	return r.conversations(user, maxComplete, false)
 }
@@ -296,10 +296,15 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 	limit := newCountLimit()
 	for i, c := range convs {
 		views[i] = c.View
-		if i < maxComplete {
-			if err := r.complete(c.View, c.conv, user, limit); err != nil {
-				return nil, err
-			}
+		if maxComplete <= 0 {
+			continue
+		}
+		if c.Hidden, err = r.isHiddenFor(c.conv, user); err == nil && !c.Hidden {
+			maxComplete--
+			err = r.complete(c.View, c.conv, user, limit)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 	return views, nil
@@ -333,15 +338,17 @@ func (r Reader) UpdateConversations(
 		i, _ := slices.BinarySearchFunc(views, v, compareActivity)
 		views = slices.Insert(views, i, v)
 	}
-	for i, v := range views[:min(len(views), maxComplete)] {
-		if v.isComplete {
-			continue // a view lacks fields only if it has moved up because others were removed
+	for i := 0; i < len(views) && maxComplete > 0; i++ {
+		if !views[i].isComplete && !views[i].Hidden { // it has moved up because others were removed
+			v, err := r.viewFor(views[i].ID, user, limit)
+			if err != nil {
+				return nil, err
+			}
+			views[i] = v
 		}
-		v, err := r.viewFor(v.ID, user, limit)
-		if err != nil {
-			return nil, err
+		if !views[i].Hidden {
+			maxComplete--
 		}
-		views[i] = v
 	}
 	return views, nil
 }
