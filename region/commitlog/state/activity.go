@@ -56,14 +56,17 @@ func (m *activityMerge) add(c activityCandidate) {
 
 // addNext adds the entry of a list that precedes c.position, if there is one.
 func (m *activityMerge) addNext(c activityCandidate) error {
-	if !m.index.SeekLT(slices.Concat(c.prefix, c.position)) {
-		return m.index.Error()
+	if bytes.Compare(c.first, c.position) >= 0 {
+		return nil
 	}
-	if position, ok := bytes.CutPrefix(m.index.Key(), c.prefix); ok && bytes.Compare(position, c.first) >= 0 {
-		c.position = bytes.Clone(position)
+
+	// Without bounds, the iterator would step through the deleted entries of earlier lists.
+	m.index.SetBounds(slices.Concat(c.prefix, c.first), slices.Concat(c.prefix, c.position))
+	if m.index.Last() {
+		c.position = bytes.Clone(m.index.Key()[len(c.prefix):])
 		m.add(c)
 	}
-	return nil
+	return m.index.Error()
 }
 
 // take removes and returns the candidates with the latest position. They are all the same event.
@@ -101,7 +104,7 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 	defer func() { err = errors.Join(err, index.Close()) }()
 	merge := &activityMerge{query: q, index: index, after: q.GetAfter()}
 	if len(merge.after) == 0 {
-		merge.after = []byte{0xff}
+		merge.after = afterAllActivity
 	}
 	page = &logpb.ActivityPage{Incomplete: bytes.HasPrefix(meta.GetUnindexed(), []byte{tableActivity})}
 	convs := make(map[event.Conv]*activityConversation, len(views))
@@ -113,7 +116,7 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 		in, err := r.activityConversation(v.ID, q)
 		if in != nil && err == nil {
 			convs[v.ID], page.Incomplete = in, page.GetIncomplete() || v.NeedsBackfill
-			err = merge.addLists(in)
+			err = merge.addLists(in, listsUnreadThreads(meta))
 		}
 		if err != nil {
 			return nil, err
@@ -130,12 +133,20 @@ func (m *activityMerge) includes(kind string) bool {
 }
 
 // addLists adds the first candidate from each of the user's index lists in a conversation.
-func (m *activityMerge) addLists(in *activityConversation) (err error) {
+func (m *activityMerge) addLists(in *activityConversation, hasUnreadThreads bool) (err error) {
+	var inRoom, anywhere []byte
+	if in.isUnreadOnly {
+		if inRoom, anywhere, err = in.unreadSince(hasUnreadThreads); err != nil {
+			return err
+		}
+	}
+	asMember := slices.MaxFunc([][]byte{inRoom, in.joined}, bytes.Compare)
+
 	for _, c := range []activityCandidate{
-		{kind: activityMention, prefix: activityPrefix(in.c.id, in.user, listMentions)},
-		{kind: activityMention, prefix: activityPrefix(in.c.id, event.MentionRoom, listMentions), first: in.joined},
-		{kind: activityReaction, prefix: activityPrefix(in.c.id, in.user, listReactions)},
-		{kind: activityReaction, prefix: activityPrefix(in.c.id, unknownUser, listReactions)},
+		{kind: activityMention, prefix: activityPrefix(in.c.id, in.user, listMentions), first: anywhere},
+		{kind: activityMention, prefix: activityPrefix(in.c.id, event.MentionRoom, listMentions), first: asMember},
+		{kind: activityReaction, prefix: activityPrefix(in.c.id, in.user, listReactions), first: inRoom},
+		{kind: activityReaction, prefix: activityPrefix(in.c.id, unknownUser, listReactions), first: inRoom},
 	} {
 		c.in, c.position = in, m.after
 		if m.includes(c.kind) {
@@ -150,7 +161,11 @@ func (m *activityMerge) addThreads(r Reader, convs map[event.Conv]*activityConve
 	if !m.includes(activityReply) {
 		return nil
 	}
-	threads, err := r.followedThreads(&logpb.ThreadsQuery{User: m.query.GetUser(), OnlyConvs: m.query.GetConvs()})
+	threads, err := r.followedThreads(&logpb.ThreadsQuery{
+		User:       m.query.GetUser(),
+		OnlyConvs:  m.query.GetConvs(),
+		OnlyUnread: m.query.GetUnread(),
+	})
 	if err != nil {
 		return err
 	}

@@ -71,7 +71,7 @@ func (in *activityConversation) latestReply(root event.ID) (latest *event.Event,
 	if err != nil {
 		return nil, err
 	}
-	err = in.eachReply(in.c, th, nil, func(e *event.Event) bool {
+	err = in.eachReply(in.c, th, Query{}, func(e *event.Event) bool {
 		if !in.ignores(e.From) {
 			latest = e
 		}
@@ -166,6 +166,9 @@ func (in *activityConversation) unreadOf(kind string, e *event.Event) (uint32, e
 	marks, err := in.ThreadMarks(in.c.id, in.user, []*event.Event{e})
 	if err != nil || marks.HasRead(e, in.read) {
 		return 0, err
+	}
+	if len(marks) == 0 && in.read.Get(e.Origin) >= e.Seq {
+		return 0, nil // the thread's mark has made room for newer ones, or the user has joined since
 	}
 	return 1, nil
 }

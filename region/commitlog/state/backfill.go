@@ -195,7 +195,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		return Result{Progress: uint64(len(events))}, nil
 	}
 	// A user who returns brings their thread marks.
-	if err := t.clearTables(id, tableThreadMark, tableThreadReader, tableActivity); err != nil {
+	if err := t.clearTables(id, tableThreadMark, tableThreadReader, tableUnreadThread, tableActivity); err != nil {
 		return Result{}, err
 	}
 	if err := t.addRow(&ReplicaDropped{id}); err != nil {

@@ -28,7 +28,8 @@
 // Records, such as profiles and revocations, travel between regions alongside the events, and merge in any order.
 // record_kinds.go declares each kind's key, merge rule, audience, zone and restore step. fields.go explains how
 // profiles and settings merge field by field, and the two cases in which that loses a concurrent change. Read marks
-// (read_mark.go) and thread marks (thread_mark.go) also merge in any order.
+// (read_mark.go) and thread marks (thread_mark.go) also merge in any order. unread_threads.go derives each user's
+// unread threads from them.
 //
 // # Conflicting decisions
 //

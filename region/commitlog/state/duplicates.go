@@ -69,6 +69,8 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 		setFirstCopy(k, e)
 	} else if e, err = t.resolveDuplicate(c, k, e); err != nil {
 		return nil, err
+	} else if err := t.rewindUnread(c.id, allCopies(k)); err != nil {
+		return nil, err
 	}
 	if e, err = t.finishDeletion(c, k, e); err != nil {
 		return nil, err

@@ -78,7 +78,8 @@ const (
 	tableThread = 't' // conversation, origin, 0, seq -> Thread; and then stamp, origin, 0, seq -> nothing
 
 	tableThreadMark   = 'T' // conversation, user, 0, root's origin, 0, seq -> ThreadMark
-	tableThreadReader = 'U' // conversation, root's origin, 0, seq, user -> nothing: the users with a ThreadMark
+	tableThreadReader = 'U' // conversation, root's origin, 0, seq, user -> the threadPosition of their ThreadMark
+	tableUnreadThread = '?' // like tableThreadMark -> whether the threadPosition is provisional, and that position
 
 	// tableActivity indexes the mentions of a user ('m'), and the reactions to their messages ('r').
 	tableActivity = 'J' // conversation, user, 0, 'm' or 'r', stamp, conversation, origin, 0, seq -> nothing

@@ -30,6 +30,8 @@ type Query struct {
 	Thread event.ID
 	// Member is the user who asks, or "". The page is refused if that user is not a member.
 	Member string
+
+	threadFrom threadPosition // with Thread, excludes the earlier events of the thread
 }
 
 // Page returns the events that a query selects, the oldest first, and whether there are more. It does not include

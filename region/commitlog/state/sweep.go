@@ -10,7 +10,7 @@ import (
 
 // Before versionGrants, a revocation or a leave ended fewer kinds of access: see grants.go. After the upgrade,
 // indexEarlier sweeps the notification settings and then the bots in rooms, a page at a time, and ends what is left
-// over. Last, it adds the rooms to the directory, and the events to the activity index.
+// over. Last, it adds the rooms to the directory and the events to the activity index, and lists the unread threads.
 
 // startSweep runs before each entry. If earlier data is still being indexed, the sweep starts after that indexing.
 func (t *txn) startSweep() {
@@ -20,6 +20,8 @@ func (t *txn) startSweep() {
 		meta.Unindexed = []byte{tableNotifications}
 	case t.version >= versionArchivedVisits && meta.GetVersion() < versionArchivedVisits:
 		meta.Unindexed = []byte{tableDirectory}
+	case t.version >= versionUnreadThreads && meta.GetVersion() < versionUnreadThreads:
+		meta.Unindexed = []byte{tableThreadMark}
 	}
 }
 

@@ -72,7 +72,10 @@ func (t *txn) addToThread(e *event.Event) error {
 	if t.version < versionMessageFields || e.Root().IsZero() {
 		return nil
 	}
-	if err := t.set(threadEventKey(e), nil); err != nil || !isReply(e) {
+	if err := t.set(threadEventKey(e), nil); err != nil {
+		return err
+	}
+	if err := t.indexUnreadEvent(e); err != nil || !isReply(e) {
 		return err
 	}
 	return t.countReplies(e, 1)
@@ -115,6 +118,11 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		}
 	case tableDirectory:
 		r, err = t.sweepDirectory(from)
+		if t.version >= versionUnreadThreads {
+			next = []byte{tableThreadMark}
+		}
+	case tableThreadMark:
+		r, err = t.sweep(from, t.sweepThreadMark)
 	}
 	if err != nil || next == nil || len(t.s.meta.GetUnindexed()) > 0 {
 		return r, err
@@ -271,7 +279,7 @@ func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) 
 		return nil
 	}
 	prefix := threadKey(c.id, q.Thread)
-	bounds := &pebble.IterOptions{LowerBound: append(prefix[:len(prefix):len(prefix)], 0), UpperBound: keyAfter(prefix)}
+	bounds := &pebble.IterOptions{LowerBound: q.threadFrom.keyUnder(prefix), UpperBound: keyAfter(prefix)}
 	if q.Before.Origin != "" {
 		bounds.UpperBound = appendPlace(prefix[:len(prefix):len(prefix)], q.Before)
 	}

@@ -111,3 +111,20 @@ func BenchmarkBulkDeletion(b *testing.B) {
 		}
 	}
 }
+
+// Each operation is a reply that 100 followers read.
+func BenchmarkReplyThatAllFollowersRead(b *testing.B) {
+	d := newDebate(b, true)
+	defer d.close()
+	aa := d.at("aa")
+	b.ReportAllocs()
+	for b.Loop() {
+		aa.do(hiddenReply(d.room, "a0", fmt.Sprint("reply ", len(aa.log)), d.ids[0]))
+		c, err := aa.conversation(d.room)
+		require.NoError(b, err)
+		upto := logpb.ToIDs(logpb.FromCursor(c.heads))
+		aa.applyMany(100, func(i int) *logpb.Command {
+			return markThread(d.room, d.authors[d.ids[1+i]], d.ids[0], nil, upto...)
+		})
+	}
+}

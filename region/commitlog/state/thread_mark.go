@@ -110,7 +110,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 	if e.InThread && e.Seq > c.threadHeads.Get(e.Origin) {
 		c.threadHeads = c.threadHeads.With(e.Origin, e.Seq)
 	}
-	isEditedReply := e.Kind == event.KindEdit && !e.Thread.IsZero() && len(e.Mentions) > 0
+	isEditedReply := mentionsInEditedReply(e)
 	if t.version < VersionThreads || source.isBackfilled || e.Imported || (!isReply(e) && !isEditedReply) {
 		return nil
 	}
@@ -142,6 +142,9 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 		if err := t.follow(c, user, th, m, e); err != nil {
 			return err
 		}
+	}
+	if th.id != e.Root() { // its region lacked the root, so e is indexed elsewhere
+		return t.rewindUnread(c.id, th.copies)
 	}
 	return nil
 }
@@ -258,7 +261,7 @@ func (t *txn) putThreadMark(
 	}
 	hasChanged = m.GetFollowing() != old.GetFollowing() || followStamp(m) != followStamp(old) ||
 		!logpb.ToCursor(old.GetUpto()).Covers(logpb.ToCursor(m.GetUpto()))
-	return m, hasChanged, errors.Join(err, t.put(key, m))
+	return m, hasChanged, errors.Join(err, t.put(key, m), t.indexChangedMark(c.id, user, old, m))
 }
 
 // makeRoomForMark removes the least recently used mark of a user who has too many. It returns false if m itself is the
@@ -307,6 +310,7 @@ func (t *txn) removeThreadMark(c *conversation, user string, root event.ID) erro
 	return errors.Join(
 		t.delete(threadMarkKey(c.id, user, root)),
 		t.delete(threadReaderKey(c.id, root, user)),
+		t.delete(unreadThreadKey(c.id, user, root)),
 		t.sendThreadMark(c, user, &logpb.ThreadMark{Root: logpb.FromID(root)}),
 	)
 }

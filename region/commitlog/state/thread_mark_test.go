@@ -54,6 +54,7 @@ func (s *testRegion) threadKeys() int {
 		counts[key[0]]++
 	}
 	require.Equal(s.w.t, counts[tableThreadMark], counts[tableThreadReader])
+	require.LessOrEqual(s.w.t, counts[tableUnreadThread], counts[tableThreadMark])
 	return counts[tableThreadMark]
 }
 
@@ -376,6 +377,7 @@ func BenchmarkUnreadThreads(b *testing.B) {
 	defer rs.close()
 	aa := rs.at("aa")
 	room := aa.room("a0", "a1")
+	aa.indexAll(Version)
 	seq := uint64(1)
 	for range maxThreadMarks {
 		seq++

@@ -255,7 +255,7 @@ func (r Reader) placeInList(x *followedThread, q *logpb.ThreadsQuery) (err error
 	if q.GetIncludeOlder() && mayHaveOlderReplies {
 		x.sortAt(x.conv.historyStartStamp) // unless there is a later reply
 	}
-	return r.eachReply(x.conv, x.thread, nil, func(e *event.Event) bool {
+	return r.eachReply(x.conv, x.thread, Query{}, func(e *event.Event) bool {
 		x.sortAt(e.Stamp)
 		return false
 	})
@@ -267,6 +267,15 @@ func (x *followedThread) sortAt(stamp event.Stamp) {
 
 // followedThreads returns the candidates for a list, with only their conversations and marks.
 func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, err error) {
+	meta, err := r.Meta()
+	if err != nil {
+		return nil, err
+	}
+	marksOf := r.threadMarksOf
+	if q.GetOnlyUnread() && listsUnreadThreads(meta) {
+		marksOf = r.unreadThreadMarksOf
+	}
+
 	prefix := joinedPrefix(q.GetUser())
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
 		conv := event.Conv(key[len(prefix):])
@@ -274,7 +283,7 @@ func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, 
 		if len(q.GetOnlyConvs()) > 0 && !slices.ContainsFunc(q.GetOnlyConvs(), isConv) {
 			return true, nil
 		}
-		marks, err := r.threadMarksOf(conv, q.GetUser())
+		marks, err := marksOf(conv, q.GetUser())
 		if err != nil || len(marks) == 0 {
 			return true, err
 		}
@@ -290,11 +299,12 @@ func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, 
 	return found[:min(len(found), maxListedThreads)], err
 }
 
-// eachReply calls f with the replies that a cursor doesn't cover, the latest first, until f returns false. It examines
-// at most maxCounted replies and maxThreadEvents events.
-func (r Reader) eachReply(c *conversation, th thread, after event.Cursor, f func(*event.Event) (more bool)) error {
+// eachReply calls f with the replies that a query selects, the latest first, until f returns false. It examines at most
+// maxCounted replies and maxThreadEvents events.
+func (r Reader) eachReply(c *conversation, th thread, q Query, f func(*event.Event) (more bool)) error {
+	q.Thread, q.Limit = th.id, maxThreadEvents
 	events, replies := 0, 0
-	return r.eachThreadEvent(c, Query{Thread: th.id, After: after, Limit: maxThreadEvents}, func(e *event.Event) bool {
+	return r.eachThreadEvent(c, q, func(e *event.Event) bool {
 		if e.ID() != th.id && isReply(e) {
 			replies++
 			if !f(e) || replies == maxCounted {
@@ -312,17 +322,26 @@ func (r Reader) threadFor(c *conversation, th thread, user string) (*logpb.Threa
 	if user == "" {
 		return v, nil
 	}
-	m, err := r.threadMark(c.id, user, th)
-	m = mergeThreadMarks(m, &logpb.ThreadMark{Following: c.followsByDefault(th, user)})
+	stored, err := r.threadMark(c.id, user, th)
+	m := mergeThreadMarks(stored, &logpb.ThreadMark{Following: c.followsByDefault(th, user)})
 	v.Following, v.Read = m.GetFollowing(), m.GetUpto()
 	if err != nil || !v.GetFollowing() {
 		return v, err
 	}
+
+	unread := Query{After: logpb.ToCursor(m.GetUpto())}
+	if stored.GetFollowing() {
+		unread.threadFrom, err = r.unreadPosition(c.id, user, th.id)
+		if err != nil || unread.threadFrom == threadEnd {
+			return v, err
+		}
+	}
+
 	read, err := r.ReadUpTo(c.id, user)
 	if err != nil {
 		return v, err
 	}
-	return v, r.eachReply(c, th, logpb.ToCursor(m.GetUpto()), func(e *event.Event) bool {
+	return v, r.eachReply(c, th, unread, func(e *event.Event) bool {
 		if e.From == user || ThreadMarks(nil).HasRead(e, read) {
 			return true
 		}
@@ -345,7 +364,7 @@ func (r Reader) summarize(c *conversation, th thread, v *logpb.ThreadView) (err 
 	}
 	var last event.ID
 	seen := 0
-	err = r.eachReply(c, th, nil, func(e *event.Event) bool {
+	err = r.eachReply(c, th, Query{}, func(e *event.Event) bool {
 		last, v.Participants = cmp.Or(last, e.ID()), union(v.GetParticipants(), []string{e.From})
 		seen++
 		return seen < maxSummarized && len(v.GetParticipants()) < maxParticipants

@@ -250,6 +250,8 @@ const (
 	versionErasedMarks = 8
 	// versionAnnouncedReplies is the first version that doesn't resend a thread's marks for every deleted reply.
 	versionAnnouncedReplies = 8
+	// versionUnreadThreads is the first version that lists each user's unread threads: see unread_threads.go.
+	versionUnreadThreads = 8
 	// VersionDatabaseBackfill is the first version in which a region with a database backfills all its replicas.
 	VersionDatabaseBackfill = 8
 	// versionTrimByReceipt is the first version that counts the age of content from when the database received it.
