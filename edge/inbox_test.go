@@ -94,7 +94,7 @@ func TestListHasTheLastMessageBehindOtherEvents(t *testing.T) {
 	for range 50 {
 		o.shop.must("POST", o.path+"/messages/"+first+"/reactions", `{"text":"👍"}`)
 	}
-	require.Nil(t, listed("last_message"), "the look back is bounded")
+	require.Equal(t, "edited", listed("last_message")["text"], "however many events follow")
 }
 
 // BenchmarkBackend shows which requests cost more for a backend that is in many rooms.

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60, 0}
 }
 
 type Event struct {
@@ -368,6 +368,75 @@ func (x *Event) GetForwarded() string {
 	return ""
 }
 
+// Changes is what has become of a message: see state.Changes.
+type Changes struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Of            *Pos                   `protobuf:"bytes,1,opt,name=of,proto3" json:"of,omitempty"`
+	Events        []*Event               `protobuf:"bytes,2,rep,name=events,proto3" json:"events,omitempty"` // its latest edit, and its newest reactions
+	MoreReactions bool                   `protobuf:"varint,3,opt,name=more_reactions,json=moreReactions,proto3" json:"more_reactions,omitempty"`
+	IsDeleted     bool                   `protobuf:"varint,4,opt,name=is_deleted,json=isDeleted,proto3" json:"is_deleted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Changes) Reset() {
+	*x = Changes{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Changes) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Changes) ProtoMessage() {}
+
+func (x *Changes) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Changes.ProtoReflect.Descriptor instead.
+func (*Changes) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Changes) GetOf() *Pos {
+	if x != nil {
+		return x.Of
+	}
+	return nil
+}
+
+func (x *Changes) GetEvents() []*Event {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *Changes) GetMoreReactions() bool {
+	if x != nil {
+		return x.MoreReactions
+	}
+	return false
+}
+
+func (x *Changes) GetIsDeleted() bool {
+	if x != nil {
+		return x.IsDeleted
+	}
+	return false
+}
+
 // File describes a file, whose content is in a store.
 type File struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -384,7 +453,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[1]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -396,7 +465,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[1]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -409,7 +478,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{1}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *File) GetId() string {
@@ -479,7 +548,7 @@ type FileUse struct {
 
 func (x *FileUse) Reset() {
 	*x = FileUse{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -491,7 +560,7 @@ func (x *FileUse) String() string {
 func (*FileUse) ProtoMessage() {}
 
 func (x *FileUse) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[2]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -504,7 +573,7 @@ func (x *FileUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileUse.ProtoReflect.Descriptor instead.
 func (*FileUse) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{2}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *FileUse) GetId() string {
@@ -574,7 +643,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -586,7 +655,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[3]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -599,7 +668,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{3}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Member) GetUser() string {
@@ -640,7 +709,7 @@ type Membership struct {
 
 func (x *Membership) Reset() {
 	*x = Membership{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -652,7 +721,7 @@ func (x *Membership) String() string {
 func (*Membership) ProtoMessage() {}
 
 func (x *Membership) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[4]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -665,7 +734,7 @@ func (x *Membership) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Membership.ProtoReflect.Descriptor instead.
 func (*Membership) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{4}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Membership) GetMember() *Member {
@@ -756,7 +825,7 @@ type ConversationSnapshot struct {
 
 func (x *ConversationSnapshot) Reset() {
 	*x = ConversationSnapshot{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -768,7 +837,7 @@ func (x *ConversationSnapshot) String() string {
 func (*ConversationSnapshot) ProtoMessage() {}
 
 func (x *ConversationSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[5]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -781,7 +850,7 @@ func (x *ConversationSnapshot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSnapshot.ProtoReflect.Descriptor instead.
 func (*ConversationSnapshot) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{5}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ConversationSnapshot) GetConv() []byte {
@@ -959,7 +1028,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -971,7 +1040,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[6]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -984,7 +1053,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{6}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Pin) GetEvent() *Pos {
@@ -1036,7 +1105,7 @@ type Topic struct {
 
 func (x *Topic) Reset() {
 	*x = Topic{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1048,7 +1117,7 @@ func (x *Topic) String() string {
 func (*Topic) ProtoMessage() {}
 
 func (x *Topic) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[7]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1061,7 +1130,7 @@ func (x *Topic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Topic.ProtoReflect.Descriptor instead.
 func (*Topic) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{7}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Topic) GetText() string {
@@ -1114,7 +1183,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1126,7 +1195,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[8]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1139,7 +1208,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{8}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Role) GetUser() string {
@@ -1196,7 +1265,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1208,7 +1277,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[9]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1221,7 +1290,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{9}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Gap) GetOrigin() string {
@@ -1264,7 +1333,7 @@ type ReadMark struct {
 
 func (x *ReadMark) Reset() {
 	*x = ReadMark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1276,7 +1345,7 @@ func (x *ReadMark) String() string {
 func (*ReadMark) ProtoMessage() {}
 
 func (x *ReadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[10]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1289,7 +1358,7 @@ func (x *ReadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadMark.ProtoReflect.Descriptor instead.
 func (*ReadMark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{10}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReadMark) GetConv() []byte {
@@ -1377,7 +1446,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1389,7 +1458,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[11]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1402,7 +1471,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{11}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ThreadMark) GetRoot() *Pos {
@@ -1461,7 +1530,7 @@ type MarkThread struct {
 
 func (x *MarkThread) Reset() {
 	*x = MarkThread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1473,7 +1542,7 @@ func (x *MarkThread) String() string {
 func (*MarkThread) ProtoMessage() {}
 
 func (x *MarkThread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[12]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1486,7 +1555,7 @@ func (x *MarkThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkThread.ProtoReflect.Descriptor instead.
 func (*MarkThread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{12}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *MarkThread) GetConv() []byte {
@@ -1541,7 +1610,7 @@ type ThreadsQuery struct {
 
 func (x *ThreadsQuery) Reset() {
 	*x = ThreadsQuery{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1553,7 +1622,7 @@ func (x *ThreadsQuery) String() string {
 func (*ThreadsQuery) ProtoMessage() {}
 
 func (x *ThreadsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[13]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1566,7 +1635,7 @@ func (x *ThreadsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadsQuery.ProtoReflect.Descriptor instead.
 func (*ThreadsQuery) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{13}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ThreadsQuery) GetUser() string {
@@ -1646,7 +1715,7 @@ type ThreadView struct {
 
 func (x *ThreadView) Reset() {
 	*x = ThreadView{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1658,7 +1727,7 @@ func (x *ThreadView) String() string {
 func (*ThreadView) ProtoMessage() {}
 
 func (x *ThreadView) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[14]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1671,7 +1740,7 @@ func (x *ThreadView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadView.ProtoReflect.Descriptor instead.
 func (*ThreadView) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{14}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ThreadView) GetConv() []byte {
@@ -1771,7 +1840,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1783,7 +1852,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[15]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1796,7 +1865,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{15}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Preview) GetId() *Pos {
@@ -1841,7 +1910,7 @@ type DMSettings struct {
 
 func (x *DMSettings) Reset() {
 	*x = DMSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1853,7 +1922,7 @@ func (x *DMSettings) String() string {
 func (*DMSettings) ProtoMessage() {}
 
 func (x *DMSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[16]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1866,7 +1935,7 @@ func (x *DMSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DMSettings.ProtoReflect.Descriptor instead.
 func (*DMSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{16}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DMSettings) GetBlocks() bool {
@@ -1919,7 +1988,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1931,7 +2000,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[17]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1944,7 +2013,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{17}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Entry) GetVersion() uint32 {
@@ -2017,7 +2086,7 @@ type Bootstrap struct {
 
 func (x *Bootstrap) Reset() {
 	*x = Bootstrap{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2029,7 +2098,7 @@ func (x *Bootstrap) String() string {
 func (*Bootstrap) ProtoMessage() {}
 
 func (x *Bootstrap) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[18]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2042,7 +2111,7 @@ func (x *Bootstrap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bootstrap.ProtoReflect.Descriptor instead.
 func (*Bootstrap) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{18}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Bootstrap) GetOrigin() string {
@@ -2213,7 +2282,7 @@ type Command struct {
 
 func (x *Command) Reset() {
 	*x = Command{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2225,7 +2294,7 @@ func (x *Command) String() string {
 func (*Command) ProtoMessage() {}
 
 func (x *Command) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[19]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2238,7 +2307,7 @@ func (x *Command) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Command.ProtoReflect.Descriptor instead.
 func (*Command) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{19}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Command) GetPostEvent() *Event {
@@ -2785,7 +2854,7 @@ type Revocation struct {
 
 func (x *Revocation) Reset() {
 	*x = Revocation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2797,7 +2866,7 @@ func (x *Revocation) String() string {
 func (*Revocation) ProtoMessage() {}
 
 func (x *Revocation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[20]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2810,7 +2879,7 @@ func (x *Revocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revocation.ProtoReflect.Descriptor instead.
 func (*Revocation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{20}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Revocation) GetUser() string {
@@ -2886,7 +2955,7 @@ type Spared struct {
 
 func (x *Spared) Reset() {
 	*x = Spared{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2898,7 +2967,7 @@ func (x *Spared) String() string {
 func (*Spared) ProtoMessage() {}
 
 func (x *Spared) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[21]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2911,7 +2980,7 @@ func (x *Spared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Spared.ProtoReflect.Descriptor instead.
 func (*Spared) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{21}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Spared) GetDevices() []string {
@@ -2940,7 +3009,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2952,7 +3021,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[22]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2965,7 +3034,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{22}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Bot) GetUser() string {
@@ -3056,7 +3125,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3068,7 +3137,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[23]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3081,7 +3150,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{23}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Outcome) GetCode() string {
@@ -3159,7 +3228,7 @@ type Outcomes struct {
 
 func (x *Outcomes) Reset() {
 	*x = Outcomes{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3171,7 +3240,7 @@ func (x *Outcomes) String() string {
 func (*Outcomes) ProtoMessage() {}
 
 func (x *Outcomes) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[24]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3184,7 +3253,7 @@ func (x *Outcomes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcomes.ProtoReflect.Descriptor instead.
 func (*Outcomes) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{24}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Outcomes) GetBucket() uint64 {
@@ -3223,7 +3292,7 @@ type Compact struct {
 
 func (x *Compact) Reset() {
 	*x = Compact{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3235,7 +3304,7 @@ func (x *Compact) String() string {
 func (*Compact) ProtoMessage() {}
 
 func (x *Compact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[25]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3248,7 +3317,7 @@ func (x *Compact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Compact.ProtoReflect.Descriptor instead.
 func (*Compact) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{25}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Compact) GetRegions() []string {
@@ -3304,7 +3373,7 @@ type PrepareMove struct {
 
 func (x *PrepareMove) Reset() {
 	*x = PrepareMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3316,7 +3385,7 @@ func (x *PrepareMove) String() string {
 func (*PrepareMove) ProtoMessage() {}
 
 func (x *PrepareMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[26]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3329,7 +3398,7 @@ func (x *PrepareMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrepareMove.ProtoReflect.Descriptor instead.
 func (*PrepareMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{26}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PrepareMove) GetUserHome() *UserHome {
@@ -3360,7 +3429,7 @@ type Moving struct {
 
 func (x *Moving) Reset() {
 	*x = Moving{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3372,7 +3441,7 @@ func (x *Moving) String() string {
 func (*Moving) ProtoMessage() {}
 
 func (x *Moving) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[27]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3385,7 +3454,7 @@ func (x *Moving) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Moving.ProtoReflect.Descriptor instead.
 func (*Moving) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{27}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Moving) GetUser() string {
@@ -3430,7 +3499,7 @@ type Failover struct {
 
 func (x *Failover) Reset() {
 	*x = Failover{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3442,7 +3511,7 @@ func (x *Failover) String() string {
 func (*Failover) ProtoMessage() {}
 
 func (x *Failover) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[28]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3455,7 +3524,7 @@ func (x *Failover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Failover.ProtoReflect.Descriptor instead.
 func (*Failover) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{28}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Failover) GetRegion() string {
@@ -3505,7 +3574,7 @@ type RemovedRegion struct {
 
 func (x *RemovedRegion) Reset() {
 	*x = RemovedRegion{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3517,7 +3586,7 @@ func (x *RemovedRegion) String() string {
 func (*RemovedRegion) ProtoMessage() {}
 
 func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[29]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3530,7 +3599,7 @@ func (x *RemovedRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedRegion.ProtoReflect.Descriptor instead.
 func (*RemovedRegion) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{29}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RemovedRegion) GetRegion() string {
@@ -3567,7 +3636,7 @@ type ReaderPosition struct {
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3579,7 +3648,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[30]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3592,7 +3661,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{30}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -3635,7 +3704,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3647,7 +3716,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3660,7 +3729,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -3697,7 +3766,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3709,7 +3778,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3722,7 +3791,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -3766,7 +3835,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3778,7 +3847,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3791,7 +3860,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -3834,7 +3903,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3846,7 +3915,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3859,7 +3928,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -3895,7 +3964,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3907,7 +3976,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3920,7 +3989,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -3962,7 +4031,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3974,7 +4043,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3987,7 +4056,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -4078,7 +4147,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4090,7 +4159,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4103,7 +4172,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Import) GetConv() []byte {
@@ -4184,7 +4253,7 @@ type ImportedMessage struct {
 
 func (x *ImportedMessage) Reset() {
 	*x = ImportedMessage{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4196,7 +4265,7 @@ func (x *ImportedMessage) String() string {
 func (*ImportedMessage) ProtoMessage() {}
 
 func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4209,7 +4278,7 @@ func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedMessage.ProtoReflect.Descriptor instead.
 func (*ImportedMessage) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ImportedMessage) GetMessage() *Event {
@@ -4266,7 +4335,7 @@ type ImportEnd struct {
 
 func (x *ImportEnd) Reset() {
 	*x = ImportEnd{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4278,7 +4347,7 @@ func (x *ImportEnd) String() string {
 func (*ImportEnd) ProtoMessage() {}
 
 func (x *ImportEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4291,7 +4360,7 @@ func (x *ImportEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportEnd.ProtoReflect.Descriptor instead.
 func (*ImportEnd) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ImportEnd) GetTopic() string {
@@ -4330,7 +4399,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4342,7 +4411,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4355,7 +4424,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *UserHome) GetUser() string {
@@ -4429,7 +4498,7 @@ type Envelope struct {
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4441,7 +4510,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4454,7 +4523,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Envelope) GetUser() string {
@@ -4581,7 +4650,7 @@ type Duplicate struct {
 
 func (x *Duplicate) Reset() {
 	*x = Duplicate{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4593,7 +4662,7 @@ func (x *Duplicate) String() string {
 func (*Duplicate) ProtoMessage() {}
 
 func (x *Duplicate) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4606,7 +4675,7 @@ func (x *Duplicate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Duplicate.ProtoReflect.Descriptor instead.
 func (*Duplicate) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Duplicate) GetConv() []byte {
@@ -4654,7 +4723,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4666,7 +4735,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4679,7 +4748,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Profile) GetUser() string {
@@ -4791,7 +4860,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4803,7 +4872,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4816,7 +4885,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4846,7 +4915,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4858,7 +4927,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4871,7 +4940,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -4929,7 +4998,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4941,7 +5010,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4954,7 +5023,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -5089,7 +5158,7 @@ type Bookmarks struct {
 
 func (x *Bookmarks) Reset() {
 	*x = Bookmarks{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5101,7 +5170,7 @@ func (x *Bookmarks) String() string {
 func (*Bookmarks) ProtoMessage() {}
 
 func (x *Bookmarks) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5114,7 +5183,7 @@ func (x *Bookmarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
 func (*Bookmarks) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Bookmarks) GetSaved() []*Bookmark {
@@ -5155,7 +5224,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5167,7 +5236,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5180,7 +5249,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Bookmark) GetConv() []byte {
@@ -5209,7 +5278,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5221,7 +5290,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5234,7 +5303,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -5270,7 +5339,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5282,7 +5351,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5295,7 +5364,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -5334,7 +5403,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5346,7 +5415,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5359,7 +5428,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5416,7 +5485,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5428,7 +5497,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5441,7 +5510,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -5490,7 +5559,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5502,7 +5571,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5515,7 +5584,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -5654,7 +5723,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5666,7 +5735,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5679,7 +5748,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Notice) GetUser() string {
@@ -5786,7 +5855,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5798,7 +5867,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5811,7 +5880,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -5862,7 +5931,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5874,7 +5943,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5887,7 +5956,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -5980,7 +6049,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5992,7 +6061,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6005,7 +6074,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -6048,7 +6117,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6060,7 +6129,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6073,7 +6142,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -6110,7 +6179,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6122,7 +6191,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6135,7 +6204,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -6184,7 +6253,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6196,7 +6265,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6209,7 +6278,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -6288,7 +6357,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6300,7 +6369,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6313,7 +6382,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -6360,7 +6429,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6372,7 +6441,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6385,7 +6454,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -6455,7 +6524,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6467,7 +6536,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6480,7 +6549,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -6534,7 +6603,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6546,7 +6615,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6559,7 +6628,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Conversation) GetKind() string {
@@ -6776,7 +6845,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6788,7 +6857,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6801,7 +6870,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -6831,7 +6900,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6843,7 +6912,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6856,7 +6925,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -6900,7 +6969,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6912,7 +6981,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6925,7 +6994,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Replica) GetRegion() string {
@@ -6972,7 +7041,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6984,7 +7053,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7066,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -7085,7 +7154,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7097,7 +7166,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7110,7 +7179,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -7325,7 +7394,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7337,7 +7406,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7350,7 +7419,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -7427,7 +7496,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7439,7 +7508,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7452,7 +7521,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Row) GetConv() []byte {
@@ -7588,7 +7657,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7600,7 +7669,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7613,7 +7682,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -7733,7 +7802,13 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"thread_seq\x18\xfe\x02 \x01(\x04R\tthreadSeq\x12\x1b\n" +
 	"\tas_member\x18\x13 \x01(\bR\basMember\x12\x1d\n" +
-	"\tforwarded\x18\xbe\x06 \x01(\tR\tforwarded\"\x9a\x01\n" +
+	"\tforwarded\x18\xbe\x06 \x01(\tR\tforwarded\"\xa1\x01\n" +
+	"\aChanges\x12\"\n" +
+	"\x02of\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x02of\x12,\n" +
+	"\x06events\x18\x02 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12%\n" +
+	"\x0emore_reactions\x18\x03 \x01(\bR\rmoreReactions\x12\x1d\n" +
+	"\n" +
+	"is_deleted\x18\x04 \x01(\bR\tisDeleted\"\x9a\x01\n" +
 	"\x04File\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -8516,338 +8591,341 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
 	(*Event)(nil),                // 2: parley.log.v1.Event
-	(*File)(nil),                 // 3: parley.log.v1.File
-	(*FileUse)(nil),              // 4: parley.log.v1.FileUse
-	(*Member)(nil),               // 5: parley.log.v1.Member
-	(*Membership)(nil),           // 6: parley.log.v1.Membership
-	(*ConversationSnapshot)(nil), // 7: parley.log.v1.ConversationSnapshot
-	(*Pin)(nil),                  // 8: parley.log.v1.Pin
-	(*Topic)(nil),                // 9: parley.log.v1.Topic
-	(*Role)(nil),                 // 10: parley.log.v1.Role
-	(*Gap)(nil),                  // 11: parley.log.v1.Gap
-	(*ReadMark)(nil),             // 12: parley.log.v1.ReadMark
-	(*ThreadMark)(nil),           // 13: parley.log.v1.ThreadMark
-	(*MarkThread)(nil),           // 14: parley.log.v1.MarkThread
-	(*ThreadsQuery)(nil),         // 15: parley.log.v1.ThreadsQuery
-	(*ThreadView)(nil),           // 16: parley.log.v1.ThreadView
-	(*Preview)(nil),              // 17: parley.log.v1.Preview
-	(*DMSettings)(nil),           // 18: parley.log.v1.DMSettings
-	(*Entry)(nil),                // 19: parley.log.v1.Entry
-	(*Bootstrap)(nil),            // 20: parley.log.v1.Bootstrap
-	(*Command)(nil),              // 21: parley.log.v1.Command
-	(*Revocation)(nil),           // 22: parley.log.v1.Revocation
-	(*Spared)(nil),               // 23: parley.log.v1.Spared
-	(*Bot)(nil),                  // 24: parley.log.v1.Bot
-	(*Outcome)(nil),              // 25: parley.log.v1.Outcome
-	(*Outcomes)(nil),             // 26: parley.log.v1.Outcomes
-	(*Compact)(nil),              // 27: parley.log.v1.Compact
-	(*PrepareMove)(nil),          // 28: parley.log.v1.PrepareMove
-	(*Moving)(nil),               // 29: parley.log.v1.Moving
-	(*Failover)(nil),             // 30: parley.log.v1.Failover
-	(*RemovedRegion)(nil),        // 31: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 32: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 33: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 34: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 35: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 36: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 37: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 38: parley.log.v1.ConversationChange
-	(*Import)(nil),               // 39: parley.log.v1.Import
-	(*ImportedMessage)(nil),      // 40: parley.log.v1.ImportedMessage
-	(*ImportEnd)(nil),            // 41: parley.log.v1.ImportEnd
-	(*UserHome)(nil),             // 42: parley.log.v1.UserHome
-	(*Envelope)(nil),             // 43: parley.log.v1.Envelope
-	(*Duplicate)(nil),            // 44: parley.log.v1.Duplicate
-	(*Profile)(nil),              // 45: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 46: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 47: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 48: parley.log.v1.NotificationSettings
-	(*Bookmarks)(nil),            // 49: parley.log.v1.Bookmarks
-	(*Bookmark)(nil),             // 50: parley.log.v1.Bookmark
-	(*EmailCode)(nil),            // 51: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 52: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 53: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 54: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 55: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 56: parley.log.v1.Notice
-	(*Notices)(nil),              // 57: parley.log.v1.Notices
-	(*Invitation)(nil),           // 58: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 59: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 60: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 61: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 62: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 63: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 64: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 65: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 66: parley.log.v1.Conversation
-	(*Thread)(nil),               // 67: parley.log.v1.Thread
-	(*EventRef)(nil),             // 68: parley.log.v1.EventRef
-	(*Replica)(nil),              // 69: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 70: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 71: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 72: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 73: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 74: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 75: parley.log.v1.Pos
-	(*Place)(nil),                // 76: parley.log.v1.Place
-	(*Ban)(nil),                  // 77: parley.log.v1.Ban
-	(*Decision)(nil),             // 78: parley.log.v1.Decision
-	(*Horizon)(nil),              // 79: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 80: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 81: parley.log.v1.Zone
-	(*Imported)(nil),             // 82: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 83: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 84: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 85: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 86: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 87: parley.log.v1.Report
-	(*AddRecords)(nil),           // 88: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 89: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 90: parley.log.v1.Retention
-	(*Measurements)(nil),         // 91: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 92: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 93: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 94: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 95: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 96: parley.log.v1.Binding
-	(*Reservation)(nil),          // 97: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 98: parley.log.v1.LoginChange
-	(*Login)(nil),                // 99: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 100: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 101: parley.log.v1.Newcomers
-	(*Account)(nil),              // 102: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 103: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 104: parley.log.v1.Placement
-	(*Warrant)(nil),              // 105: parley.log.v1.Warrant
-	(*Trail)(nil),                // 106: parley.log.v1.Trail
-	(*Generation)(nil),           // 107: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 108: parley.log.v1.DeliveryTrace
+	(*Changes)(nil),              // 3: parley.log.v1.Changes
+	(*File)(nil),                 // 4: parley.log.v1.File
+	(*FileUse)(nil),              // 5: parley.log.v1.FileUse
+	(*Member)(nil),               // 6: parley.log.v1.Member
+	(*Membership)(nil),           // 7: parley.log.v1.Membership
+	(*ConversationSnapshot)(nil), // 8: parley.log.v1.ConversationSnapshot
+	(*Pin)(nil),                  // 9: parley.log.v1.Pin
+	(*Topic)(nil),                // 10: parley.log.v1.Topic
+	(*Role)(nil),                 // 11: parley.log.v1.Role
+	(*Gap)(nil),                  // 12: parley.log.v1.Gap
+	(*ReadMark)(nil),             // 13: parley.log.v1.ReadMark
+	(*ThreadMark)(nil),           // 14: parley.log.v1.ThreadMark
+	(*MarkThread)(nil),           // 15: parley.log.v1.MarkThread
+	(*ThreadsQuery)(nil),         // 16: parley.log.v1.ThreadsQuery
+	(*ThreadView)(nil),           // 17: parley.log.v1.ThreadView
+	(*Preview)(nil),              // 18: parley.log.v1.Preview
+	(*DMSettings)(nil),           // 19: parley.log.v1.DMSettings
+	(*Entry)(nil),                // 20: parley.log.v1.Entry
+	(*Bootstrap)(nil),            // 21: parley.log.v1.Bootstrap
+	(*Command)(nil),              // 22: parley.log.v1.Command
+	(*Revocation)(nil),           // 23: parley.log.v1.Revocation
+	(*Spared)(nil),               // 24: parley.log.v1.Spared
+	(*Bot)(nil),                  // 25: parley.log.v1.Bot
+	(*Outcome)(nil),              // 26: parley.log.v1.Outcome
+	(*Outcomes)(nil),             // 27: parley.log.v1.Outcomes
+	(*Compact)(nil),              // 28: parley.log.v1.Compact
+	(*PrepareMove)(nil),          // 29: parley.log.v1.PrepareMove
+	(*Moving)(nil),               // 30: parley.log.v1.Moving
+	(*Failover)(nil),             // 31: parley.log.v1.Failover
+	(*RemovedRegion)(nil),        // 32: parley.log.v1.RemovedRegion
+	(*ReaderPosition)(nil),       // 33: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 34: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 35: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 36: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 37: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 38: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 39: parley.log.v1.ConversationChange
+	(*Import)(nil),               // 40: parley.log.v1.Import
+	(*ImportedMessage)(nil),      // 41: parley.log.v1.ImportedMessage
+	(*ImportEnd)(nil),            // 42: parley.log.v1.ImportEnd
+	(*UserHome)(nil),             // 43: parley.log.v1.UserHome
+	(*Envelope)(nil),             // 44: parley.log.v1.Envelope
+	(*Duplicate)(nil),            // 45: parley.log.v1.Duplicate
+	(*Profile)(nil),              // 46: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 47: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 48: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 49: parley.log.v1.NotificationSettings
+	(*Bookmarks)(nil),            // 50: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 51: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 52: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 53: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 54: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 55: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 56: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 57: parley.log.v1.Notice
+	(*Notices)(nil),              // 58: parley.log.v1.Notices
+	(*Invitation)(nil),           // 59: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 60: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 61: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 62: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 63: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 64: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 65: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 66: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 67: parley.log.v1.Conversation
+	(*Thread)(nil),               // 68: parley.log.v1.Thread
+	(*EventRef)(nil),             // 69: parley.log.v1.EventRef
+	(*Replica)(nil),              // 70: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 71: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 72: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 73: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 74: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 75: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 76: parley.log.v1.Pos
+	(*Place)(nil),                // 77: parley.log.v1.Place
+	(*Ban)(nil),                  // 78: parley.log.v1.Ban
+	(*Decision)(nil),             // 79: parley.log.v1.Decision
+	(*Horizon)(nil),              // 80: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 81: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 82: parley.log.v1.Zone
+	(*Imported)(nil),             // 83: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 84: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 85: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 86: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 87: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 88: parley.log.v1.Report
+	(*AddRecords)(nil),           // 89: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 90: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 91: parley.log.v1.Retention
+	(*Measurements)(nil),         // 92: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 93: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 94: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 95: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 96: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 97: parley.log.v1.Binding
+	(*Reservation)(nil),          // 98: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 99: parley.log.v1.LoginChange
+	(*Login)(nil),                // 100: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 101: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 102: parley.log.v1.Newcomers
+	(*Account)(nil),              // 103: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 104: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 105: parley.log.v1.Placement
+	(*Warrant)(nil),              // 106: parley.log.v1.Warrant
+	(*Trail)(nil),                // 107: parley.log.v1.Trail
+	(*Generation)(nil),           // 108: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 109: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
-	5,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	75,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
-	3,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	5,   // 3: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	76,  // 4: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
-	6,   // 5: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	75,  // 6: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
-	11,  // 7: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
-	12,  // 8: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
-	10,  // 9: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	77,  // 10: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	78,  // 11: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	79,  // 12: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
-	9,   // 13: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
-	8,   // 14: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	80,  // 15: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	81,  // 16: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	82,  // 17: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	75,  // 18: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	76,  // 19: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	75,  // 20: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
-	18,  // 21: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
-	13,  // 22: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	75,  // 23: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	75,  // 24: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	75,  // 25: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	75,  // 26: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	75,  // 27: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	75,  // 28: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	17,  // 29: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	17,  // 30: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	75,  // 31: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	75,  // 32: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	75,  // 33: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	83,  // 34: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	20,  // 35: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	21,  // 36: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	62,  // 37: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	31,  // 38: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	84,  // 39: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	85,  // 40: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
-	2,   // 41: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	38,  // 42: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	38,  // 43: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	39,  // 44: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	86,  // 45: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
-	38,  // 46: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	38,  // 47: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	42,  // 48: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	12,  // 49: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	37,  // 50: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	42,  // 51: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	35,  // 52: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	36,  // 53: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	34,  // 54: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	87,  // 55: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	88,  // 56: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	89,  // 57: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	87,  // 58: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	38,  // 59: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	90,  // 60: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	91,  // 61: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	92,  // 62: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	93,  // 63: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	94,  // 64: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	95,  // 65: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
-	22,  // 66: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	96,  // 67: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	96,  // 68: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	97,  // 69: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	97,  // 70: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	98,  // 71: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	99,  // 72: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	12,  // 73: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	14,  // 74: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	38,  // 75: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 76: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	38,  // 77: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	100, // 78: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	60,  // 79: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	101, // 80: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	27,  // 81: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	32,  // 82: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	28,  // 83: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	29,  // 84: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	30,  // 85: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	102, // 86: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	24,  // 87: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	24,  // 88: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
-	33,  // 89: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	45,  // 90: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	47,  // 91: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	61,  // 92: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	55,  // 93: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	57,  // 94: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	42,  // 95: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	31,  // 96: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	59,  // 97: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	52,  // 98: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	60,  // 99: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	84,  // 100: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	103, // 101: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	104, // 102: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	23,  // 103: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	75,  // 104: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	105, // 105: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	42,  // 106: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	42,  // 107: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	75,  // 108: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	9,   // 109: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	75,  // 110: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 111: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	75,  // 112: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	5,   // 113: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	75,  // 114: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	81,  // 115: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	5,   // 116: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	5,   // 117: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	40,  // 118: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	41,  // 119: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 120: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 121: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	106, // 122: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	22,  // 123: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	45,  // 124: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	96,  // 125: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	99,  // 126: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	48,  // 127: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	24,  // 128: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	92,  // 129: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	90,  // 130: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	87,  // 131: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	89,  // 132: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	102, // 133: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	57,  // 134: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	95,  // 135: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	44,  // 136: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	75,  // 137: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	75,  // 138: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	83,  // 139: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	46,  // 140: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	45,  // 141: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	46,  // 142: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	53,  // 143: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	54,  // 144: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	51,  // 145: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	83,  // 146: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	107, // 147: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	49,  // 148: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	50,  // 149: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	50,  // 150: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	83,  // 151: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	75,  // 152: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	53,  // 153: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	54,  // 154: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	51,  // 155: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	75,  // 156: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	75,  // 157: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	75,  // 158: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	75,  // 159: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	56,  // 160: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	56,  // 161: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	56,  // 162: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	56,  // 163: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	105, // 164: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	58,  // 165: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 166: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	58,  // 167: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	5,   // 168: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 169: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	64,  // 170: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	63,  // 171: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 172: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	75,  // 173: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 174: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	7,   // 175: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	65,  // 176: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	12,  // 177: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	108, // 178: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	43,  // 179: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	75,  // 180: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	75,  // 181: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	75,  // 182: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	69,  // 183: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	68,  // 184: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	11,  // 185: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	75,  // 186: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	75,  // 187: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	9,   // 188: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	80,  // 189: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	81,  // 190: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	82,  // 191: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	79,  // 192: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	75,  // 193: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	20,  // 194: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	26,  // 195: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	75,  // 196: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	75,  // 197: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	31,  // 198: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	84,  // 199: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	85,  // 200: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	72,  // 201: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	86,  // 202: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	74,  // 203: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	7,   // 204: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	12,  // 205: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	108, // 206: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	43,  // 207: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	12,  // 208: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	75,  // 209: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	5,   // 210: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	12,  // 211: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	80,  // 212: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	81,  // 213: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	214, // [214:214] is the sub-list for method output_type
-	214, // [214:214] is the sub-list for method input_type
-	214, // [214:214] is the sub-list for extension type_name
-	214, // [214:214] is the sub-list for extension extendee
-	0,   // [0:214] is the sub-list for field type_name
+	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
+	76,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	4,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
+	76,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
+	2,   // 4: parley.log.v1.Changes.events:type_name -> parley.log.v1.Event
+	6,   // 5: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
+	77,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	7,   // 7: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
+	76,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	12,  // 9: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
+	13,  // 10: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
+	11,  // 11: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
+	78,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	79,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	80,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	10,  // 15: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
+	9,   // 16: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
+	81,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	82,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	83,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	76,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	77,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	76,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
+	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
+	76,  // 25: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	76,  // 26: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	76,  // 27: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	76,  // 28: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	76,  // 29: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	76,  // 30: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	18,  // 31: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	18,  // 32: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	76,  // 33: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	76,  // 34: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	76,  // 35: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	84,  // 36: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	21,  // 37: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	22,  // 38: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	63,  // 39: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	32,  // 40: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	85,  // 41: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	86,  // 42: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	2,   // 43: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	39,  // 44: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	39,  // 45: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	40,  // 46: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
+	87,  // 47: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	39,  // 48: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	39,  // 49: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	43,  // 50: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	13,  // 51: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	38,  // 52: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	43,  // 53: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	36,  // 54: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	37,  // 55: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	35,  // 56: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	88,  // 57: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	89,  // 58: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	90,  // 59: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	88,  // 60: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	39,  // 61: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	91,  // 62: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	92,  // 63: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	93,  // 64: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	94,  // 65: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	95,  // 66: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	96,  // 67: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	23,  // 68: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	97,  // 69: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	97,  // 70: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	98,  // 71: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	98,  // 72: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	99,  // 73: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	100, // 74: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	13,  // 75: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	15,  // 76: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	39,  // 77: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	39,  // 78: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	39,  // 79: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	101, // 80: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	61,  // 81: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	102, // 82: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	28,  // 83: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	33,  // 84: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	29,  // 85: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	30,  // 86: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	31,  // 87: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	103, // 88: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	25,  // 89: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	25,  // 90: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
+	34,  // 91: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	46,  // 92: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	48,  // 93: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	62,  // 94: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	56,  // 95: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	58,  // 96: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	43,  // 97: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	32,  // 98: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	60,  // 99: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	53,  // 100: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	61,  // 101: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	85,  // 102: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	104, // 103: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	105, // 104: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	24,  // 105: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	76,  // 106: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	106, // 107: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	43,  // 108: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	43,  // 109: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	76,  // 110: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 111: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	76,  // 112: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 113: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	76,  // 114: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 115: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	76,  // 116: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	82,  // 117: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 118: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 119: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	41,  // 120: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	42,  // 121: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 122: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 123: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	107, // 124: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	23,  // 125: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	46,  // 126: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	97,  // 127: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	100, // 128: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	49,  // 129: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	25,  // 130: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	93,  // 131: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	91,  // 132: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	88,  // 133: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	90,  // 134: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	103, // 135: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	58,  // 136: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	96,  // 137: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	45,  // 138: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	76,  // 139: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	76,  // 140: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	84,  // 141: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	47,  // 142: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	46,  // 143: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	47,  // 144: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	54,  // 145: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	55,  // 146: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	52,  // 147: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	84,  // 148: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	108, // 149: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	50,  // 150: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	51,  // 151: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	51,  // 152: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	84,  // 153: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	76,  // 154: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	54,  // 155: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	55,  // 156: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	52,  // 157: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	76,  // 158: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	76,  // 159: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	76,  // 160: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	76,  // 161: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	57,  // 162: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	57,  // 163: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	57,  // 164: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	57,  // 165: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	106, // 166: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	59,  // 167: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 168: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	59,  // 169: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 170: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 171: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	65,  // 172: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	64,  // 173: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 174: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	76,  // 175: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 176: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 177: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	66,  // 178: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 179: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	109, // 180: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	44,  // 181: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	76,  // 182: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	76,  // 183: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	76,  // 184: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	70,  // 185: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	69,  // 186: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 187: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	76,  // 188: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	76,  // 189: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 190: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	81,  // 191: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	82,  // 192: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	83,  // 193: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	80,  // 194: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	76,  // 195: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 196: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	27,  // 197: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	76,  // 198: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	76,  // 199: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	32,  // 200: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	85,  // 201: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	86,  // 202: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	73,  // 203: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	87,  // 204: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	75,  // 205: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 206: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 207: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	109, // 208: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	44,  // 209: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 210: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	76,  // 211: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 212: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 213: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	81,  // 214: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	82,  // 215: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	216, // [216:216] is the sub-list for method output_type
+	216, // [216:216] is the sub-list for method input_type
+	216, // [216:216] is the sub-list for extension type_name
+	216, // [216:216] is the sub-list for extension extendee
+	0,   // [0:216] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -8873,16 +8951,16 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_rooms_proto_init()
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
-	file_region_commitlog_logpb_log_proto_msgTypes[12].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[45].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[53].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[46].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[54].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   73,
+			NumMessages:   74,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,13 +1,10 @@
 package state
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"slices"
 
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -100,34 +97,4 @@ func (t *txn) unindexActivity(e *event.Event) error {
 		err = errors.Join(err, t.delete(key))
 	}
 	return err
-}
-
-// indexEarlierActivity adds events from before versionActivity to the index. from is the key of the first event to
-// index, with tableActivity in place of its table. The result has the same meaning as in indexEarlier.
-func (t *txn) indexEarlierActivity(from []byte) (Result, error) {
-	var examined uint64
-	var events []*event.Event
-	from = append([]byte{tableEvent}, from[1:]...)
-	err := t.scan(from, []byte{tableEvent + 1}, func(key, value []byte) (bool, error) {
-		if examined == maxIndexed {
-			t.s.meta.Unindexed = bytes.Clone(key)
-			t.s.meta.Unindexed[0] = tableActivity
-			return false, nil
-		}
-		examined++
-		var x logpb.Event
-		if err := x.UnmarshalVT(value); err != nil {
-			return false, fmt.Errorf("read key %x: %w", key, err)
-		}
-		e, err := x.Event()
-		events = append(events, e)
-		return true, err
-	})
-	if err != nil {
-		return Result{}, err
-	}
-	for _, e := range events {
-		err = errors.Join(err, t.indexActivity(e))
-	}
-	return Result{Progress: examined}, err
 }

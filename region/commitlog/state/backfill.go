@@ -225,7 +225,7 @@ func (t *txn) removeEvent(e *event.Event) error {
 	if err := t.removeFileUses(e); err != nil {
 		return err
 	}
-	if err := t.updateThread(e, nil); err != nil {
+	if err := cmp.Or(t.updateThread(e, nil), t.reindexCurrent(e, nil)); err != nil {
 		return err
 	}
 	keys := [][]byte{eventKey(e.Conv, e.ID())}

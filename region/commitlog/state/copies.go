@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -35,24 +37,45 @@ func (r Reader) copiesOfID(conv event.Conv, id event.ID) ([]event.ID, error) {
 }
 
 // latestEditOf returns the latest edit of any of an event's copies for which isCounted is true, or nil. The returned
-// edit refers to the first copy.
+// edit refers to the first copy. upto is as in Query.
 func (r Reader) latestEditOf(
-	conv event.Conv, copies []event.ID, isCounted func(*event.Event) bool,
+	conv event.Conv, copies []event.ID, upto event.Cursor, isCounted func(*event.Event) bool,
 ) (latest *event.Event, err error) {
+	it, err := newIter(r.r, &pebble.IterOptions{})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, it.Close()) }()
+
 	for _, target := range copies {
 		prefix := idKey(tableEdit, conv, target)
-		err := r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-			id, err := decodeID(key, len(prefix))
+		it.SetBounds(prefix, keyAfter(prefix))
+		for it.Last(); it.Valid(); {
+			id, err := decodeID(it.Key(), len(prefix))
 			if err != nil {
-				return false, err
+				return nil, err
 			}
+			if last := upto.Get(id.Origin); upto != nil && id.Seq > last {
+				it.SeekLT(editKey(conv, target, event.ID{Origin: id.Origin, Seq: last + 1}))
+				continue
+			}
+
 			edit, err := r.Event(conv, id)
-			if edit != nil && isCounted(edit) && (latest == nil || event.Order(edit, latest) > 0) {
-				latest, edit.Ref = edit, copies[0]
+			if err != nil {
+				return nil, err
 			}
-			return true, err
-		})
-		if err != nil {
+			if edit == nil || !isCounted(edit) {
+				it.Prev()
+				continue
+			}
+
+			if latest == nil || event.Order(edit, latest) > 0 {
+				edit.Ref = copies[0]
+				latest = edit
+			}
+			it.SeekLT(editKey(conv, target, event.ID{Origin: id.Origin})) // this origin's other edits are earlier
+		}
+		if err := it.Error(); err != nil {
 			return nil, err
 		}
 	}

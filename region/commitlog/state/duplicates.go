@@ -150,7 +150,7 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 	if err := t.recordFileUses(e, old.Files); err != nil {
 		return err
 	}
-	if err := t.updateThread(old, e); err != nil {
+	if err := cmp.Or(t.updateThread(old, e), t.reindexCurrent(old, e)); err != nil {
 		return err
 	}
 	if err := t.endThread(c, e); err != nil {

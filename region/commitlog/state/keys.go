@@ -74,6 +74,9 @@ const (
 	// confirmation.
 	tableConfirmed = '=' // conversation, rank, author, 0, grant, 0, user -> what the region knew
 
+	tableExcluded = '1' // conversation, origin, 0, number of a word, its level -> a word for each Selection
+	tableStanding = ':' // conversation, origin, 0, seq, 'm' (reply) or 'r' (reaction), stamp, origin, 0, seq -> nothing
+
 	// tableThread stores the Thread of an event with replies, followed by the thread's events, sorted by place.
 	tableThread = 't' // conversation, origin, 0, seq -> Thread; and then stamp, origin, 0, seq -> nothing
 

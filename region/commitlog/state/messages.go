@@ -12,12 +12,30 @@ import (
 // LatestEdit returns the latest edit of an event or of its dups that was not deleted, or nil. Its content may be in the
 // database only.
 func (r Reader) LatestEdit(conv event.Conv, id event.ID) (*event.Event, error) {
-	copies, err := r.copiesOfID(conv, id)
+	e, err := r.Event(conv, id)
 	if err != nil {
 		return nil, err
 	}
-	return r.latestEditOf(conv, copies, func(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() })
+	if e == nil {
+		return r.latestEditOf(conv, []event.ID{id}, nil, isStandingEdit)
+	}
+	return r.latestEditOfEvent(e)
 }
+
+// latestEditOfEvent is LatestEdit for an event that is stored here.
+func (r Reader) latestEditOfEvent(e *event.Event) (*event.Event, error) {
+	if e.IsDeleted() && e.Kind != event.KindDup {
+		return nil, nil // so are all its edits
+	}
+
+	copies, err := r.copiesOf(e)
+	if err != nil {
+		return nil, err
+	}
+	return r.latestEditOf(e.Conv, copies, nil, isStandingEdit)
+}
+
+func isStandingEdit(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() }
 
 // MessagesWithEdits returns the requested messages that are stored here, and the latest edit of each. An edit may be
 // stored here without its message.

@@ -15,8 +15,8 @@ import (
 
 // Query selects a page of a conversation. Events are in the order of event.Order.
 type Query struct {
-	// Forward selects the oldest events that After does not cover. Otherwise the page holds the newest events before
-	// Before, or the newest of all if Before is zero.
+	// Forward selects the oldest events that After does not cover, and that aren't before Before. Otherwise the page
+	// holds the newest events before Before, or the newest of all if Before is zero.
 	Forward bool
 	After   event.Cursor
 	Before  event.Place
@@ -28,6 +28,10 @@ type Query struct {
 	CountReplies bool
 	// Thread selects only an event and the events of its thread.
 	Thread event.ID
+	// Select leaves out the other events.
+	Select Selection
+	// ReactionsTo selects only the standing reactions to an event, backward.
+	ReactionsTo event.ID
 	// Member is the user who asks, or "". The page is refused if that user is not a member.
 	Member string
 
@@ -37,6 +41,10 @@ type Query struct {
 // Page returns the events that a query selects, the oldest first, and whether there are more. It does not include
 // events below the conversation's history start.
 func (r Reader) Page(conv event.Conv, q Query) (events []*event.Event, more bool, err error) {
+	if q.Select > RoomEntries {
+		return nil, false, fmt.Errorf("selection %d: want at most %d", q.Select, RoomEntries)
+	}
+
 	c, err := r.conversation(conv)
 	if err != nil {
 		return nil, false, err
@@ -56,8 +64,13 @@ func (r Reader) Page(conv event.Conv, q Query) (events []*event.Event, more bool
 func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool, err error) {
 	size := 0
 	read := r.eachEvent
-	if !q.Thread.IsZero() {
+	switch {
+	case !q.ReactionsTo.IsZero():
+		read = r.eachReaction
+	case !q.Thread.IsZero():
 		read = r.eachThreadEvent
+	case q.Select != AllEvents:
+		read = r.eachEntry
 	}
 	err = read(c, q, func(e *event.Event) bool {
 		size += e.Size()
@@ -77,7 +90,7 @@ func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool
 }
 
 // eachEvent calls f with the events that a query selects, in the query's direction, until f returns more = false. It
-// ignores the limits of the query.
+// ignores the limits of the query, and may include events outside q.Select if they aren't indexed yet.
 func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more bool)) (err error) {
 	upto := c.heads
 	if q.Upto != nil {
@@ -102,6 +115,9 @@ func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more b
 		if err := s.seek(q.Before); err != nil {
 			return err
 		}
+		if err := s.skipExcluded(q.Select); err != nil {
+			return err
+		}
 	}
 	for {
 		var next *stream
@@ -116,14 +132,17 @@ func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more b
 		if err := next.next(); err != nil {
 			return err
 		}
+		if err := next.skipExcluded(q.Select); err != nil {
+			return err
+		}
 	}
 }
 
 // stream reads the events of one origin in one direction. Their stamps increase with their sequence numbers.
 type stream struct {
+	bitmaps
+
 	it          *pebble.Iterator
-	conv        event.Conv
-	origin      string
 	first, last uint64 // sequence numbers
 	backward    bool
 	head        *event.Event // the next event, or nil
@@ -142,12 +161,13 @@ func openStream(r Reader, conv event.Conv, origin string, low, top uint64, back 
 	if err != nil {
 		return nil, fmt.Errorf("read events of %s: %w", conv, err)
 	}
-	return &stream{it: it, conv: conv, origin: origin, first: low, last: top, backward: back}, nil
+	index := bitmaps{r: r, conv: conv, origin: origin}
+	return &stream{bitmaps: index, it: it, first: low, last: top, backward: back}, nil
 }
 
-// seek goes to the first event to read: the oldest, or the newest before a place.
+// seek goes to the first event to read: the newest before a place, or going forward the one after that.
 func (s *stream) seek(before event.Place) error {
-	if !s.backward {
+	if before.Origin == "" && !s.backward {
 		return s.decode(s.it.First())
 	}
 	if before.Origin == "" {
@@ -168,7 +188,32 @@ func (s *stream) seek(before event.Place) error {
 	if failed != nil {
 		return failed
 	}
-	return s.decode(s.it.SeekLT(eventKey(s.conv, event.ID{Origin: s.origin, Seq: s.first + uint64(n)})))
+	if s.backward {
+		return s.seekSeq(s.first + uint64(n) - 1)
+	}
+	return s.seekSeq(s.first + uint64(n))
+}
+
+// seekSeq goes to the event with a sequence number, or to the next one in the stream's direction.
+func (s *stream) seekSeq(seq uint64) error {
+	if s.backward {
+		return s.decode(s.it.SeekLT(eventKey(s.conv, event.ID{Origin: s.origin, Seq: seq + 1})))
+	}
+	return s.decode(s.it.SeekGE(eventKey(s.conv, event.ID{Origin: s.origin, Seq: seq})))
+}
+
+// skipExcluded goes past the events that the index excludes from a selection.
+func (s *stream) skipExcluded(selection Selection) error {
+	for selection != AllEvents && s.head != nil && !isPlainMessage(s.head) {
+		seq, err := s.nearest(selection, 0, s.head.Seq, s.backward)
+		if err != nil || seq == s.head.Seq {
+			return err
+		}
+		if err := s.seekSeq(seq); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *stream) next() error {

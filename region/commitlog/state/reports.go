@@ -356,8 +356,6 @@ func (r Reader) reportedEdit(x *logpb.Report, message *event.Event) (edit *event
 	if err != nil {
 		return nil, false, err
 	}
-	edit, err = r.latestEditOf(c.id, copies, func(e *event.Event) bool {
-		return e.Kind == event.KindEdit && !e.IsDeleted() && e.Seq <= older.Get(e.Origin)
-	})
+	edit, err = r.latestEditOf(c.id, copies, append(event.Cursor{}, older...), isStandingEdit)
 	return edit, true, err
 }

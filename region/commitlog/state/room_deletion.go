@@ -25,7 +25,7 @@ var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan, tableConfirmed,
 	tableThreadMark, tableThreadReader, tableActivity, tableHiddenRoom, tableDecision, tableDuplicate,
-	tableUnreadThread,
+	tableUnreadThread, tableExcluded, tableStanding,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }

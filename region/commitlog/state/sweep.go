@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 	"errors"
+	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -10,7 +11,7 @@ import (
 
 // Before versionGrants, a revocation or a leave ended fewer kinds of access: see grants.go. After the upgrade,
 // indexEarlier sweeps the notification settings and then the bots in rooms, a page at a time, and ends what is left
-// over. Last, it adds the rooms to the directory and the events to the activity index, and lists the unread threads.
+// over. Last, it adds the rooms to the directory and the events to their indexes, and lists the unread threads.
 
 // startSweep runs before each entry. If earlier data is still being indexed, the sweep starts after that indexing.
 func (t *txn) startSweep() {
@@ -20,8 +21,8 @@ func (t *txn) startSweep() {
 		meta.Unindexed = []byte{tableNotifications}
 	case t.version >= versionArchivedVisits && meta.GetVersion() < versionArchivedVisits:
 		meta.Unindexed = []byte{tableDirectory}
-	case t.version >= versionUnreadThreads && meta.GetVersion() < versionUnreadThreads:
-		meta.Unindexed = []byte{tableThreadMark}
+	case t.version >= VersionCurrentState && meta.GetVersion() < VersionCurrentState:
+		meta.Unindexed = []byte{tableExcluded}
 	}
 }
 
@@ -41,6 +42,36 @@ func (t *txn) sweep(from []byte, f func(key []byte) error) (Result, error) {
 		err = errors.Join(err, f(key))
 	}
 	return Result{Progress: uint64(len(keys))}, err
+}
+
+// sweepEvents is sweep for events. from is the key of the first event, with an index's table in place of its own.
+func (t *txn) sweepEvents(from []byte, index func(*event.Event) error) (Result, error) {
+	table := from[0]
+	var examined uint64
+	var events []*event.Event
+	from = append([]byte{tableEvent}, from[1:]...)
+	err := t.scan(from, []byte{tableEvent + 1}, func(key, value []byte) (bool, error) {
+		if examined == maxIndexed {
+			t.s.meta.Unindexed = bytes.Clone(key)
+			t.s.meta.Unindexed[0] = table
+			return false, nil
+		}
+		examined++
+		var x logpb.Event
+		if err := x.UnmarshalVT(value); err != nil {
+			return false, fmt.Errorf("read key %x: %w", key, err)
+		}
+		e, err := x.Event()
+		events = append(events, e)
+		return true, err
+	})
+	if err != nil {
+		return Result{}, err
+	}
+	for _, e := range events {
+		err = errors.Join(err, index(e))
+	}
+	return Result{Progress: examined}, err
 }
 
 // sweepDeliveries applies the stored revocations to the settings with a key of tableNotifications, and indexes the

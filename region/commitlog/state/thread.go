@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -112,15 +113,18 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		r, err = t.sweep(from, t.sweepRoom)
 		next = []byte{tableActivity}
 	case tableActivity:
-		r, err = t.indexEarlierActivity(from)
+		r, err = t.sweepEvents(from, t.indexActivity)
 		if t.version >= versionArchivedVisits {
 			next = []byte{tableDirectory}
 		}
 	case tableDirectory:
 		r, err = t.sweepDirectory(from)
-		if t.version >= versionUnreadThreads {
-			next = []byte{tableThreadMark}
+		if t.version >= VersionCurrentState {
+			next = []byte{tableExcluded}
 		}
+	case tableExcluded:
+		r, err = t.sweepEvents(from, t.indexCurrent)
+		next = []byte{tableThreadMark}
 	case tableThreadMark:
 		r, err = t.sweep(from, t.sweepThreadMark)
 	}
@@ -263,31 +267,64 @@ func (r Reader) findThread(conv event.Conv, id event.ID) (thread, error) {
 	return thread{id: e.ID(), root: e, copies: copies}, err
 }
 
-// eachIndexedEvent is eachEvent for the event q.Thread and the events that are indexed under it.
-func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) (more bool)) (err error) {
-	isSelected := func(id event.ID) bool {
-		return id.Seq > q.After.Get(id.Origin) && (q.Upto == nil || id.Seq <= q.Upto.Get(id.Origin))
-	}
+// eachIndexedEvent is eachEvent for the event q.Thread and the events that are indexed under it. A Selection leaves
+// only the root and its standing replies.
+func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) (more bool)) error {
 	root, err := r.Event(c.id, q.Thread)
 	if err != nil {
 		return err
 	}
-	if root != nil && (!isSelected(q.Thread) || (q.Before.Origin != "" && !root.Place().Before(q.Before))) {
-		root = nil
+	hasRoot := root != nil && q.covers(q.Thread) &&
+		(q.Before.Origin == "" || root.Place().Before(q.Before) != q.Forward)
+
+	prefix := threadKey(c.id, q.Thread)
+	if q.Select != AllEvents {
+		if isIndexed, err := r.hasStandingIndex(); err != nil {
+			return err
+		} else if isIndexed {
+			prefix = standingPrefix(c.id, q.Thread, standingReplies)
+		}
 	}
-	if q.Forward && root != nil && !f(root) {
+
+	if q.Forward && hasRoot && !f(root) {
 		return nil
 	}
-	prefix := threadKey(c.id, q.Thread)
-	bounds := &pebble.IterOptions{LowerBound: q.threadFrom.keyUnder(prefix), UpperBound: keyAfter(prefix)}
-	if q.Before.Origin != "" {
-		bounds.UpperBound = appendPlace(prefix[:len(prefix):len(prefix)], q.Before)
+	more := true
+	err = r.eachListed(c, prefix, q, func(e *event.Event) bool {
+		if q.Select == AllEvents || (e.Kind != event.KindReaction && standingKey(e) != nil) {
+			more = f(e)
+		}
+		return more
+	})
+	if err == nil && more && !q.Forward && hasRoot {
+		f(root)
 	}
+	return err
+}
+
+// covers reports whether an event is between a query's cursors.
+func (q Query) covers(id event.ID) bool {
+	return id.Seq > q.After.Get(id.Origin) && (q.Upto == nil || id.Seq <= q.Upto.Get(id.Origin))
+}
+
+// eachListed is eachEvent for the events of a list, whose keys have a place and a sequence number after a prefix.
+func (r Reader) eachListed(c *conversation, prefix []byte, q Query, f func(*event.Event) (more bool)) (err error) {
+	prefix = slices.Clip(prefix)
+	bounds := &pebble.IterOptions{LowerBound: q.threadFrom.keyUnder(prefix), UpperBound: keyAfter(prefix)}
+	switch {
+	case q.Before.Origin == "":
+	case q.Forward:
+		bounds.LowerBound = appendPlace(prefix, q.Before)
+	default:
+		bounds.UpperBound = appendPlace(prefix, q.Before)
+	}
+
 	it, err := newIter(r.r, bounds)
 	if err != nil {
-		return fmt.Errorf("read the thread %s of %s: %w", q.Thread, c.id, err)
+		return fmt.Errorf("read a thread of %s: %w", c.id, err)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
+
 	first, next := it.First, it.Next
 	if !q.Forward {
 		first, next = it.Last, it.Prev
@@ -297,9 +334,10 @@ func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) 
 		if err != nil {
 			return err
 		}
-		if !isSelected(id) {
+		if !q.covers(id) {
 			continue
 		}
+
 		e, err := r.Event(c.id, id)
 		if err != nil {
 			return err
@@ -307,9 +345,6 @@ func (r Reader) eachIndexedEvent(c *conversation, q Query, f func(*event.Event) 
 		if e != nil && !f(e) {
 			return nil
 		}
-	}
-	if !q.Forward && root != nil {
-		f(root)
 	}
 	return it.Error()
 }

@@ -303,6 +303,12 @@ func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, 
 // maxCounted replies and maxThreadEvents events.
 func (r Reader) eachReply(c *conversation, th thread, q Query, f func(*event.Event) (more bool)) error {
 	q.Thread, q.Limit = th.id, maxThreadEvents
+	if isIndexed, err := r.hasStandingIndex(); err != nil {
+		return err
+	} else if isIndexed { // otherwise the other events are read too, and must count toward the limit
+		q.Select = Entries
+	}
+
 	events, replies := 0, 0
 	return r.eachThreadEvent(c, q, func(e *event.Event) bool {
 		if e.ID() != th.id && isReply(e) {

@@ -121,6 +121,9 @@ func (t *txn) trimEvent(e *event.Event, row uint64) error {
 	if isLast, err := t.isLastMessage(c, e); isLast || err != nil {
 		return err
 	}
+	if isPreviewed, err := t.isPreviewedEdit(c, e); isPreviewed || err != nil {
+		return err
+	}
 	trimmed := e.Emptied()
 	trimmed.Stored, trimmed.Mentions, trimmed.Forwarded, trimmed.Files = true, e.Mentions, e.Forwarded, onlyIDs(e.Files)
 	return t.put(eventKey(e.Conv, e.ID()), logpb.FromEvent(trimmed))
@@ -135,6 +138,24 @@ func (t *txn) isLastMessage(c *conversation, e *event.Event) (bool, error) {
 	if err != nil || last == nil || isShownMessage(last) {
 		return false, err
 	}
-	message, err := t.latestWhere(c, isShownMessage)
+	message, err := t.latestWhere(c, roomMessages, isShownMessage)
 	return message != nil && message.ID() == e.ID(), err
+}
+
+// isPreviewedEdit reports whether an event is the latest edit of a message that a conversation list shows.
+func (t *txn) isPreviewedEdit(c *conversation, e *event.Event) (bool, error) {
+	if t.version < VersionCurrentState || c == nil || e.Kind != event.KindEdit {
+		return false, nil
+	}
+
+	message, err := t.originalOf(c.id, e.Ref)
+	if err != nil || message == nil || message.Stored {
+		return false, err
+	}
+	if isLast, err := t.isLastMessage(c, message); err != nil || (!isLast && c.lastListed != message.ID()) {
+		return false, err
+	}
+
+	latest, err := t.latestEditOfEvent(message)
+	return latest != nil && latest.ID() == e.ID(), err
 }

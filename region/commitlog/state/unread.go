@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// maxCounted is how many unread events of a conversation are examined to count the messages among them.
+// maxCounted is how many unread messages of a conversation are counted.
 const maxCounted = 200
 
 // countLimit is how many events one request may still examine to count unread messages, and their size. Without it, the
@@ -47,54 +48,63 @@ func (r Reader) countUnread(
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
 	unread = &Unread{More: !read.Covers(c.historyStart)}
-	remaining := uint64(min(maxCounted, limit.events))
-	var skipped event.Cursor // unread events up to here are not examined
-	for _, head := range c.heads {
-		first := max(read.Get(head.Origin), c.historyStart.Get(head.Origin)) + 1
-		if head.Seq < first {
-			continue
+	count := func(ids []event.ID) error { return countEvents(unread, it, c.id, ids, user, limit) }
+
+	counted, skipped, err := r.latestUnread(c, allMessages, read, c.heads, limit.events)
+	if err != nil {
+		return nil, err
+	}
+	if err := count(counted); err != nil || len(skipped) == 0 {
+		return unread, err
+	}
+	unread.More = true
+
+	// Replies in threads must not hide the messages in the room.
+	if unread.InThreads > 0 {
+		counted, _, err = r.latestUnread(c, roomMessages, read, skipped, min(limit.events, unread.InThreads))
+		if err != nil {
+			return nil, err
 		}
-		from := max(first, head.Seq-min(head.Seq, remaining)+1)
-		if from > first {
-			unread.More, skipped = true, skipped.With(head.Origin, from-1)
-		}
-		end := eventKey(c.id, event.ID{Origin: head.Origin, Seq: head.Seq + 1})
-		start := eventKey(c.id, event.ID{Origin: head.Origin, Seq: from})
-		for valid := it.SeekGE(start); valid && bytes.Compare(it.Key(), end) < 0; valid = it.Next() {
-			if limit.bytes <= 0 {
-				unread.More = true
-				return unread, it.Error()
-			}
-			if err := countIfUnread(unread, it, user, limit); err != nil {
-				return nil, fmt.Errorf("count unread events of %s: %w", c.id, err)
-			}
-			remaining--
-		}
-		if err := it.Error(); err != nil { // the next seek would clear it
+		if err := count(counted); err != nil {
 			return nil, err
 		}
 	}
-	if len(skipped) == 0 {
-		return unread, nil
-	}
+
 	// A mention must keep its badge, however much was said after it.
 	mentions, err := r.mentionsBetween(c.id, user, read, skipped, limit)
 	if err != nil {
 		return nil, fmt.Errorf("count unread mentions in %s: %w", c.id, err)
 	}
-	for _, id := range mentions {
-		key := eventKey(c.id, id)
-		if limit.bytes <= 0 || !it.SeekGE(key) || !bytes.Equal(it.Key(), key) {
-			if err := it.Error(); err != nil {
-				return nil, err
+	return unread, count(slices.DeleteFunc(mentions, func(id event.ID) bool { return slices.Contains(counted, id) }))
+}
+
+// latestUnread returns up to maxCounted of a selection's latest events between two cursors, each origin's in order.
+// skipped covers the earlier ones.
+func (r Reader) latestUnread(
+	c *conversation, among Selection, read, upto event.Cursor, most int,
+) (ids []event.ID, skipped event.Cursor, err error) {
+	most = min(most, maxCounted)
+	ids = make([]event.ID, 0, min(uint64(max(0, most)), read.Count(upto)))
+	for _, head := range upto {
+		index := bitmaps{r: r, conv: c.id, origin: head.Origin}
+		after := max(read.Get(head.Origin), c.historyStart.Get(head.Origin))
+		for seq := head.Seq; seq > after; seq-- {
+			if seq, err = index.nearest(among, 0, seq, true); err != nil {
+				return nil, nil, err
 			}
-			continue
-		}
-		if err := countIfUnread(unread, it, user, limit); err != nil {
-			return nil, fmt.Errorf("count unread mentions in %s: %w", c.id, err)
+			if seq <= after {
+				break
+			}
+			if len(ids) >= most {
+				skipped = skipped.With(head.Origin, seq)
+				break
+			}
+			ids = append(ids, event.ID{Origin: head.Origin, Seq: seq})
 		}
 	}
-	return unread, it.Error()
+
+	slices.Reverse(ids)
+	return ids, skipped, nil
 }
 
 // mentionsBetween returns the events between two cursors that the activity index lists as mentions of a user or the
@@ -129,15 +139,34 @@ func (r Reader) mentionsBetween(
 	return ids, nil
 }
 
-// countIfUnread counts the event at an iterator, and charges the limit for it.
-func countIfUnread(u *Unread, it *pebble.Iterator, user string, limit *countLimit) error {
-	value, err := it.ValueAndErr()
-	if err != nil {
-		return err
+// countEvents counts the unread messages among some events, and charges the limit for them.
+func countEvents(
+	u *Unread, it *pebble.Iterator, conv event.Conv, ids []event.ID, user string, limit *countLimit,
+) error {
+	key := eventKey(conv, event.ID{})
+	for _, id := range ids {
+		if limit.bytes <= 0 {
+			u.More = true
+			return nil
+		}
+
+		key = appendID(key[:1+len(conv)], id)
+		isNext := it.Valid() && it.Next() && bytes.Equal(it.Key(), key) // faster than a seek
+		if !isNext && (!it.SeekGE(key) || !bytes.Equal(it.Key(), key)) {
+			if err := it.Error(); err != nil {
+				return err
+			}
+			continue
+		}
+
+		value, err := it.ValueAndErr()
+		if err = cmp.Or(err, u.add(value, user)); err != nil {
+			return fmt.Errorf("count unread events of %s: %w", conv, err)
+		}
+		limit.events--
+		limit.bytes -= len(value)
 	}
-	limit.events--
-	limit.bytes -= len(value)
-	return u.add(value, user)
+	return nil
 }
 
 // The numbers of the fields of logpb.Event that add reads.

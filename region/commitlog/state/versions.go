@@ -260,4 +260,6 @@ const (
 	versionKeptSettings = 8
 	// VersionMissingContent is the first version in which a replica accepts a trimmed event whose content is missing.
 	VersionMissingContent = 8
+	// VersionCurrentState is the first version that indexes which events still matter: see current_index.go.
+	VersionCurrentState = 8
 )

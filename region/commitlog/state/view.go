@@ -91,7 +91,7 @@ func (r Reader) complete(v *View, c *conversation, user string, limit *countLimi
 		return nil
 	}
 	var err error
-	v.LastMessage, err = preview(r.latestWhere(c, isShownMessage))
+	v.LastMessage, err = preview(r.latestWhere(c, roomMessages, isShownMessage))
 	return err
 }
 
@@ -112,11 +112,11 @@ func isShownMessage(e *event.Event) bool {
 const maxLookBack = 50
 
 // latestWhere returns the latest event that matches, with its latest edit. It returns nil if there is none among the
-// latest events, or if only the database has its content.
-func (r Reader) latestWhere(c *conversation, matches func(*event.Event) bool) (*event.Event, error) {
+// selection's latest events, or if only the database has its content.
+func (r Reader) latestWhere(c *conversation, among Selection, matches func(*event.Event) bool) (*event.Event, error) {
 	var last *event.Event
 	examined := 0
-	err := r.eachEvent(c, Query{}, func(e *event.Event) bool {
+	err := r.eachEvent(c, Query{Select: among}, func(e *event.Event) bool {
 		examined++
 		if matches(e) {
 			last = e
@@ -206,7 +206,7 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 	}
 	if v.Last != nil && v.Last.InThread {
 		isInRoom := func(e *event.Event) bool { return isListed(e, VersionCalls) && !e.InThread }
-		if v.LastInRoom, err = preview(r.latestWhere(c, isInRoom)); err != nil {
+		if v.LastInRoom, err = preview(r.latestWhere(c, RoomEntries, isInRoom)); err != nil {
 			return err
 		}
 	}
@@ -227,12 +227,8 @@ func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, erro
 	if err != nil || e == nil {
 		return nil, err
 	}
-	copies, err := r.copiesOf(e)
-	if err != nil {
-		return nil, err
-	}
-	latest, err := r.latestEditOf(conv, copies, (*event.Event).HasContent)
-	if latest != nil {
+	latest, err := r.latestEditOfEvent(e)
+	if latest != nil && !latest.Stored && latest.HasContent() {
 		e.Text, e.Data, e.Mentions = latest.Text, latest.Data, latest.Mentions
 	}
 	return e, err

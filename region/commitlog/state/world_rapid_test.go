@@ -56,6 +56,11 @@ func agree(t *testing.T, rooms []event.Conv, choices ...int) {
 		rs.endLostMoves()
 		rs.replicateAll(live)
 		rs.check()
+		for _, s := range rs.sites {
+			for _, room := range rooms {
+				s.checkCurrentIndexes(room)
+			}
+		}
 		rs.at(rapid.SampledFrom(regions).Draw(t, "again")).replayed(t)
 	})
 }

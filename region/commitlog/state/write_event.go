@@ -107,6 +107,9 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err := t.indexActivity(e); err != nil {
 		return err
 	}
+	if err := t.indexCurrent(e); err != nil {
+		return err
+	}
 	if isListed(e, t.version) && c.lastListedAt.Before(e.Place()) {
 		c.lastListed, c.lastListedAt = e.ID(), e.Place()
 	}
