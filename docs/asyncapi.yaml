@@ -1164,6 +1164,11 @@ components:
         limit: { $ref: '#/components/schemas/limit' }
         thread: { $ref: '#/components/schemas/eventId', description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains.' }
         message: { $ref: '#/components/schemas/eventId', description: 'Return only this message, with its latest text. The page is empty if it was deleted.' }
+        current: { type: boolean, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`.' }
+        room_only: { type: boolean, description: 'With `current`, leave out the replies that stay in their threads.' }
+        since: { $ref: '#/components/schemas/eventId', description: 'With `current`, page forward from this event, which isn''t included.' }
+        around: { $ref: '#/components/schemas/eventId', description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.' }
+        reactions: { $ref: '#/components/schemas/eventId', description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.' }
     client.invite:
       type: object
       required: [t, id, conv]
@@ -1609,7 +1614,7 @@ components:
         blocked: { type: boolean, description: 'The user has blocked the other user in this direct conversation.' }
         unread: { $ref: '#/components/schemas/unread' }
         group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
-        last_message: { $ref: '#/components/schemas/server.event', description: 'The latest message that isn''t deleted and doesn''t stay in a thread, with its latest edit, if it is among the last 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.' }
+        last_message: { $ref: '#/components/schemas/server.event', description: 'The latest message that isn''t deleted and doesn''t stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.' }
     server.conversations:
       type: object
       required: [t, re, conversations, more]
@@ -1653,6 +1658,9 @@ components:
         events: { type: array, items: { $ref: '#/components/schemas/server.event' } }
         more: { type: boolean, description: 'If false, the page reaches every head that was announced on this connection. A region that cannot provide that responds with `unavailable`.' }
         threads: { type: array, items: { $ref: '#/components/schemas/server.thread' }, description: 'The threads of the events that have replies, or the thread that `history` selected.' }
+        current: { type: boolean, description: 'The page has messages in their current state, as `history` requested.' }
+        newer: { type: boolean, description: 'With `around`, there are messages after the page. `more` is about those before it.' }
+        more_reactions: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'The messages that have older reactions than those in the page. Request them with `reactions`.' }
     server.gap:
       type: object
       required: [t, conv, head]
@@ -1944,7 +1952,7 @@ components:
       properties:
         messages: { $ref: '#/components/schemas/count', description: 'Deleted messages are not counted.' }
         mentions: { $ref: '#/components/schemas/count', description: 'The number of unread messages that mention the user or the room. Edits do not change it.' }
-        more: { type: boolean, description: 'There are more unread events. At most 200 are counted, and the mentions before them.' }
+        more: { type: boolean, description: 'There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.' }
         upto: { $ref: '#/components/schemas/cursor', description: 'The count ends at this cursor instead of at `head`.' }
         in_threads: { $ref: '#/components/schemas/count', description: 'The part of `messages` that stays in threads.' }
         mentions_in_threads: { $ref: '#/components/schemas/count', description: 'The part of `mentions` that stays in threads.' }

@@ -204,6 +204,11 @@ paths:
         - { name: thread, in: query, description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: message, in: query, description: 'Return only this message, with its latest text. The page is empty if it was deleted.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        - { name: current, in: query, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`.', schema: { type: boolean } }
+        - { name: room_only, in: query, description: 'With `current`, leave out the replies that stay in their threads.', schema: { type: boolean } }
+        - { name: since, in: query, description: 'With `current`, page forward from this event, which isn''t included.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: around, in: query, description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: reactions, in: query, description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.', schema: { $ref: '#/components/schemas/eventId' } }
         # END generated
       responses:
         '200': { description: A page of events, content: { application/json: { schema: { $ref: '#/components/schemas/server.page' } } } }

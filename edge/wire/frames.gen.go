@@ -1063,9 +1063,9 @@ type Conversation struct {
 	// It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty,
 	// so derive a title from the members.
 	Group bool
-	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the last
-	// 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it
-	// is the same as `last`. LatestMessage covers that case.
+	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is
+	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.
+	// LatestMessage covers that case.
 	LastMessage *event.Event
 }
 
@@ -1208,7 +1208,7 @@ type Unread struct {
 	Messages int
 	// The number of unread messages that mention the user or the room. Edits do not change it.
 	Mentions int
-	// There are more unread events. At most 200 are counted, and the mentions before them.
+	// There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.
 	More bool
 	// The count ends at this cursor instead of at `head`.
 	Upto event.Cursor
@@ -1585,6 +1585,18 @@ type History struct {
 	Limit  int
 	// Return only this message, with its latest text. The page is empty if it was deleted.
 	Message event.ID
+	// Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest
+	// edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its
+	// page lacks `current`.
+	Current bool
+	// With `current`, leave out the replies that stay in their threads.
+	RoomOnly bool
+	// With `current`, page forward from this event, which isn't included.
+	Since event.ID
+	// With `current`, return the messages on both sides of this one, and itself unless it is left out.
+	Around event.ID
+	// With `current`, return only the standing reactions to this message. Page backward with `before`.
+	Reactions event.ID
 }
 
 // Type returns "history".
@@ -1612,6 +1624,21 @@ func (f *History) appendTo(dst []byte) []byte {
 	if !f.Message.IsZero() {
 		dst = appendID(append(dst, `,"message":`...), f.Message)
 	}
+	if f.Current {
+		dst = appendBool(append(dst, `,"current":`...), f.Current)
+	}
+	if f.RoomOnly {
+		dst = appendBool(append(dst, `,"room_only":`...), f.RoomOnly)
+	}
+	if !f.Since.IsZero() {
+		dst = appendID(append(dst, `,"since":`...), f.Since)
+	}
+	if !f.Around.IsZero() {
+		dst = appendID(append(dst, `,"around":`...), f.Around)
+	}
+	if !f.Reactions.IsZero() {
+		dst = appendID(append(dst, `,"reactions":`...), f.Reactions)
+	}
 	return append(dst, '}')
 }
 
@@ -1624,6 +1651,11 @@ func (f *History) decode(r reader) *Error {
 	f.Limit = int(r.integer("limit", 1, MaxPage, DefaultPage))
 	f.Thread = r.optID("thread")
 	f.Message = r.optID("message")
+	f.Current = r.boolean("current")
+	f.RoomOnly = r.boolean("room_only")
+	f.Since = r.optID("since")
+	f.Around = r.optID("around")
+	f.Reactions = r.optID("reactions")
 	r.checkHistory(f)
 	return r.err
 }
@@ -1640,6 +1672,12 @@ type Page struct {
 	Replies map[event.ID]int
 	// The threads of the events that have replies, or the thread that `history` selected.
 	Threads []*Thread
+	// The page has messages in their current state, as `history` requested.
+	Current bool
+	// With `around`, there are messages after the page. `more` is about those before it.
+	Newer bool
+	// The messages that have older reactions than those in the page. Request them with `reactions`.
+	MoreReactions []event.ID
 }
 
 // Type returns "page".
@@ -1657,6 +1695,15 @@ func (f *Page) appendTo(dst []byte) []byte {
 	if len(f.Threads) > 0 {
 		dst = appendItems(append(dst, `,"threads":`...), f.Threads, appendNested)
 	}
+	if f.Current {
+		dst = appendBool(append(dst, `,"current":`...), f.Current)
+	}
+	if f.Newer {
+		dst = appendBool(append(dst, `,"newer":`...), f.Newer)
+	}
+	if len(f.MoreReactions) > 0 {
+		dst = appendItems(append(dst, `,"more_reactions":`...), f.MoreReactions, appendID)
+	}
 	return append(dst, '}')
 }
 
@@ -1666,6 +1713,9 @@ func (f *Page) decode(r reader) *Error {
 	f.More = r.boolean("more")
 	f.Threads = objects(&r, "threads", nested[Thread])
 	f.Events = objects(&r, "events", f.readEvent)
+	f.Current = r.boolean("current")
+	f.Newer = r.boolean("newer")
+	f.MoreReactions = r.eventIDs("more_reactions")
 	return r.err
 }
 

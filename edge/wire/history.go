@@ -35,6 +35,28 @@ func (r *reader) checkHistory(f *History) {
 	if f.Onward && !f.Before.IsZero() {
 		r.fail("before", CodeBadRequest, "cannot be combined with after: want only one of them")
 	}
+	r.checkCurrent(f)
+}
+
+// checkCurrent checks the fields of a request for messages in their current state.
+func (r *reader) checkCurrent(f *History) {
+	hasSince, hasAround, hasReactions := !f.Since.IsZero(), !f.Around.IsZero(), !f.Reactions.IsZero()
+	hasStart := f.Onward || !f.Before.IsZero()
+
+	switch {
+	case !f.Current && (hasSince || hasAround || hasReactions || f.RoomOnly):
+		r.fail("current", CodeBadRequest, "want true with since, around, reactions or room_only")
+	case f.Current && !f.Message.IsZero():
+		r.fail("message", CodeBadRequest, "cannot be combined with current: want only one of them")
+	case hasSince && hasStart:
+		r.fail("since", CodeBadRequest, "cannot be combined with before or after: want only one of them")
+	case hasAround && (hasStart || hasSince):
+		r.fail("around", CodeBadRequest, "cannot be combined with before, after or since: want only one of them")
+	case hasReactions && (f.Onward || hasSince || hasAround || !f.Thread.IsZero()):
+		r.fail("reactions", CodeBadRequest, "cannot be combined with after, since, around or thread: want only before")
+	case f.RoomOnly && !f.Thread.IsZero():
+		r.fail("room_only", CodeBadRequest, "cannot be combined with thread: want only one of them")
+	}
 }
 
 // appendEvents appends the events of a page, and adds the field replies to those that have any.
@@ -58,4 +80,17 @@ func (f *Page) readEvent(r *reader) *event.Event {
 		f.Replies[e.ID()] = int(n)
 	}
 	return e
+}
+
+// eventIDs reads an array of event IDs.
+func (r *reader) eventIDs(name string) (ids []event.ID) {
+	for _, text := range r.strings(name) {
+		id, err := event.ParseID(text)
+		if err != nil {
+			r.bad(name, err)
+			return nil
+		}
+		ids = append(ids, id)
+	}
+	return ids
 }

@@ -13,8 +13,8 @@ import (
 
 // Query selects a page of a conversation.
 type Query struct {
-	// Forward selects the oldest events that After does not cover. Otherwise the page has the newest events before
-	// Before, or the newest of all if Before is zero.
+	// Forward selects the oldest events that After does not cover, from Before on if that is set. Otherwise the page
+	// has the newest events before Before, or the newest of all if Before is zero.
 	Forward  bool
 	After    event.Cursor
 	Before   event.ID
@@ -28,6 +28,11 @@ type Query struct {
 
 	Thread       event.ID // selects only the events of the thread to which this event belongs
 	CountReplies bool     // sets Page.Replies and Page.Threads
+
+	// Select pages by entries, and sets Page.Changes. It needs HasCurrentState.
+	Select state.Selection
+	// ReactionsTo makes a backward query with Select return the standing reactions to an event instead.
+	ReactionsTo event.ID
 
 	// Messages selects these messages instead, in this order and with their latest text. Deleted ones are left out. Of
 	// the other fields only Limit (0 means no limit), Bytes, Member, AskedRegions and LocalOnly apply.
@@ -55,6 +60,8 @@ type Page struct {
 	Replies map[event.ID]int
 	// Threads describes the threads of those events and of Thread, as Query.Member sees them.
 	Threads []*logpb.ThreadView
+	// Changes has the changes of each of Events, in the same order, if the query selects entries.
+	Changes []state.Changes
 	// IsDeleted means that the page is empty because the room was deleted. Only this region's pages say so.
 	IsDeleted bool
 }
@@ -110,10 +117,14 @@ func (h *History) readPage(ctx context.Context, conv event.Conv, q Query) (Page,
 	if err == nil && !q.AllowsTrimmed {
 		page, err = h.resolveTrimmed(ctx, page, q)
 	}
+	if err == nil && q.Select != state.AllEvents {
+		page, err = h.addChanges(ctx, c, page, q)
+	}
 	if err == nil && q.CountReplies {
 		page.Threads, err = threadsOf(ctx, sh, conv, q.Member, page)
 	}
-	if err != nil || !q.Forward || q.LocalOnly || len(q.AskedRegions) > 0 || !q.Thread.IsZero() {
+	isSequence := q.Forward && q.Thread.IsZero() && q.Select == state.AllEvents
+	if err != nil || !isSequence || q.LocalOnly || len(q.AskedRegions) > 0 {
 		return page, err
 	}
 	whole, err := addLostEvents(ctx, sh, c, q, page)
@@ -132,6 +143,8 @@ func (h *History) page(ctx context.Context, sh shard.Shard, c *state.View, q Que
 		Bytes:        q.Bytes,
 		Member:       q.Member,
 		CountReplies: q.CountReplies,
+		Select:       q.Select,
+		ReactionsTo:  q.ReactionsTo,
 	}
 	var older *Page
 	local.Before = q.BeforeAt
@@ -227,8 +240,11 @@ func needsEarlier(c *state.View, q Query, page Page) bool {
 	if len(c.HistoryStart) == 0 || (q.Forward && q.After.Covers(c.HistoryStart)) {
 		return false
 	}
-	if !q.Thread.IsZero() && c.HistoryStart.Get(q.Thread.Origin) < q.Thread.Seq {
-		return false // the events of a thread are newer than its first one
+	if first := cmp.Or(q.Thread, q.ReactionsTo); c.HistoryStart.Get(first.Origin) < first.Seq {
+		return false // replies and reactions are newer than their message
+	}
+	if q.Forward && page.BeforeAt.Stamp.Compare(c.HistoryStartStamp) > 0 {
+		return false
 	}
 	// Nearly all events below the history start are older than those above it.
 	return q.Forward || !page.More || page.Events[0].Stamp.Compare(c.HistoryStartStamp) <= 0
@@ -295,8 +311,15 @@ func mergePages(a, b Page, q Query) Page {
 			replies[id] = max(replies[id], n)
 		}
 	}
-	threads := slices.Concat(a.Threads, b.Threads)
-	return Page{Events: events, More: more, BeforeAt: b.BeforeAt, Thread: b.Thread, Replies: replies, Threads: threads}
+	return Page{
+		Events:   events,
+		More:     more,
+		BeforeAt: b.BeforeAt,
+		Thread:   b.Thread,
+		Replies:  replies,
+		Threads:  slices.Concat(a.Threads, b.Threads),
+		Changes:  slices.Concat(a.Changes, b.Changes), // until addChanges sorts them out
+	}
 }
 
 // RepliesTo returns a value for Page.Replies. counts[i] is the number of replies to events[i]. counts may be empty.

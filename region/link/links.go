@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
@@ -463,6 +464,8 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 		LocalOnly:     q.LocalOnly,
 		AllowsTrimmed: q.AllowsTrimmed,
 		Wanted:        logpb.FromIDs(q.Wanted),
+		Select:        uint32(q.Select),
+		ReactionsTo:   logpb.FromID(q.ReactionsTo),
 		ThreadOrigin:  q.Thread.Origin,
 		ThreadSeq:     q.Thread.Seq,
 		CountReplies:  q.CountReplies,
@@ -478,6 +481,10 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 	}
 	if !q.Thread.IsZero() && reply.GetThreadSeq() == 0 {
 		return history.Page{}, fmt.Errorf("%w: %s runs an older version that does not support threads",
+			shard.ErrUnavailable, p.name)
+	}
+	if reply.GetSelect() != request.GetSelect() {
+		return history.Page{}, fmt.Errorf("%w: %s runs an older version that cannot page by messages",
 			shard.ErrUnavailable, p.name)
 	}
 	page := history.Page{
@@ -496,5 +503,6 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 		page.Events = append(page.Events, e)
 	}
 	page.Replies, page.Threads = history.RepliesTo(page.Events, reply.GetReplies()), reply.GetThreads()
-	return page, nil
+	page.Changes, err = state.DecodeChanges(reply.GetChanges())
+	return page, err
 }

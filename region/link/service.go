@@ -313,6 +313,8 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		LocalOnly:     q.GetLocalOnly(),
 		AllowsTrimmed: q.GetAllowsTrimmed(),
 		Wanted:        logpb.ToIDs(q.GetWanted()),
+		Select:        state.Selection(q.GetSelect()),
+		ReactionsTo:   logpb.ToID(q.GetReactionsTo()),
 		Thread:        event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()},
 		CountReplies:  q.GetCountReplies(),
 		Messages:      logpb.ToIDs(q.GetMessages()),
@@ -341,6 +343,8 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		ThreadSeq:    page.Thread.Seq,
 		Replies:      page.ReplyCounts(),
 		Threads:      page.Threads,
+		Select:       q.GetSelect(),
+		Changes:      state.EncodeChanges(page.Changes),
 	}
 	for i, e := range page.Events {
 		reply.Events[i] = logpb.FromEvent(e)

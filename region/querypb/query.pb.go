@@ -176,6 +176,7 @@ type AskRequest struct {
 	//	*AskRequest_Pins
 	//	*AskRequest_Rooms
 	//	*AskRequest_Messages
+	//	*AskRequest_Changes
 	//	*AskRequest_Threads
 	//	*AskRequest_ThreadMarks
 	//	*AskRequest_Reported
@@ -623,6 +624,15 @@ func (x *AskRequest) GetMessages() *MessagesQuery {
 	return nil
 }
 
+func (x *AskRequest) GetChanges() *ChangesQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Changes); ok {
+			return x.Changes
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetThreads() *logpb.ThreadsQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Threads); ok {
@@ -896,6 +906,10 @@ type AskRequest_Messages struct {
 	Messages *MessagesQuery `protobuf:"bytes,831,opt,name=messages,proto3,oneof"`
 }
 
+type AskRequest_Changes struct {
+	Changes *ChangesQuery `protobuf:"bytes,3800,opt,name=changes,proto3,oneof"`
+}
+
 type AskRequest_Threads struct {
 	Threads *logpb.ThreadsQuery `protobuf:"bytes,1700,opt,name=threads,proto3,oneof"`
 }
@@ -1021,6 +1035,8 @@ func (*AskRequest_Pins) isAskRequest_Of() {}
 func (*AskRequest_Rooms) isAskRequest_Of() {}
 
 func (*AskRequest_Messages) isAskRequest_Of() {}
+
+func (*AskRequest_Changes) isAskRequest_Of() {}
 
 func (*AskRequest_Threads) isAskRequest_Of() {}
 
@@ -2246,6 +2262,67 @@ func (x *ReconcileQuery) GetAfter() []byte {
 	return nil
 }
 
+// ChangesQuery reads the latest edit and the reactions of some messages.
+type ChangesQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	Ids           []*logpb.Pos           `protobuf:"bytes,2,rep,name=ids,proto3" json:"ids,omitempty"`
+	Upto          []*logpb.Pos           `protobuf:"bytes,3,rep,name=upto,proto3" json:"upto,omitempty"` // none means no limit
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangesQuery) Reset() {
+	*x = ChangesQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangesQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangesQuery) ProtoMessage() {}
+
+func (x *ChangesQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangesQuery.ProtoReflect.Descriptor instead.
+func (*ChangesQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *ChangesQuery) GetConv() []byte {
+	if x != nil {
+		return x.Conv
+	}
+	return nil
+}
+
+func (x *ChangesQuery) GetIds() []*logpb.Pos {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+func (x *ChangesQuery) GetUpto() []*logpb.Pos {
+	if x != nil {
+		return x.Upto
+	}
+	return nil
+}
+
 // MessagesQuery reads some messages and the latest edit of each.
 type MessagesQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2257,7 +2334,7 @@ type MessagesQuery struct {
 
 func (x *MessagesQuery) Reset() {
 	*x = MessagesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2269,7 +2346,7 @@ func (x *MessagesQuery) String() string {
 func (*MessagesQuery) ProtoMessage() {}
 
 func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2282,7 +2359,7 @@ func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagesQuery.ProtoReflect.Descriptor instead.
 func (*MessagesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *MessagesQuery) GetConv() []byte {
@@ -2310,7 +2387,7 @@ type EventQuery struct {
 
 func (x *EventQuery) Reset() {
 	*x = EventQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2322,7 +2399,7 @@ func (x *EventQuery) String() string {
 func (*EventQuery) ProtoMessage() {}
 
 func (x *EventQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2335,7 +2412,7 @@ func (x *EventQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventQuery.ProtoReflect.Descriptor instead.
 func (*EventQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *EventQuery) GetConv() []byte {
@@ -2370,7 +2447,7 @@ type ConversationsQuery struct {
 
 func (x *ConversationsQuery) Reset() {
 	*x = ConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2382,7 +2459,7 @@ func (x *ConversationsQuery) String() string {
 func (*ConversationsQuery) ProtoMessage() {}
 
 func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2395,7 +2472,7 @@ func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsQuery.ProtoReflect.Descriptor instead.
 func (*ConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ConversationsQuery) GetUser() string {
@@ -2431,7 +2508,7 @@ type MembersQuery struct {
 
 func (x *MembersQuery) Reset() {
 	*x = MembersQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2443,7 +2520,7 @@ func (x *MembersQuery) String() string {
 func (*MembersQuery) ProtoMessage() {}
 
 func (x *MembersQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2456,7 +2533,7 @@ func (x *MembersQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersQuery.ProtoReflect.Descriptor instead.
 func (*MembersQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *MembersQuery) GetConv() []byte {
@@ -2502,13 +2579,15 @@ type PageQuery struct {
 	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // only this event and its thread
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	CountReplies  bool                   `protobuf:"varint,382,opt,name=count_replies,json=countReplies,proto3" json:"count_replies,omitempty"`
+	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                             // a state.Selection; from version 8 on
+	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"` // from version 8 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PageQuery) Reset() {
 	*x = PageQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2520,7 +2599,7 @@ func (x *PageQuery) String() string {
 func (*PageQuery) ProtoMessage() {}
 
 func (x *PageQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2533,7 +2612,7 @@ func (x *PageQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageQuery.ProtoReflect.Descriptor instead.
 func (*PageQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PageQuery) GetConv() []byte {
@@ -2627,6 +2706,20 @@ func (x *PageQuery) GetCountReplies() bool {
 	return false
 }
 
+func (x *PageQuery) GetSelect() uint32 {
+	if x != nil {
+		return x.Select
+	}
+	return 0
+}
+
+func (x *PageQuery) GetReactionsTo() *logpb.Pos {
+	if x != nil {
+		return x.ReactionsTo
+	}
+	return nil
+}
+
 type AskReply struct {
 	state                protoimpl.MessageState        `protogen:"open.v1"`
 	Failovers            []*logpb.Failover             `protobuf:"bytes,280,rep,name=failovers,proto3" json:"failovers,omitempty"`
@@ -2659,6 +2752,7 @@ type AskReply struct {
 	Retention            *logpb.RetentionReply         `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	Blocks               []*Block                      `protobuf:"bytes,3900,rep,name=blocks,proto3" json:"blocks,omitempty"`
+	Changes              []*logpb.Changes              `protobuf:"bytes,3800,rep,name=changes,proto3" json:"changes,omitempty"`
 	Bots                 []*logpb.Bot                  `protobuf:"bytes,330,rep,name=bots,proto3" json:"bots,omitempty"`
 	Account              *logpb.Account                `protobuf:"bytes,820,opt,name=account,proto3" json:"account,omitempty"`
 	FileUses             []*logpb.FileUse              `protobuf:"bytes,370,rep,name=file_uses,json=fileUses,proto3" json:"file_uses,omitempty"`
@@ -2689,7 +2783,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2701,7 +2795,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2714,7 +2808,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *AskReply) GetFailovers() []*logpb.Failover {
@@ -2927,6 +3021,13 @@ func (x *AskReply) GetBlocks() []*Block {
 	return nil
 }
 
+func (x *AskReply) GetChanges() []*logpb.Changes {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
 func (x *AskReply) GetBots() []*logpb.Bot {
 	if x != nil {
 		return x.Bots
@@ -3111,7 +3212,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3123,7 +3224,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3136,7 +3237,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Found) GetMessages() []*FoundMessage {
@@ -3199,7 +3300,7 @@ type EarlierMessages struct {
 
 func (x *EarlierMessages) Reset() {
 	*x = EarlierMessages{}
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3211,7 +3312,7 @@ func (x *EarlierMessages) String() string {
 func (*EarlierMessages) ProtoMessage() {}
 
 func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3224,7 +3325,7 @@ func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierMessages.ProtoReflect.Descriptor instead.
 func (*EarlierMessages) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *EarlierMessages) GetRegion() string {
@@ -3252,7 +3353,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3264,7 +3365,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3277,7 +3378,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *FoundMessage) GetMessage() *logpb.Event {
@@ -3314,7 +3415,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3326,7 +3427,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3339,7 +3440,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Contact) GetUser() string {
@@ -3407,7 +3508,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_region_querypb_query_proto_msgTypes[30]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3419,7 +3520,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[30]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3432,7 +3533,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *View) GetId() []byte {
@@ -3652,7 +3753,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_region_querypb_query_proto_msgTypes[31]
+	mi := &file_region_querypb_query_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3664,7 +3765,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[31]
+	mi := &file_region_querypb_query_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3677,7 +3778,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Unread) GetMessages() uint32 {
@@ -3719,7 +3820,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xc0\x15\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xfc\x15\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3772,7 +3873,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04pins\x18\xbe\x06 \x01(\fH\x00R\x04pins\x122\n" +
 	"\x05rooms\x18\xf8\n" +
 	" \x01(\v2\x19.parley.log.v1.RoomsQueryH\x00R\x05rooms\x12=\n" +
-	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x128\n" +
+	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12:\n" +
+	"\achanges\x18\xd8\x1d \x01(\v2\x1d.parley.query.v1.ChangesQueryH\x00R\achanges\x128\n" +
 	"\athreads\x18\xa4\r \x01(\v2\x1b.parley.log.v1.ThreadsQueryH\x00R\athreads\x12D\n" +
 	"\fthread_marks\x18\xa5\r \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\vthreadMarks\x124\n" +
 	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12=\n" +
@@ -3881,7 +3983,11 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04user\x18\x02 \x01(\tR\x04user\">\n" +
 	"\x0eReconcileQuery\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
-	"\x05after\x18\x02 \x01(\fR\x05after\"I\n" +
+	"\x05after\x18\x02 \x01(\fR\x05after\"p\n" +
+	"\fChangesQuery\x12\x12\n" +
+	"\x04conv\x18\x01 \x01(\fR\x04conv\x12$\n" +
+	"\x03ids\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x03ids\x12&\n" +
+	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"I\n" +
 	"\rMessagesQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12$\n" +
 	"\x03ids\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x03ids\"J\n" +
@@ -3899,7 +4005,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12$\n" +
-	"\x0ereceipts_up_to\x18\x04 \x01(\rR\freceiptsUpTo\"\x9a\x03\n" +
+	"\x0ereceipts_up_to\x18\x04 \x01(\rR\freceiptsUpTo\"\xeb\x03\n" +
 	"\tPageQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -3915,7 +4021,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\"\x9d\x14\n" +
+	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
+	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xd0\x14\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -3953,7 +4061,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"recordSets\x12<\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionReplyR\tretention\x125\n" +
 	"\bcontacts\x18\x8e\x02 \x03(\v2\x18.parley.query.v1.ContactR\bcontacts\x12/\n" +
-	"\x06blocks\x18\xbc\x1e \x03(\v2\x16.parley.query.v1.BlockR\x06blocks\x12'\n" +
+	"\x06blocks\x18\xbc\x1e \x03(\v2\x16.parley.query.v1.BlockR\x06blocks\x121\n" +
+	"\achanges\x18\xd8\x1d \x03(\v2\x16.parley.log.v1.ChangesR\achanges\x12'\n" +
 	"\x04bots\x18\xca\x02 \x03(\v2\x12.parley.log.v1.BotR\x04bots\x121\n" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x124\n" +
 	"\tfile_uses\x18\xf2\x02 \x03(\v2\x16.parley.log.v1.FileUseR\bfileUses\x123\n" +
@@ -4058,7 +4167,7 @@ func file_region_querypb_query_proto_rawDescGZIP() []byte {
 }
 
 var file_region_querypb_query_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_region_querypb_query_proto_goTypes = []any{
 	(InventoryQuery_Part)(0),           // 0: parley.query.v1.InventoryQuery.Part
 	(RemovalRequest_Step)(0),           // 1: parley.query.v1.RemovalRequest.Step
@@ -4082,164 +4191,171 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*UserHomesQuery)(nil),             // 19: parley.query.v1.UserHomesQuery
 	(*ReadMarkQuery)(nil),              // 20: parley.query.v1.ReadMarkQuery
 	(*ReconcileQuery)(nil),             // 21: parley.query.v1.ReconcileQuery
-	(*MessagesQuery)(nil),              // 22: parley.query.v1.MessagesQuery
-	(*EventQuery)(nil),                 // 23: parley.query.v1.EventQuery
-	(*ConversationsQuery)(nil),         // 24: parley.query.v1.ConversationsQuery
-	(*MembersQuery)(nil),               // 25: parley.query.v1.MembersQuery
-	(*PageQuery)(nil),                  // 26: parley.query.v1.PageQuery
-	(*AskReply)(nil),                   // 27: parley.query.v1.AskReply
-	(*Found)(nil),                      // 28: parley.query.v1.Found
-	(*EarlierMessages)(nil),            // 29: parley.query.v1.EarlierMessages
-	(*FoundMessage)(nil),               // 30: parley.query.v1.FoundMessage
-	(*Contact)(nil),                    // 31: parley.query.v1.Contact
-	(*View)(nil),                       // 32: parley.query.v1.View
-	(*Unread)(nil),                     // 33: parley.query.v1.Unread
-	(*logpb.ListQuery)(nil),            // 34: parley.log.v1.ListQuery
-	(*logpb.RoamersQuery)(nil),         // 35: parley.log.v1.RoamersQuery
-	(*logpb.Revocation)(nil),           // 36: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 37: parley.log.v1.BindingsQuery
-	(*logpb.LoginsQuery)(nil),          // 38: parley.log.v1.LoginsQuery
-	(*logpb.ActivityQuery)(nil),        // 39: parley.log.v1.ActivityQuery
-	(*logpb.RoomsQuery)(nil),           // 40: parley.log.v1.RoomsQuery
-	(*logpb.ThreadsQuery)(nil),         // 41: parley.log.v1.ThreadsQuery
-	(*logpb.Report)(nil),               // 42: parley.log.v1.Report
-	(*logpb.SignedSets)(nil),           // 43: parley.log.v1.SignedSets
-	(*logpb.RetentionQuery)(nil),       // 44: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 45: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 46: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 47: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 48: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 49: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 50: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 51: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 52: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 53: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 54: parley.log.v1.Member
-	(*logpb.ReadMark)(nil),             // 55: parley.log.v1.ReadMark
-	(*logpb.ConversationSnapshot)(nil), // 56: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 57: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 58: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 59: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 60: parley.log.v1.RetentionReply
-	(*logpb.Bot)(nil),                  // 61: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 62: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 63: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 64: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 65: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 66: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 67: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 68: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 69: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 70: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 71: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 72: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 73: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 74: parley.log.v1.KeysInUse
-	(*logpb.RoomSettings)(nil),         // 75: parley.log.v1.RoomSettings
+	(*ChangesQuery)(nil),               // 22: parley.query.v1.ChangesQuery
+	(*MessagesQuery)(nil),              // 23: parley.query.v1.MessagesQuery
+	(*EventQuery)(nil),                 // 24: parley.query.v1.EventQuery
+	(*ConversationsQuery)(nil),         // 25: parley.query.v1.ConversationsQuery
+	(*MembersQuery)(nil),               // 26: parley.query.v1.MembersQuery
+	(*PageQuery)(nil),                  // 27: parley.query.v1.PageQuery
+	(*AskReply)(nil),                   // 28: parley.query.v1.AskReply
+	(*Found)(nil),                      // 29: parley.query.v1.Found
+	(*EarlierMessages)(nil),            // 30: parley.query.v1.EarlierMessages
+	(*FoundMessage)(nil),               // 31: parley.query.v1.FoundMessage
+	(*Contact)(nil),                    // 32: parley.query.v1.Contact
+	(*View)(nil),                       // 33: parley.query.v1.View
+	(*Unread)(nil),                     // 34: parley.query.v1.Unread
+	(*logpb.ListQuery)(nil),            // 35: parley.log.v1.ListQuery
+	(*logpb.RoamersQuery)(nil),         // 36: parley.log.v1.RoamersQuery
+	(*logpb.Revocation)(nil),           // 37: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 38: parley.log.v1.BindingsQuery
+	(*logpb.LoginsQuery)(nil),          // 39: parley.log.v1.LoginsQuery
+	(*logpb.ActivityQuery)(nil),        // 40: parley.log.v1.ActivityQuery
+	(*logpb.RoomsQuery)(nil),           // 41: parley.log.v1.RoomsQuery
+	(*logpb.ThreadsQuery)(nil),         // 42: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 43: parley.log.v1.Report
+	(*logpb.SignedSets)(nil),           // 44: parley.log.v1.SignedSets
+	(*logpb.RetentionQuery)(nil),       // 45: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 46: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 47: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 48: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 49: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 50: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 51: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 52: parley.log.v1.LinkPosition
+	(*logpb.Event)(nil),                // 53: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 54: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 55: parley.log.v1.Member
+	(*logpb.ReadMark)(nil),             // 56: parley.log.v1.ReadMark
+	(*logpb.ConversationSnapshot)(nil), // 57: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 58: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 59: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 60: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 61: parley.log.v1.RetentionReply
+	(*logpb.Changes)(nil),              // 62: parley.log.v1.Changes
+	(*logpb.Bot)(nil),                  // 63: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 64: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 65: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 66: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 67: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 68: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 69: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 70: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 71: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 72: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 73: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 74: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 75: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 76: parley.log.v1.KeysInUse
+	(*logpb.RoomSettings)(nil),         // 77: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
-	23, // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
-	24, // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
-	25, // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
-	26, // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
-	21, // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
-	20, // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
-	19, // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
-	17, // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
-	4,  // 8: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
-	34, // 9: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
-	18, // 10: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	35, // 11: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
-	36, // 12: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
-	14, // 13: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
-	15, // 14: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
-	11, // 15: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
-	13, // 16: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	37, // 17: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	38, // 18: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
-	12, // 19: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	3,  // 20: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	39, // 21: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
-	40, // 22: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
-	22, // 23: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	41, // 24: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
-	22, // 25: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	42, // 26: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	43, // 27: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
-	10, // 28: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	44, // 29: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,  // 30: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	32, // 31: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,  // 32: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	45, // 33: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	46, // 34: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,  // 35: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	47, // 36: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,  // 37: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,  // 38: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,  // 39: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	16, // 40: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
-	48, // 41: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	48, // 42: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	48, // 43: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	49, // 44: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	50, // 45: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	51, // 46: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	48, // 47: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	52, // 48: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	32, // 49: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	53, // 50: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	54, // 51: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	55, // 52: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
-	56, // 53: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	57, // 54: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	48, // 55: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	46, // 56: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	36, // 57: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	58, // 58: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,  // 59: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	59, // 60: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	43, // 61: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
-	60, // 62: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	31, // 63: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	16, // 64: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	61, // 65: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	62, // 66: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	63, // 67: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	64, // 68: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	65, // 69: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	66, // 70: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	45, // 71: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	67, // 72: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	68, // 73: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	69, // 74: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	28, // 75: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	70, // 76: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	71, // 77: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	72, // 78: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	48, // 79: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	47, // 80: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	73, // 81: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	74, // 82: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	30, // 83: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	29, // 84: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	52, // 85: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	52, // 86: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	54, // 87: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	48, // 88: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	48, // 89: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	52, // 90: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	52, // 91: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	52, // 92: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	48, // 93: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	33, // 94: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	75, // 95: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	47, // 96: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	97, // [97:97] is the sub-list for method output_type
-	97, // [97:97] is the sub-list for method input_type
-	97, // [97:97] is the sub-list for extension type_name
-	97, // [97:97] is the sub-list for extension extendee
-	0,  // [0:97] is the sub-list for field type_name
+	24,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
+	25,  // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
+	26,  // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
+	27,  // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
+	21,  // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
+	20,  // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
+	19,  // 6: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
+	17,  // 7: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
+	4,   // 8: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
+	35,  // 9: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
+	18,  // 10: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
+	36,  // 11: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
+	37,  // 12: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	14,  // 13: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
+	15,  // 14: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
+	11,  // 15: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
+	13,  // 16: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
+	38,  // 17: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	39,  // 18: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	12,  // 19: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	3,   // 20: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	40,  // 21: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
+	41,  // 22: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	23,  // 23: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	22,  // 24: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
+	42,  // 25: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	23,  // 26: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
+	43,  // 27: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	44,  // 28: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
+	10,  // 29: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	45,  // 30: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,   // 31: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	33,  // 32: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,   // 33: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	46,  // 34: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	47,  // 35: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,   // 36: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	48,  // 37: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,   // 38: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,   // 39: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,   // 40: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	16,  // 41: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
+	49,  // 42: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
+	49,  // 43: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
+	49,  // 44: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	49,  // 45: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	49,  // 46: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	49,  // 47: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
+	50,  // 48: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	51,  // 49: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	52,  // 50: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	49,  // 51: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	53,  // 52: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	33,  // 53: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	54,  // 54: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	55,  // 55: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	56,  // 56: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	57,  // 57: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	58,  // 58: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	49,  // 59: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	47,  // 60: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	37,  // 61: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	59,  // 62: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	5,   // 63: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	60,  // 64: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	44,  // 65: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
+	61,  // 66: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	32,  // 67: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	16,  // 68: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	62,  // 69: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
+	63,  // 70: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	64,  // 71: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	65,  // 72: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	66,  // 73: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	67,  // 74: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	68,  // 75: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	46,  // 76: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	69,  // 77: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	70,  // 78: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	71,  // 79: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	29,  // 80: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	72,  // 81: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	73,  // 82: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	74,  // 83: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	49,  // 84: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	48,  // 85: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	75,  // 86: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	76,  // 87: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	31,  // 88: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	30,  // 89: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	53,  // 90: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	53,  // 91: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	55,  // 92: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	49,  // 93: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	49,  // 94: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	53,  // 95: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	53,  // 96: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	53,  // 97: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	49,  // 98: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	34,  // 99: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	77,  // 100: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	48,  // 101: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	102, // [102:102] is the sub-list for method output_type
+	102, // [102:102] is the sub-list for method input_type
+	102, // [102:102] is the sub-list for extension type_name
+	102, // [102:102] is the sub-list for extension extendee
+	0,   // [0:102] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4291,6 +4407,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Pins)(nil),
 		(*AskRequest_Rooms)(nil),
 		(*AskRequest_Messages)(nil),
+		(*AskRequest_Changes)(nil),
 		(*AskRequest_Threads)(nil),
 		(*AskRequest_ThreadMarks)(nil),
 		(*AskRequest_Reported)(nil),
@@ -4308,7 +4425,7 @@ func file_region_querypb_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_querypb_query_proto_rawDesc), len(file_region_querypb_query_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   32,
+			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -88,6 +88,8 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Thread: f.first}),
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Before: f.replyAt}),
 		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Forward: true, After: f.upto(1), Upto: f.upto(3)}),
+		call(shard.Shard.Page, f.room, state.Query{Limit: 100, Select: state.RoomEntries}),
+		call(shard.Shard.ChangesOf, f.room, []event.ID{f.first}, event.Cursor(nil), "ben"),
 		call(shard.Shard.Messages, f.room, []event.ID{f.first}, "ben"),
 		call(shard.Shard.ForwardedMessages, "cyd", []byte(nil)),
 		call(shard.Shard.Activity, &logpb.ActivityQuery{User: "ben", Limit: 5}),
@@ -141,6 +143,7 @@ func TestQueriesFindNothingAlikeOnEveryNode(t *testing.T) {
 			call(shard.Shard.Members, f.room, "outsider", "", 10),
 			call(shard.Shard.Page, f.room, state.Query{Limit: 100, Member: "outsider"}),
 			call(shard.Shard.Messages, f.room, []event.ID{f.first}, "outsider"),
+			call(shard.Shard.ChangesOf, f.room, []event.ID{f.first}, f.upto(3), "outsider"),
 			call(shard.Shard.Pins, f.room, "outsider"),
 		} {
 			found, err := x.run(t, s)

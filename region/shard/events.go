@@ -84,6 +84,8 @@ var pageQuery = register(query[pageArgs, Page]{
 			ThreadOrigin: q.Thread.Origin,
 			ThreadSeq:    q.Thread.Seq,
 			CountReplies: q.CountReplies,
+			Select:       uint32(q.Select),
+			ReactionsTo:  logpb.FromID(q.ReactionsTo),
 		}
 		return &request{Of: &querypb.AskRequest_Page{Page: x}, Member: q.Member}
 	},
@@ -99,6 +101,8 @@ var pageQuery = register(query[pageArgs, Page]{
 			Member:       r.GetMember(),
 			Thread:       event.ID{Origin: x.GetThreadOrigin(), Seq: x.GetThreadSeq()},
 			CountReplies: x.GetCountReplies(),
+			Select:       state.Selection(x.GetSelect()),
+			ReactionsTo:  logpb.ToID(x.GetReactionsTo()),
 		}
 		if x.GetBounded() {
 			q.Upto = append(event.Cursor{}, logpb.ToCursor(x.GetUpto())...)
@@ -157,6 +161,42 @@ var messagesQuery = register(query[messagesArgs, []*event.Event]{
 	encodeReply: func(events []*event.Event) *reply { return &reply{Events: encodeEvents(events)} },
 	decodeReply: decodeEvents,
 	memberOf:    func(q messagesArgs) event.Conv { return q.conv },
+})
+
+// ChangesOf returns the latest edit and the reactions of the first of some events, and of at least one. Unless upto is
+// nil, it ignores the changes that upto doesn't cover. user is as in Messages.
+func (s Shard) ChangesOf(
+	ctx context.Context, conv event.Conv, ids []event.ID, upto event.Cursor, user string,
+) ([]state.Changes, error) {
+	return changesQuery.ask(ctx, s, changesArgs{messagesArgs{conv, ids, user}, upto})
+}
+
+type changesArgs struct {
+	messagesArgs
+
+	upto event.Cursor
+}
+
+var changesQuery = register(query[changesArgs, []state.Changes]{
+	encodeRequest: func(q changesArgs) *request {
+		x := &querypb.ChangesQuery{Conv: q.conv[:], Ids: logpb.FromIDs(q.ids), Upto: logpb.FromCursor(q.upto)}
+		return &request{Of: &querypb.AskRequest_Changes{Changes: x}, Member: q.user}
+	},
+	decodeRequest: func(r *request) (changesArgs, error) {
+		x := r.GetChanges()
+		messages := messagesArgs{ToConv(x.GetConv()), logpb.ToIDs(x.GetIds()), r.GetMember()}
+		return changesArgs{messages, logpb.ToCursor(x.GetUpto())}, nil
+	},
+	read: func(l leader, q changesArgs) ([]state.Changes, error) {
+		changes, err := l.ChangesOf(q.conv, q.ids, q.upto)
+		if err == nil && q.user != "" {
+			err = l.CheckMember(q.conv, q.user)
+		}
+		return changes, err
+	},
+	encodeReply: func(changes []state.Changes) *reply { return &reply{Changes: state.EncodeChanges(changes)} },
+	decodeReply: func(a *reply) ([]state.Changes, error) { return state.DecodeChanges(a.GetChanges()) },
+	memberOf:    func(q changesArgs) event.Conv { return q.conv },
 })
 
 // ForwardedMessages returns a page of the messages that were forwarded from an author, starting at start. next is the

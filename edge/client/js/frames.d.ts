@@ -172,6 +172,16 @@ export type HistoryRequest = {
   thread?: string;
   /** Return only this message, with its latest text. The page is empty if it was deleted. */
   message?: string;
+  /** Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its page lacks `current`. */
+  current?: boolean;
+  /** With `current`, leave out the replies that stay in their threads. */
+  room_only?: boolean;
+  /** With `current`, page forward from this event, which isn't included. */
+  since?: string;
+  /** With `current`, return the messages on both sides of this one, and itself unless it is left out. */
+  around?: string;
+  /** With `current`, return only the standing reactions to this message. Page backward with `before`. */
+  reactions?: string;
 };
 
 /** Creates an invitation to a room. */
@@ -706,7 +716,7 @@ export type ConversationFrame = {
   unread?: Unread;
   /** It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members. */
   group?: true;
-  /** The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the last 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. */
+  /** The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. */
   last_message?: EventFrame;
 };
 
@@ -763,6 +773,12 @@ export type PageFrame = {
   more: boolean;
   /** The threads of the events that have replies, or the thread that `history` selected. */
   threads?: Array<ThreadFrame>;
+  /** The page has messages in their current state, as `history` requested. */
+  current?: true;
+  /** With `around`, there are messages after the page. `more` is about those before it. */
+  newer?: true;
+  /** The messages that have older reactions than those in the page. Request them with `reactions`. */
+  more_reactions?: Array<string>;
 };
 
 /** The client missed too many events to replay. Fetch them with `history`. */
@@ -1165,7 +1181,7 @@ export type Unread = {
   messages: number;
   /** The number of unread messages that mention the user or the room. Edits do not change it. */
   mentions?: number;
-  /** There are more unread events. At most 200 are counted, and the mentions before them. */
+  /** There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. */
   more?: true;
   /** The count ends at this cursor instead of at `head`. */
   upto?: string;

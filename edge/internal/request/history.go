@@ -20,24 +20,21 @@ func getHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFr
 	if !f.Message.IsZero() {
 		return getMessage(ctx, s, f)
 	}
-	page, err := s.Region.History.Page(ctx, f.Conv, history.Query{
-		Forward:      f.Onward,
-		After:        f.After,
-		Before:       f.Before,
-		Limit:        f.Limit,
-		Bytes:        s.Queues.PageBytes(),
-		Member:       s.User,
-		Thread:       f.Thread,
-		CountReplies: true,
-	})
+	if f.Current {
+		isSupported, err := s.Region.History.HasCurrentState(ctx, f.Conv)
+		if err != nil {
+			return nil, err
+		}
+		if isSupported {
+			return getCurrentHistory(ctx, s, f)
+		}
+	}
+
+	page, err := s.Region.History.Page(ctx, f.Conv, historyQuery(s, f))
 	if err != nil {
 		return nil, err
 	}
-	threads := make(map[event.ID]*wire.Thread, len(page.Threads))
-	for _, v := range page.Threads {
-		thread := describeThread(v)
-		thread.First, threads[thread.Root] = nil, thread
-	}
+	threads := threadsByRoot(page)
 	reserved := 0
 	for _, thread := range threads {
 		reserved += len(`,"threads":[]`) + len(wire.AppendServer(nil, thread))
@@ -60,6 +57,31 @@ func getHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFr
 		}
 	}
 	return response, nil
+}
+
+// historyQuery returns the query for a page of raw events.
+func historyQuery(s *Session, f *wire.History) history.Query {
+	return history.Query{
+		Forward:      f.Onward,
+		After:        f.After,
+		Before:       f.Before,
+		Limit:        f.Limit,
+		Bytes:        s.Queues.PageBytes(),
+		Member:       s.User,
+		Thread:       f.Thread,
+		CountReplies: true,
+	}
+}
+
+// threadsByRoot returns the summaries of a page's threads.
+func threadsByRoot(page history.Page) map[event.ID]*wire.Thread {
+	threads := make(map[event.ID]*wire.Thread, len(page.Threads))
+	for _, v := range page.Threads {
+		thread := describeThread(v)
+		thread.First = nil
+		threads[thread.Root] = thread
+	}
+	return threads
 }
 
 // getMessage responds with one message or, if that has turned out to be a duplicate, with its original.

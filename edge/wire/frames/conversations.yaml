@@ -149,9 +149,8 @@ server:
         number: 10
         type: server.event
         description: >-
-          The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the
-          last 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits
-          it if it is the same as `last`.
+          The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it
+          is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.
         doc: LatestMessage covers that case.
 
   - name: conversations
@@ -179,7 +178,7 @@ objects:
       - name: more
         number: 3
         type: boolean
-        description: There are more unread events. At most 200 are counted, and the mentions before them.
+        description: There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.
       - { name: upto, number: 4, type: cursor, description: The count ends at this cursor instead of at `head`. }
       - { name: in_threads, number: 1700, type: count, description: The part of `messages` that stays in threads. }
       - name: mentions_in_threads

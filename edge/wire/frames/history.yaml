@@ -32,6 +32,29 @@ client:
         number: 2610
         type: eventId
         description: Return only this message, with its latest text. The page is empty if it was deleted.
+      - name: current
+        number: 3800
+        type: boolean
+        description: >-
+          Page by messages in their current state. `limit` then counts messages and notices, and each comes with its
+          latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need
+          it, and its page lacks `current`.
+      - name: room_only
+        number: 3801
+        type: boolean
+        description: With `current`, leave out the replies that stay in their threads.
+      - name: since
+        number: 3802
+        type: eventId
+        description: With `current`, page forward from this event, which isn't included.
+      - name: around
+        number: 3803
+        type: eventId
+        description: With `current`, return the messages on both sides of this one, and itself unless it is left out.
+      - name: reactions
+        number: 3804
+        type: eventId
+        description: With `current`, return only the standing reactions to this message. Page backward with `before`.
 
 server:
   - name: page
@@ -62,6 +85,20 @@ server:
         type: array
         items: server.thread
         description: The threads of the events that have replies, or the thread that `history` selected.
+      - name: current
+        number: 3800
+        type: boolean
+        description: The page has messages in their current state, as `history` requested.
+      - name: newer
+        number: 3801
+        type: boolean
+        description: With `around`, there are messages after the page. `more` is about those before it.
+      - name: more_reactions
+        number: 3802
+        type: array
+        items: eventId
+        read: r.eventIDs($name)
+        description: The messages that have older reactions than those in the page. Request them with `reactions`.
 
   - name: gap
     number: 8

@@ -2649,7 +2649,19 @@ type History struct {
 	// Return only the thread that contains this event. `dup` events are resolved to the copy that remains.
 	Thread *string `protobuf:"bytes,380,opt,name=thread,proto3,oneof" json:"thread,omitempty"`
 	// Return only this message, with its latest text. The page is empty if it was deleted.
-	Message       *string `protobuf:"bytes,2610,opt,name=message,proto3,oneof" json:"message,omitempty"`
+	Message *string `protobuf:"bytes,2610,opt,name=message,proto3,oneof" json:"message,omitempty"`
+	// Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest
+	// edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its
+	// page lacks `current`.
+	Current *bool `protobuf:"varint,3800,opt,name=current,proto3,oneof" json:"current,omitempty"`
+	// With `current`, leave out the replies that stay in their threads.
+	RoomOnly *bool `protobuf:"varint,3801,opt,name=room_only,json=roomOnly,proto3,oneof" json:"room_only,omitempty"`
+	// With `current`, page forward from this event, which isn't included.
+	Since *string `protobuf:"bytes,3802,opt,name=since,proto3,oneof" json:"since,omitempty"`
+	// With `current`, return the messages on both sides of this one, and itself unless it is left out.
+	Around *string `protobuf:"bytes,3803,opt,name=around,proto3,oneof" json:"around,omitempty"`
+	// With `current`, return only the standing reactions to this message. Page backward with `before`.
+	Reactions     *string `protobuf:"bytes,3804,opt,name=reactions,proto3,oneof" json:"reactions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2729,6 +2741,41 @@ func (x *History) GetThread() string {
 func (x *History) GetMessage() string {
 	if x != nil && x.Message != nil {
 		return *x.Message
+	}
+	return ""
+}
+
+func (x *History) GetCurrent() bool {
+	if x != nil && x.Current != nil {
+		return *x.Current
+	}
+	return false
+}
+
+func (x *History) GetRoomOnly() bool {
+	if x != nil && x.RoomOnly != nil {
+		return *x.RoomOnly
+	}
+	return false
+}
+
+func (x *History) GetSince() string {
+	if x != nil && x.Since != nil {
+		return *x.Since
+	}
+	return ""
+}
+
+func (x *History) GetAround() string {
+	if x != nil && x.Around != nil {
+		return *x.Around
+	}
+	return ""
+}
+
+func (x *History) GetReactions() string {
+	if x != nil && x.Reactions != nil {
+		return *x.Reactions
 	}
 	return ""
 }
@@ -5528,9 +5575,8 @@ type Conversation struct {
 	// It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty,
 	// so derive a title from the members.
 	Group *bool `protobuf:"varint,3540,opt,name=group,proto3,oneof" json:"group,omitempty"`
-	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit, if it is among the last
-	// 50 events. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it
-	// is the same as `last`.
+	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is
+	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.
 	LastMessage   *Event `protobuf:"bytes,10,opt,name=last_message,json=lastMessage,proto3,oneof" json:"last_message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6001,7 +6047,13 @@ type Page struct {
 	// responds with `unavailable`.
 	More bool `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
 	// The threads of the events that have replies, or the thread that `history` selected.
-	Threads       []*Thread `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
+	Threads []*Thread `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
+	// The page has messages in their current state, as `history` requested.
+	Current *bool `protobuf:"varint,3800,opt,name=current,proto3,oneof" json:"current,omitempty"`
+	// With `around`, there are messages after the page. `more` is about those before it.
+	Newer *bool `protobuf:"varint,3801,opt,name=newer,proto3,oneof" json:"newer,omitempty"`
+	// The messages that have older reactions than those in the page. Request them with `reactions`.
+	MoreReactions []string `protobuf:"bytes,3802,rep,name=more_reactions,json=moreReactions,proto3" json:"more_reactions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6067,6 +6119,27 @@ func (x *Page) GetMore() bool {
 func (x *Page) GetThreads() []*Thread {
 	if x != nil {
 		return x.Threads
+	}
+	return nil
+}
+
+func (x *Page) GetCurrent() bool {
+	if x != nil && x.Current != nil {
+		return *x.Current
+	}
+	return false
+}
+
+func (x *Page) GetNewer() bool {
+	if x != nil && x.Newer != nil {
+		return *x.Newer
+	}
+	return false
+}
+
+func (x *Page) GetMoreReactions() []string {
+	if x != nil {
+		return x.MoreReactions
 	}
 	return nil
 }
@@ -8303,7 +8376,7 @@ type Unread struct {
 	Messages uint64 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
 	// The number of unread messages that mention the user or the room. Edits do not change it.
 	Mentions *uint64 `protobuf:"varint,2,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
-	// There are more unread events. At most 200 are counted, and the mentions before them.
+	// There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.
 	More *bool `protobuf:"varint,3,opt,name=more,proto3,oneof" json:"more,omitempty"`
 	// The count ends at this cursor instead of at `head`.
 	Upto *string `protobuf:"bytes,4,opt,name=upto,proto3,oneof" json:"upto,omitempty"`
@@ -9999,7 +10072,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bOpenFile\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04file\x18\x03 \x01(\tR\x04file\"\xf4\x01\n" +
+	"\x04file\x18\x03 \x01(\tR\x04file\"\xd2\x03\n" +
 	"\aHistory\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x1b\n" +
@@ -10007,13 +10080,26 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05after\x18\x04 \x01(\tH\x01R\x05after\x88\x01\x01\x12\x19\n" +
 	"\x05limit\x18\x05 \x01(\x04H\x02R\x05limit\x88\x01\x01\x12\x1c\n" +
 	"\x06thread\x18\xfc\x02 \x01(\tH\x03R\x06thread\x88\x01\x01\x12\x1e\n" +
-	"\amessage\x18\xb2\x14 \x01(\tH\x04R\amessage\x88\x01\x01B\t\n" +
+	"\amessage\x18\xb2\x14 \x01(\tH\x04R\amessage\x88\x01\x01\x12\x1e\n" +
+	"\acurrent\x18\xd8\x1d \x01(\bH\x05R\acurrent\x88\x01\x01\x12!\n" +
+	"\troom_only\x18\xd9\x1d \x01(\bH\x06R\broomOnly\x88\x01\x01\x12\x1a\n" +
+	"\x05since\x18\xda\x1d \x01(\tH\aR\x05since\x88\x01\x01\x12\x1c\n" +
+	"\x06around\x18\xdb\x1d \x01(\tH\bR\x06around\x88\x01\x01\x12\"\n" +
+	"\treactions\x18\xdc\x1d \x01(\tH\tR\treactions\x88\x01\x01B\t\n" +
 	"\a_beforeB\b\n" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\t\n" +
 	"\a_threadB\n" +
 	"\n" +
-	"\b_message\"y\n" +
+	"\b_messageB\n" +
+	"\n" +
+	"\b_currentB\f\n" +
+	"\n" +
+	"_room_onlyB\b\n" +
+	"\x06_sinceB\t\n" +
+	"\a_aroundB\f\n" +
+	"\n" +
+	"_reactions\"y\n" +
 	"\x06Invite\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x17\n" +
@@ -10378,13 +10464,19 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bretry_ms\x18\x05 \x01(\x04H\x02R\aretryMs\x88\x01\x01B\x05\n" +
 	"\x03_reB\a\n" +
 	"\x05_convB\v\n" +
-	"\t_retry_ms\"\xa4\x01\n" +
+	"\t_retry_ms\"\x9e\x02\n" +
 	"\x04Page\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12/\n" +
 	"\x06events\x18\x03 \x03(\v2\x17.parley.client.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x04 \x01(\bR\x04more\x123\n" +
-	"\athreads\x18\xa4\r \x03(\v2\x18.parley.client.v1.ThreadR\athreads\"-\n" +
+	"\athreads\x18\xa4\r \x03(\v2\x18.parley.client.v1.ThreadR\athreads\x12\x1e\n" +
+	"\acurrent\x18\xd8\x1d \x01(\bH\x00R\acurrent\x88\x01\x01\x12\x1a\n" +
+	"\x05newer\x18\xd9\x1d \x01(\bH\x01R\x05newer\x88\x01\x01\x12&\n" +
+	"\x0emore_reactions\x18\xda\x1d \x03(\tR\rmoreReactionsB\n" +
+	"\n" +
+	"\b_currentB\b\n" +
+	"\x06_newer\"-\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
 	"\x04head\x18\x02 \x01(\tR\x04head\"\xb6\x01\n" +
@@ -11203,6 +11295,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}

@@ -1223,6 +1223,8 @@ type PageRequest struct {
 	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`                                     // the region that asks
 	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // content that is missing from the database is no error; earlier versions ignore it
 	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Query; earlier versions ignore it
+	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                                    // a state.Selection
+	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1404,6 +1406,20 @@ func (x *PageRequest) GetWanted() []*logpb.Pos {
 	return nil
 }
 
+func (x *PageRequest) GetSelect() uint32 {
+	if x != nil {
+		return x.Select
+	}
+	return 0
+}
+
+func (x *PageRequest) GetReactionsTo() *logpb.Pos {
+	if x != nil {
+		return x.ReactionsTo
+	}
+	return nil
+}
+
 type PageReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Events        []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
@@ -1415,6 +1431,8 @@ type PageReply struct {
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	Replies       []uint32               `protobuf:"varint,382,rep,packed,name=replies,proto3" json:"replies,omitempty"` // to each of events; none if there are no replies
 	Threads       []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
+	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested, unless an earlier version has ignored it
+	Changes       []*logpb.Changes       `protobuf:"bytes,3801,rep,name=changes,proto3" json:"changes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1508,6 +1526,20 @@ func (x *PageReply) GetReplies() []uint32 {
 func (x *PageReply) GetThreads() []*logpb.ThreadView {
 	if x != nil {
 		return x.Threads
+	}
+	return nil
+}
+
+func (x *PageReply) GetSelect() uint32 {
+	if x != nil {
+		return x.Select
+	}
+	return 0
+}
+
+func (x *PageReply) GetChanges() []*logpb.Changes {
+	if x != nil {
+		return x.Changes
 	}
 	return nil
 }
@@ -2178,7 +2210,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
 	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\xc2\x05\n" +
+	"\x04home\x18\x01 \x01(\tR\x04home\"\x93\x06\n" +
 	"\vPageRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -2203,7 +2235,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
 	"\x06region\x18\xe9\a \x01(\tR\x06region\x12&\n" +
 	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\x12+\n" +
-	"\x06wanted\x18\xf5\x1c \x03(\v2\x12.parley.log.v1.PosR\x06wanted\"\xc1\x02\n" +
+	"\x06wanted\x18\xf5\x1c \x03(\v2\x12.parley.log.v1.PosR\x06wanted\x12\x17\n" +
+	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\x8d\x03\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -2214,7 +2248,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12\x19\n" +
 	"\areplies\x18\xfe\x02 \x03(\rR\areplies\x124\n" +
-	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\"V\n" +
+	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\x12\x17\n" +
+	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x121\n" +
+	"\achanges\x18\xd9\x1d \x03(\v2\x16.parley.log.v1.ChangesR\achanges\"V\n" +
 	"\x10IntroduceRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
@@ -2336,24 +2372,25 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.Rollback)(nil),             // 35: parley.log.v1.Rollback
 	(*logpb.Event)(nil),                // 36: parley.log.v1.Event
 	(*logpb.ThreadView)(nil),           // 37: parley.log.v1.ThreadView
-	(*logpb.UserHome)(nil),             // 38: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 39: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 40: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 41: parley.log.v1.SignUpRequest
-	(*logpb.RoomsQuery)(nil),           // 42: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 43: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 44: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 45: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 46: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 47: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 48: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 49: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 50: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 51: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 52: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 53: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 54: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 55: parley.query.v1.RecipientReply
+	(*logpb.Changes)(nil),              // 38: parley.log.v1.Changes
+	(*logpb.UserHome)(nil),             // 39: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 40: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 41: parley.log.v1.LoginRequest
+	(*logpb.SignUpRequest)(nil),        // 42: parley.log.v1.SignUpRequest
+	(*logpb.RoomsQuery)(nil),           // 43: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 44: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 45: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 46: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 47: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 48: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 49: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 50: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 51: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 52: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 53: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 54: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 55: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 56: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	29, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2372,63 +2409,65 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	33, // 13: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
 	33, // 14: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
 	33, // 15: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	36, // 16: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	37, // 17: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	38, // 18: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	26, // 19: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	33, // 20: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	28, // 21: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 22: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 23: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 24: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 25: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	15, // 26: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	39, // 27: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	40, // 28: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	41, // 29: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	17, // 30: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	19, // 31: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	24, // 32: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	20, // 33: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	22, // 34: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 35: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	42, // 36: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	43, // 37: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 38: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 39: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	44, // 40: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	30, // 41: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	45, // 42: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	46, // 43: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	27, // 44: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 45: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 46: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 47: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 48: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	16, // 49: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	47, // 50: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	48, // 51: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	49, // 52: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	18, // 53: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	50, // 54: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	25, // 55: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	21, // 56: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	23, // 57: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 58: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	51, // 59: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 60: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	52, // 61: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	52, // 62: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	53, // 63: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 64: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	54, // 65: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	55, // 66: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	27, // 67: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	45, // [45:68] is the sub-list for method output_type
-	22, // [22:45] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	33, // 16: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
+	36, // 17: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	37, // 18: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	38, // 19: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
+	39, // 20: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	26, // 21: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	33, // 22: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	28, // 23: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 24: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 25: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 26: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 27: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	15, // 28: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	40, // 29: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	41, // 30: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	42, // 31: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	17, // 32: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	19, // 33: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	24, // 34: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	20, // 35: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	22, // 36: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 37: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	43, // 38: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	44, // 39: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 40: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 41: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	45, // 42: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	30, // 43: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	46, // 44: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	47, // 45: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	27, // 46: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 47: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 48: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 49: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 50: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	16, // 51: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	48, // 52: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	49, // 53: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	50, // 54: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	18, // 55: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	51, // 56: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	25, // 57: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	21, // 58: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	23, // 59: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 60: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	52, // 61: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 62: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	53, // 63: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	53, // 64: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	54, // 65: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 66: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	55, // 67: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	56, // 68: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	27, // 69: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	47, // [47:70] is the sub-list for method output_type
+	24, // [24:47] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }

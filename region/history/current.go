@@ -1,0 +1,181 @@
+package history
+
+import (
+	"context"
+	"slices"
+
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// A page of entries is read like any other. Each region that it passes through then adds the changes that it has,
+// because a message below a history start can be edited, deleted or reacted to above it.
+
+// HasCurrentState reports whether all regions that serve a conversation's pages support Query.Select.
+func (h *History) HasCurrentState(ctx context.Context, conv event.Conv) (bool, error) {
+	sh := h.shards.Of(conv)
+	b, err := sh.Bootstrap(ctx)
+	if err != nil || b.GetInUse() < state.VersionCurrentState {
+		return false, err
+	}
+	if h.peers.CheckVersions(state.VersionCurrentState) == nil {
+		return true, nil
+	}
+
+	c, err := sh.Conversation(ctx, conv)
+	return c != nil && len(c.HistoryStart) == 0, err
+}
+
+// addChanges sets page.Changes, which so far has those from other regions, and shortens the page to q.Bytes.
+func (h *History) addChanges(ctx context.Context, c *state.View, page Page, q Query) (Page, error) {
+	if err := replaceEvents(ctx, page.Changes, h.withOwnDeletions); err != nil {
+		return Page{}, err
+	}
+
+	entries := slices.Clone(page.Events)
+	if !q.Forward {
+		slices.Reverse(entries)
+	}
+
+	var kept, next []state.Changes
+	for size := 0; len(kept) < len(entries); next = next[1:] {
+		i := len(kept)
+		if len(next) == 0 {
+			var err error
+			if next, err = h.changesOf(ctx, c, entries[i:], page.Changes, q); err != nil {
+				return Page{}, err
+			}
+		}
+
+		entries[i], next[0] = applyLosses(entries[i], next[0])
+		size += entries[i].Size() + next[0].Size()
+		if q.Bytes > 0 && size > q.Bytes && i > 0 {
+			page.More = true
+			break
+		}
+		kept = append(kept, next[0])
+	}
+
+	page.Events, page.Changes = entries[:len(kept)], kept
+	if !q.Forward {
+		slices.Reverse(page.Events)
+		slices.Reverse(page.Changes)
+	}
+	return page, nil
+}
+
+// applyLosses removes the content and the changes of an entry that is deleted, or whose current text is lost.
+func applyLosses(e *event.Event, x state.Changes) (*event.Event, state.Changes) {
+	switch {
+	case x.IsDeleted && !e.ServerMade() && !e.IsRoomChange():
+		e = e.Emptied()
+	case x.Edit != nil && IsLost(x.Edit):
+		e = lostEvent(e.Conv, e.ID(), e.Stamp)
+	}
+
+	if e.IsDeleted() || IsLost(e) || e.Kind == event.KindReaction {
+		return e, state.Changes{Of: x.Of}
+	}
+	return e, x
+}
+
+// changesOf returns the changes of the first of some entries, with their content. older has those from other regions.
+func (h *History) changesOf(
+	ctx context.Context, c *state.View, entries []*event.Event, older []state.Changes, q Query,
+) ([]state.Changes, error) {
+	all, err := h.shards.Of(c.ID).ChangesOf(ctx, c.ID, idsOf(entries), q.Upto, q.Member)
+	if err != nil {
+		return nil, err
+	}
+	if err := replaceEvents(ctx, all, h.withOwnContent); err != nil {
+		return nil, err
+	}
+
+	for i := range all {
+		for _, other := range older {
+			if other.Of == all[i].Of {
+				all[i] = mergeChanges(all[i], other)
+			}
+		}
+	}
+
+	if q.AllowsTrimmed {
+		return all, nil
+	}
+	return all, replaceEvents(ctx, all, func(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
+		page, err := h.resolveTrimmed(ctx, Page{Events: events}, Query{})
+		return page.Events, err
+	})
+}
+
+func idsOf(events []*event.Event) []event.ID {
+	ids := make([]event.ID, len(events))
+	for i, e := range events {
+		ids[i] = e.ID()
+	}
+	return ids
+}
+
+// replaceEvents passes the events of some changes through a function that returns one event for each. It then drops the
+// events that have turned out to be deleted, and the reactions that are lost or no longer fit.
+func replaceEvents(
+	ctx context.Context, all []state.Changes, replace func(context.Context, []*event.Event) ([]*event.Event, error),
+) error {
+	var events []*event.Event
+	for _, x := range all {
+		events = append(events, x.Events()...)
+	}
+	events, err := replace(ctx, events)
+	if err != nil {
+		return err
+	}
+
+	for i := range all {
+		x := &all[i]
+		if x.Edit != nil {
+			x.Edit, events = events[0], events[1:]
+			if x.Edit.IsDeleted() {
+				x.Edit = nil
+			}
+		}
+
+		x.Reactions, events = events[:len(x.Reactions)], events[len(x.Reactions):]
+		x.Reactions = slices.DeleteFunc(x.Reactions, func(e *event.Event) bool { return e.IsDeleted() || IsLost(e) })
+		fitting := shorten(Page{Events: x.Reactions, More: x.MoreReactions}, Query{Bytes: state.MaxReactionBytes})
+		x.Reactions, x.MoreReactions = fitting.Events, fitting.More
+	}
+	return nil
+}
+
+// withOwnDeletions empties the events from other regions whose deletion those may not have received yet.
+func (h *History) withOwnDeletions(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
+	for rest := events; len(rest) > 0; {
+		conv := rest[0].Conv
+		all, err := h.shards.Of(conv).ChangesOf(ctx, conv, idsOf(rest), nil, "")
+		if err != nil {
+			return nil, err
+		}
+
+		for i, x := range all {
+			if x.IsDeleted {
+				rest[i] = rest[i].Emptied()
+			}
+		}
+		rest = rest[len(all):]
+	}
+	return events, nil
+}
+
+// mergeChanges combines what two regions know of an entry.
+func mergeChanges(x, other state.Changes) state.Changes {
+	if other.Edit != nil && (x.Edit == nil || event.Order(other.Edit, x.Edit) > 0) {
+		x.Edit = other.Edit
+	}
+
+	pages := []Page{{Events: x.Reactions, More: x.MoreReactions}, {Events: other.Reactions, More: other.MoreReactions}}
+	shareEvents(pages)
+
+	merged := mergePages(pages[0], pages[1], Query{Limit: state.MaxReactions, Bytes: state.MaxReactionBytes})
+	x.Reactions, x.MoreReactions = merged.Events, merged.More
+	return x
+}
