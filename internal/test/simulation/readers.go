@@ -124,6 +124,10 @@ func (r *run) seesCalls(w witness, c summarized) {
 
 // observeContent records a conversation's history, pins and unread counts.
 func (r *run) observeContent(ctx context.Context, u reader, c summarized) error {
+	if err := u.observeCurrent(ctx, c); err != nil {
+		return err
+	}
+
 	pins, err := u.Pins(ctx, wire.ListPins{Conv: c.ID, Limit: wire.MaxPage})
 	if err != nil {
 		return err
