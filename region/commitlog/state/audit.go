@@ -73,7 +73,8 @@ func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 
 // pruneAudit removes the oldest entries until the audit log is within its age and count limits.
 func (t *txn) pruneAudit() error {
-	it, err := newIter(t.r, &pebble.IterOptions{LowerBound: []byte{tableAudit}, UpperBound: []byte{tableAudit + 1}})
+	low, high := []byte{tableAudit}, []byte{tableAudit + 1}
+	it, err := newIter(t.r, &pebble.IterOptions{LowerBound: low, UpperBound: high})
 	if err != nil {
 		return fmt.Errorf("read the audit log: %w", err)
 	}
@@ -86,7 +87,7 @@ func (t *txn) pruneAudit() error {
 		keys = append(keys, bytes.Clone(it.Key()))
 		t.s.meta.AuditEntries--
 	}
-	err = it.Close()
+	err = closeScan(t.Reader, it, len(keys), low, high)
 	for _, key := range keys {
 		err = errors.Join(err, t.delete(key))
 	}

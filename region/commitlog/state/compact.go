@@ -35,7 +35,7 @@ func (t *txn) compact(x *logpb.Compact) (Result, error) {
 	}
 	old, noteKey, err := t.lastRowOlderThan(x.GetOldest())
 	if err == nil && noteKey != nil {
-		err = t.b.DeleteRange([]byte{tableAge}, noteKey, nil) // older age markers are no longer needed
+		err = t.deleteRange([]byte{tableAge}, noteKey) // older age markers are no longer needed
 	}
 	if err != nil {
 		return Result{}, err
@@ -80,7 +80,7 @@ func (t *txn) removeRows(upto uint64) error {
 	if _, err := t.get(rowKey(upto), &last); err != nil {
 		return err
 	}
-	if err := t.b.DeleteRange(rowKey(meta.GetCompacted()+1), rowKey(upto+1), nil); err != nil {
+	if err := t.deleteRange(rowKey(meta.GetCompacted()+1), rowKey(upto+1)); err != nil {
 		return fmt.Errorf("remove rows: %w", err)
 	}
 	if meta.GetCompacted() < meta.GetLastRowWithContent() {

@@ -87,6 +87,7 @@
 //   - compact.go drops old rows, and trim.go drops content that the database has.
 //   - database_copies.go defines the database copies, which the database keeps besides events, and database.go restores
 //     a recovered log from the database.
+//   - tombstones.go keeps deleted keys from slowing down reads. Use its deleteRange instead of Pebble's.
 //   - purge.go explains why rows refer to content instead of copying it.
 //   - retention.go and expire.go delete old messages, and guard against wrong clocks.
 //   - hidden_rooms.go and room_deletion.go are the two stages of deleting a room.
@@ -105,4 +106,5 @@
 // # Ownership
 //
 // Apply and Restore belong to the goroutine that applies Raft's log. Any number of goroutines may read at any time.
+// A scan may start a compaction in the background, which Close ends.
 package state

@@ -48,7 +48,7 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 		return refuse(BadRequest, "subject of %d bytes: want 1 to %d", len(x.GetSubject()), maxNotificationText), nil
 	}
 	today := t.todaysMailCounts()
-	if err := t.b.DeleteRange([]byte{tableMailCount}, today, nil); err != nil {
+	if err := t.deleteRange([]byte{tableMailCount}, today); err != nil {
 		return Result{}, fmt.Errorf("remove old counts: %w", err)
 	}
 	key, count := slices.Concat(today, x.GetSubject()), &logpb.MailQuota{}

@@ -58,10 +58,10 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	if x.GetRemoveBefore() <= 0 {
 		return Result{}, nil
 	}
-	if err := t.b.DeleteRange(minuteKey(0, ""), minuteKey(x.GetRemoveBefore(), ""), nil); err != nil {
+	if err := t.deleteRange(minuteKey(0, ""), minuteKey(x.GetRemoveBefore(), "")); err != nil {
 		return Result{}, fmt.Errorf("remove old minutes: %w", err)
 	}
-	if err := t.b.DeleteRange(incidentKey(0, ""), incidentKey(x.GetRemoveBefore()*60_000, ""), nil); err != nil {
+	if err := t.deleteRange(incidentKey(0, ""), incidentKey(x.GetRemoveBefore()*60_000, "")); err != nil {
 		return Result{}, fmt.Errorf("remove old incidents: %w", err)
 	}
 	return Result{}, nil

@@ -43,7 +43,8 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 	if outcomes == nil || outcomes.GetCount() >= maxOutcomes || t.now < outcomes.GetSince()-outcomeBucketSpan ||
 		t.now > outcomes.GetSince()+outcomeBucketSpan {
 		outcomes = &logpb.Outcomes{Bucket: outcomes.GetBucket() + 1, Since: t.now}
-		if err := t.b.DeleteRange(outcomeKey(0, nil), outcomeKey(outcomes.GetBucket()-1, nil), nil); err != nil {
+		previous := outcomes.GetBucket() - 1
+		if err := t.deleteRange(outcomeKey(max(previous, 1)-1, nil), outcomeKey(previous, nil)); err != nil {
 			return r, fmt.Errorf("remove old outcomes: %w", err)
 		}
 		t.s.meta.Outcomes = outcomes

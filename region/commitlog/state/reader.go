@@ -14,8 +14,9 @@ import (
 
 // Reader reads a state. It is safe for concurrent use.
 type Reader struct {
-	r      keyReader
-	region string // the region of this log
+	r       keyReader
+	region  string            // the region of this log
+	cleaner *tombstoneCleaner // nil if the state is read-only
 }
 
 // message is a generated protobuf message.
@@ -107,7 +108,10 @@ func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", low, err)
 	}
+
+	found := 0
 	for ok := it.First(); ok; ok = it.Next() {
+		found++
 		value, err := it.ValueAndErr()
 		if err != nil {
 			return errors.Join(fmt.Errorf("read key %x: %w", it.Key(), err), it.Close())
@@ -117,10 +121,12 @@ func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err
 			return errors.Join(err, it.Close())
 		}
 		if !more {
+			high = it.Key()
 			break
 		}
 	}
-	if err := it.Close(); err != nil {
+
+	if err := closeScan(r, it, found, low, high); err != nil {
 		return fmt.Errorf("read keys from %x: %w", low, err)
 	}
 	return nil

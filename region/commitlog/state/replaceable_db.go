@@ -77,8 +77,9 @@ func (r Reader) consistent() (Reader, func() error) {
 	at := l.replacements.n.Load()
 	snap := l.NewSnapshot()
 	return Reader{
-		r:      &snapshotReader{Snapshot: snap, replacements: l.replacements, at: at},
-		region: r.region,
+		r:       &snapshotReader{Snapshot: snap, replacements: l.replacements, at: at},
+		region:  r.region,
+		cleaner: r.cleaner,
 	}, snap.Close
 }
 

@@ -3,7 +3,6 @@ package state
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/parley-chat/parley/internal/util/knob"
@@ -106,8 +105,8 @@ func (t *txn) clearRoomTables(id event.Conv) error { return t.clearTables(id, ro
 func (t *txn) clearTables(id event.Conv, tables ...byte) error {
 	for _, table := range tables {
 		prefix := append([]byte{table}, id[:]...)
-		if err := t.b.DeleteRange(prefix, keyAfter(prefix), nil); err != nil {
-			return fmt.Errorf("remove keys from %x: %w", prefix, err)
+		if err := t.deleteRange(prefix, keyAfter(prefix)); err != nil {
+			return err
 		}
 	}
 	return nil

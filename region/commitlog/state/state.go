@@ -161,7 +161,11 @@ func Open(cfg Config) (*State, error) {
 		log:          cfg.Logger,
 		convs:        make(map[event.Conv]*conversation),
 	}
-	s.Reader = Reader{r: &liveReader{DB: db, replacements: s.replacements}, region: cfg.Region}
+	s.Reader = Reader{
+		r:       &liveReader{DB: db, replacements: s.replacements},
+		region:  cfg.Region,
+		cleaner: &tombstoneCleaner{budget: maxWastedSteps, compact: s.compactRange},
+	}
 	if s.meta, err = s.Meta(); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
@@ -198,7 +202,10 @@ func (s *State) Flush() error {
 }
 
 // Close flushes and closes the state. No reader may be active.
-func (s *State) Close() error { return errors.Join(s.Flush(), engineOf(s).Close()) }
+func (s *State) Close() error {
+	s.cleaner.close()
+	return errors.Join(s.Flush(), engineOf(s).Close())
+}
 
 // Bytes returns the size of the state's tables on disk.
 func (s *State) Bytes() uint64 { return engineOf(s).Metrics().Table.Local.LiveSize }
@@ -219,7 +226,11 @@ func (s *State) Snapshot() *Snapshot {
 	at := s.replacements.n.Load()
 	snap := engineOf(s).NewSnapshot()
 	return &Snapshot{
-		Reader: Reader{r: &snapshotReader{Snapshot: snap, replacements: s.replacements, at: at}, region: s.region},
+		Reader: Reader{
+			r:       &snapshotReader{Snapshot: snap, replacements: s.replacements, at: at},
+			region:  s.region,
+			cleaner: s.cleaner,
+		},
 	}
 }
 

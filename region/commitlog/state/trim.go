@@ -39,7 +39,7 @@ func (t *txn) trimContent(x *logpb.TrimContent) (Result, error) {
 	}
 
 	trimmed := t.s.meta.GetTrimmed()
-	return Result{Progress: trimmed}, t.deleteReceipts(firstReceipt, receiptKey(trimmed+1))
+	return Result{Progress: trimmed}, t.deleteRange(firstReceipt, receiptKey(trimmed+1))
 }
 
 // lastRowToTrim records the command's receipt, and returns the last row that the database has had for long enough.
@@ -73,7 +73,7 @@ func (t *txn) addReceipt(x *logpb.TrimContent, after uint64) error {
 	}
 
 	key := receiptKey(x.GetUpto())
-	if err := t.deleteReceipts(append(key, 0), []byte{tableStored + 1}); err != nil {
+	if err := t.deleteRange(append(key, 0), []byte{tableStored + 1}); err != nil {
 		return err
 	}
 
@@ -81,11 +81,6 @@ func (t *txn) addReceipt(x *logpb.TrimContent, after uint64) error {
 		return err
 	}
 	return t.set(key, binary.BigEndian.AppendUint64(nil, uint64(x.GetAt())))
-}
-
-// deleteReceipts deletes the receipts from one key up to, but excluding, another.
-func (t *txn) deleteReceipts(from, to []byte) error {
-	return t.scan(from, to, func(key, _ []byte) (more bool, err error) { return true, t.b.Delete(key, nil) })
 }
 
 func receiptKey(row uint64) []byte { return binary.BigEndian.AppendUint64([]byte{tableStored}, row) }

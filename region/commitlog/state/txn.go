@@ -61,7 +61,7 @@ const (
 
 func newTxn(s *State) *txn {
 	b := engineOf(s).NewIndexedBatch()
-	t := &txn{Reader: Reader{r: b, region: s.region}, s: s, b: b, scratch: s.scratch}
+	t := &txn{Reader: Reader{r: b, region: s.region, cleaner: s.cleaner}, s: s, b: b, scratch: s.scratch}
 	t.flushedKeys.skipsMemtables = true
 	s.scratch = (scratch{})
 	if t.keys == nil {

@@ -1,0 +1,122 @@
+package state
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// Pebble cleans up after deletions only when enough has been written, which takes a quiet shard weeks. Until then, its
+// tombstones cost in two ways:
+//
+//   - After each range tombstone, the next read sorts all those in the memtable again. If they overlap, that takes
+//     quadratic time and memory. deleteRange therefore writes few of them, and starts each at a key that exists.
+//   - A scan steps over every deleted key and overwritten value in its range. So polling a queue, such as the notices
+//     that are due, costs more with each item that it once had. The tombstoneCleaner compacts such ranges.
+//
+// Neither changes which keys the state has, so voters needn't agree on them, and they need no entry version.
+
+const (
+	// maxPointDeletions is how many keys deleteRange deletes one by one.
+	maxPointDeletions = 256
+	// A scan is wasteful if it takes more than freeSteps, plus stepsPerKey for each key that it finds.
+	freeSteps, stepsPerKey = 64, 4
+	// maxWastedSteps take a few seconds of CPU time, which pays for the compaction of a range in a large shard.
+	maxWastedSteps = 30_000_000
+)
+
+// deleteRange deletes the keys from low up to, but excluding, high.
+func (t *txn) deleteRange(low, high []byte) error {
+	var keys [][]byte
+	err := t.scan(low, high, func(key, _ []byte) (more bool, err error) {
+		keys = append(keys, bytes.Clone(key))
+		return len(keys) <= maxPointDeletions, nil
+	})
+
+	if err != nil || len(keys) > maxPointDeletions { // a range tombstone also deletes keys that can't be read
+		if len(keys) > 0 {
+			low = keys[0]
+		}
+		if err := t.b.DeleteRange(low, high, nil); err != nil {
+			return fmt.Errorf("remove keys from %x: %w", low, err)
+		}
+		return nil
+	}
+
+	for _, key := range keys {
+		if err := t.delete(key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// closeScan closes an iterator that has found a number of keys between low and high, and counts its wasted steps.
+func closeScan(r Reader, it *pebble.Iterator, found int, low, high []byte) error {
+	wasted := int(it.Stats().InternalStats.PointCount) - freeSteps - found*stepsPerKey
+	if wasted > 0 && r.cleaner != nil {
+		r.cleaner.addWaste(wasted, low, high)
+	}
+	return it.Close()
+}
+
+// tombstoneCleaner compacts a range of keys whenever scans have wasted about as much work as that takes. It picks the
+// range of the scan that exceeds the budget, so each range's chance is its share of the waste. It runs at most one
+// goroutine, which close ends.
+type tombstoneCleaner struct {
+	budget  int // steps
+	compact func(ctx context.Context, low, high []byte)
+	running sync.WaitGroup
+
+	mu       sync.Mutex
+	wasted   int
+	cancel   context.CancelFunc // nil unless a compaction runs
+	isClosed bool
+}
+
+// addWaste counts the steps that a scan has wasted in a range. It doesn't block.
+func (c *tombstoneCleaner) addWaste(steps int, low, high []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.wasted += steps
+	if c.wasted < c.budget || c.cancel != nil || c.isClosed {
+		return
+	}
+
+	ctx, cancel := context.WithCancel(context.Background())
+	c.cancel = cancel
+	first, last := bytes.Clone(low), bytes.Clone(high)
+	c.running.Go(func() {
+		defer cancel()
+		c.compact(ctx, first, last)
+
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.wasted = 0
+		c.cancel = nil
+	})
+}
+
+func (c *tombstoneCleaner) close() {
+	c.mu.Lock()
+	c.isClosed = true
+	if c.cancel != nil {
+		c.cancel()
+	}
+	c.mu.Unlock()
+
+	c.running.Wait()
+}
+
+// compactRange makes Pebble drop the tombstones and overwritten values from low to high, inclusive.
+func (s *State) compactRange(ctx context.Context, low, high []byte) {
+	if s.damage.checkTables() != nil {
+		return // compactions may fail, and each flush then brings a write stall closer
+	}
+	if err := engineOf(s).Compact(ctx, low, append(high, 0), false); err != nil {
+		s.log.Debug("cannot compact deleted keys", "err", err) // Pebble reports a failing disk to ObserveFlush
+	}
+}
