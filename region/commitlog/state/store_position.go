@@ -2,6 +2,9 @@ package state
 
 import (
 	"encoding/binary"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/parley-chat/parley/region/event"
 )
@@ -42,14 +45,48 @@ func (r Reader) StorePosition() (StorePosition, error) {
 			break
 		}
 	}
-	err = r.scan([]byte{tableAge}, []byte{tableAge + 1}, func(key, value []byte) (more bool, err error) {
-		if binary.BigEndian.Uint64(value) <= p.Row {
-			return true, nil
-		}
-		if at := int64(binary.BigEndian.Uint64(key[1:])); p.UnstoredSince == 0 || at < p.UnstoredSince {
-			p.UnstoredSince = at
-		}
-		return false, nil
-	})
+
+	at, err := r.firstTimeAfter(p.Row)
+	if at != 0 && (p.UnstoredSince == 0 || at < p.UnstoredSince) {
+		p.UnstoredSince = at
+	}
 	return p, err
+}
+
+// markerSpan is the time, in milliseconds, whose age markers firstTimeAfter skips at once.
+const markerSpan = 3 * 60 * 60 * 1000
+
+// firstTimeAfter returns the time of the first age marker that counts rows after the given one, or 0. There is a marker
+// for each minute of a week, so it first tries the last one of each span. A binary search would be misled by the
+// markers of a wrong clock.
+func (r Reader) firstTimeAfter(row uint64) (int64, error) {
+	low, high := []byte{tableAge}, []byte{tableAge + 1}
+	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: low, UpperBound: high})
+	if err != nil {
+		return 0, fmt.Errorf("read ages: %w", err)
+	}
+	isLater := func() bool {
+		value := it.Value() // empty after an error, which Close returns
+		return len(value) == 0 || binary.BigEndian.Uint64(value) > row
+	}
+
+	var spanEnd int64
+	found := 0
+	for ok := it.First(); ok; ok = it.Next() {
+		found++
+		at := int64(binary.BigEndian.Uint64(it.Key()[1:]))
+		if isLater() {
+			return at, closeScan(r, it, found, low, high)
+		}
+		if at < spanEnd {
+			continue
+		}
+
+		found++
+		spanEnd = at + markerSpan
+		if it.SeekLT(timeKey(tableAge, spanEnd, "")) && isLater() {
+			it.SeekGE(timeKey(tableAge, at, ""))
+		}
+	}
+	return 0, closeScan(r, it, found, low, high)
 }

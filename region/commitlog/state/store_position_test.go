@@ -1,6 +1,7 @@
 package state
 
 import (
+	"encoding/binary"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -36,4 +37,25 @@ func TestStorePositionHasTheTimeOfTheFirstRowThatWaits(t *testing.T) {
 	aa.say(room, "a0", "waits")
 	require.Equal(t, stored, position().Row)
 	require.InDelta(t, notedAt, position().UnstoredSince, 10, "a read mark has no time")
+}
+
+func TestStorePositionSkipsMostAgeMarkers(t *testing.T) {
+	s, _ := newCrowd(t, 0)
+	const week = 7 * 24 * 60
+	s.writeKeys(func(x *txn) {
+		for minute := range uint64(week + 1) {
+			require.NoError(t, x.set(timeKey(tableAge, int64(minute)*60_000, ""), binary.BigEndian.AppendUint64(nil, minute)))
+		}
+		require.NoError(t, x.set(timeKey(tableAge, 50*week*60_000, ""), make([]byte, 8)), "from a wrong clock")
+	})
+
+	for stored, minute := range map[uint64]int64{0: 1, 178: 179, 179: 180, 180: 181, week - 2: week - 1, week - 1: week, week: 0} {
+		s.writeKeys(func(x *txn) { require.NoError(t, x.put([]byte{tableMeta}, &logpb.Meta{Stored: stored})) })
+		keys := s.keysReadBy(func() {
+			p, err := s.StorePosition()
+			require.NoError(t, err)
+			require.Equal(t, minute*60_000, p.UnstoredSince)
+		})
+		require.Less(t, keys, 500)
+	}
 }
