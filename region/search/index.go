@@ -231,6 +231,10 @@ func (x *index) drop(conv event.Conv) (isDone bool, err error) {
 		return false, err
 	}
 	ok := it.First()
+	start := all
+	if ok {
+		start = bytes.Clone(it.Key()) // overlapping range deletions take quadratic memory
+	}
 	for ; ok && b.messages > -maxDropped && err == nil; ok = it.Next() {
 		b.messages--
 		place := it.Key()[len(all):]
@@ -250,7 +254,7 @@ func (x *index) drop(conv event.Conv) (isDone bool, err error) {
 	if err = errors.Join(err, it.Close()); err != nil || b.messages == 0 {
 		return err == nil, err
 	}
-	if err := b.b.DeleteRange(all, end, nil); err != nil {
+	if err := b.b.DeleteRange(start, end, nil); err != nil {
 		return false, err
 	}
 	return !ok, b.commit(*x.meta.Load())

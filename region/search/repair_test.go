@@ -156,6 +156,36 @@ func TestDroppedConversationIsAddedAgain(t *testing.T) {
 	}
 }
 
+func TestStepsOfADropDoNotOverlap(t *testing.T) {
+	x, err := openIndex("index", vfs.NewMem(), nil, slog.New(slog.DiscardHandler), func(error) {})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, x.close()) }()
+	room := event.KeyedRoom("ann", "room")
+	b := x.batch()
+	for i := range maxDropped + 1 {
+		e := &event.Event{Conv: room, From: "ann", Stamp: event.Stamp{TS: int64(i)}, Text: "hello"}
+		require.NoError(t, b.put(e, documentOf(e, e.Text)))
+	}
+	require.NoError(t, b.commit(*x.meta.Load()))
+
+	for range 2 {
+		defer x.db.NewSnapshot().Close() // keeps Pebble from merging tombstones
+		_, err := x.drop(room)
+		require.NoError(t, err)
+	}
+
+	require.NoError(t, x.db.Flush())
+	levels, err := x.db.SSTables(pebble.WithProperties())
+	require.NoError(t, err)
+	var fragments uint64
+	for _, tables := range levels {
+		for _, table := range tables {
+			fragments += table.Properties.NumRangeDeletions
+		}
+	}
+	require.EqualValues(t, 2, fragments)
+}
+
 // The indexes use half of what the node leaves idle, from a quarter of a processor to a whole one.
 func TestShareOfProcessors(t *testing.T) {
 	require.InDelta(t, 0.25, shareOf(2, 2), 0)
