@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
@@ -172,6 +173,36 @@ func (c *Cluster) progressOf(s *commitlog.Shard) *clusterpb.ProgressReply {
 		}
 	}
 	return p
+}
+
+// progressTimeout bounds HaveVotersApplied. It is short, because a purge asks for one shard after another.
+const progressTimeout = 2 * time.Second
+
+// HaveVotersApplied reports whether all other voters of a shard confirm that they have applied an entry. That includes
+// voters that are still catching up.
+func (c *Cluster) HaveVotersApplied(ctx context.Context, s *commitlog.Shard, entry uint64) bool {
+	voters, err := s.Voters()
+	if err != nil {
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
+	defer cancel()
+	request := &clusterpb.ProgressRequest{Shard: uint32(s.Number()), Revision: c.Placement().GetRevision()}
+	for _, v := range voters {
+		if v.Name == c.cfg.Node {
+			continue
+		}
+		client, err := c.client(v.Name)
+		if err != nil {
+			return false
+		}
+		progress, err := client.Progress(ctx, request)
+		if err != nil || progress.GetApplied() < entry {
+			return false
+		}
+	}
+	return true
 }
 
 // Progress implements the gRPC service.

@@ -21,8 +21,12 @@ const (
 	DefaultWithin = 24 * time.Hour
 	// maxCheckInterval is how often a Purger looks for deletions, unless Config.Within is short.
 	maxCheckInterval = time.Minute
+	// maxVoterWait is how long a purge that is due waits for other voters, unless Config.Within is short.
+	maxVoterWait = 15 * time.Minute
 	// recordFile has the records of a shard by the name of the part, in the shard's folder.
 	recordFile = "purge.json"
+	// logPart names the part that has Raft's log and the state.
+	logPart = "log"
 )
 
 // Func removes what was deleted up to d from some files of a shard.
@@ -36,6 +40,8 @@ type Config struct {
 	Dir string
 	// Shards returns the shards that this node holds now.
 	Shards func() []*commitlog.Shard
+	// HaveVotersApplied reports whether all other voters of a shard have applied an entry; nil if there are none.
+	HaveVotersApplied func(ctx context.Context, shard *commitlog.Shard, entry uint64) bool
 	// Index purges a shard's search index; nil if the node has none.
 	Index Func
 	// Now is the node's clock; nil means time.Now.
@@ -114,7 +120,9 @@ func (p *Purger) check(ctx context.Context) {
 		}
 	}
 	for i, x := range p.parts {
-		if d := targets[i]; d.Entry != 0 && d.Entry != x.Entry && p.isDue(x) && ctx.Err() == nil {
+		d := targets[i]
+		isPending := d.Entry != 0 && d.Entry != x.Entry
+		if isPending && p.isDue(x) && !p.shouldWaitForVoters(ctx, x, d) && ctx.Err() == nil {
 			p.purge(ctx, x, d, checkedAt)
 		}
 	}
@@ -122,11 +130,26 @@ func (p *Purger) check(ctx context.Context) {
 
 // isDue reports whether enough time has passed since a part was last purged, or failed to be.
 func (p *Purger) isDue(x *part) bool {
-	hasPassed := func(d time.Duration, since time.Time) bool {
-		elapsed := p.cfg.Now().Sub(since)
-		return elapsed >= d || elapsed < 0 // the clock was set back
+	return p.hasPassed(p.cfg.Within/2, x.Began) && p.hasPassed(p.cfg.Within/100, x.failedAt)
+}
+
+// shouldWaitForVoters reports whether to postpone a purge that is due, because another voter would then need a copy of
+// the whole shard. Followers wait too, since they may lead by the time that the voter returns.
+func (p *Purger) shouldWaitForVoters(ctx context.Context, x *part, d commitlog.Deletion) bool {
+	if x.name != logPart || p.cfg.HaveVotersApplied == nil {
+		return false
 	}
-	return hasPassed(p.cfg.Within/2, x.Began) && hasPassed(p.cfg.Within/100, x.failedAt)
+
+	wait := min(maxVoterWait, p.cfg.Within/4)
+	if p.hasPassed(wait, x.PendingSince) && p.hasPassed(p.cfg.Within/2+wait, x.Began) {
+		return false
+	}
+	return !p.cfg.HaveVotersApplied(ctx, x.shard, d.Entry+1) // Raft continues only from an entry that both have
+}
+
+func (p *Purger) hasPassed(d time.Duration, since time.Time) bool {
+	elapsed := p.cfg.Now().Sub(since)
+	return elapsed >= d || elapsed < 0 // the clock was set back
 }
 
 // purge purges a part up to d. Any later deletion was first seen at checkedAt.
@@ -180,7 +203,9 @@ func (p *Purger) load(shards []*commitlog.Shard) {
 				progress: records[name], name: name, number: i, shard: shard, purge: purge, failures: failures,
 			})
 		}
-		add("log", func(ctx context.Context, s *commitlog.Shard, d commitlog.Deletion) error { return s.Purge(ctx, d) })
+		add(logPart, func(ctx context.Context, s *commitlog.Shard, d commitlog.Deletion) error {
+			return s.Purge(ctx, d)
+		})
 		if p.cfg.Index != nil {
 			add("search", p.cfg.Index)
 		}

@@ -278,3 +278,29 @@ func TestShardsThatComeAndGoDoNotDelayAPurge(t *testing.T) {
 	n.checkAfter(time.Minute)
 	require.Equal(t, Status{Within: DefaultWithin, Last: n.now}, n.Status())
 }
+
+func TestPurgeWaitsForAnAbsentVoterForALimitedTime(t *testing.T) {
+	t.Parallel()
+	for within, wait := range map[time.Duration]time.Duration{DefaultWithin: 15 * time.Minute, 20 * time.Minute: 5 * time.Minute} {
+		n := newNode(t)
+		configure := func() {
+			n.cfg.Within, n.cfg.Index = within, nil
+			n.cfg.HaveVotersApplied = func(context.Context, *commitlog.Shard, uint64) bool { return false }
+		}
+		configure()
+
+		for _, untilDue := range []time.Duration{0, within / 2} {
+			n.delete("ann", n.say("ann", "zzmessage"))
+			n.checkAfter(0)
+			n.checkAfter(untilDue + wait - time.Second)
+			require.Contains(t, n.places("zzmessage"), "raft")
+
+			n.restart() // which doesn't prolong the wait
+			configure()
+			n.say("ann", "hello")
+			n.checkAfter(0)
+			n.checkAfter(time.Second)
+			require.NotContains(t, n.places("zzmessage"), "raft")
+		}
+	}
+}

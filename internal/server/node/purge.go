@@ -13,10 +13,11 @@ func purgePart(n *Node) part {
 	return part{
 		start: func(context.Context) error {
 			cfg := purge.Config{
-				Within: n.cfg.Log.PurgeWithin,
-				Dir:    n.cfg.DataDir,
-				Shards: n.cluster.LocalShards,
-				Logger: n.log,
+				Within:            n.cfg.Log.PurgeWithin,
+				Dir:               n.cfg.DataDir,
+				Shards:            n.cluster.LocalShards,
+				HaveVotersApplied: n.cluster.HaveVotersApplied,
+				Logger:            n.log,
 			}
 			if n.search != nil {
 				cfg.Index = n.search.Purge
