@@ -26,3 +26,13 @@ func TestAStepOfTheWallClockChangesNoDuration(t *testing.T) {
 		})
 	}
 }
+
+func TestSkippedTimeIsNoJump(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		var c clock.Settable
+		before := c.Now()
+		c.Skip(time.Hour)
+		require.Equal(t, time.Hour, c.Now().Sub(before))
+		require.Zero(t, clock.SetBetween(before, c.Now()))
+	})
+}

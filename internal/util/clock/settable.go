@@ -8,14 +8,17 @@ import (
 
 // Settable is the machine's clock, with a wall clock that Step sets to another time. Tests and drills use it. In a
 // synctest bubble it is the clock of the bubble.
-type Settable struct{ ahead atomic.Int64 }
+type Settable struct{ ahead, skipped atomic.Int64 }
 
 // Step sets the wall clock forward by d, or back. The monotonic clock goes on.
 func (s *Settable) Step(d time.Duration) { s.ahead.Add(int64(d)) }
 
+// Skip moves both the wall clock and the monotonic clock forward by d, as if that time had passed. No timer fires.
+func (s *Settable) Skip(d time.Duration) { s.skipped.Add(int64(d)) }
+
 // Now returns what time.Now would return on a machine whose wall clock was set with Step.
 func (s *Settable) Now() time.Time {
-	now := time.Now()
+	now := time.Now().Add(time.Duration(s.skipped.Load()))
 	unix := now.UnixNano()
 	wall := time.Duration(unix-year1885) + time.Duration(s.ahead.Load())
 	r := (*reading)(unsafe.Pointer(&now))
