@@ -6247,6 +6247,7 @@ type ReplicationBatch struct {
 	Database       bool                   `protobuf:"varint,225,opt,name=database,proto3" json:"database,omitempty"`                                                          // the items are from this region's own database, without origin and position; from version 3 on
 	RestoreStep    RestoreStep            `protobuf:"varint,2150,opt,name=restore_step,json=restoreStep,proto3,enum=parley.log.v1.RestoreStep" json:"restore_step,omitempty"` // with database; from version 5 on
 	Tenure         uint64                 `protobuf:"fixed64,3300,opt,name=tenure,proto3" json:"tenure,omitempty"`                                                            // in which the other log had reached upto; from version 6 on
+	Ahead          uint64                 `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"`                                                               // replaces after and upto: the items are some of those up to this row; from version 8 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -6340,6 +6341,13 @@ func (x *ReplicationBatch) GetRestoreStep() RestoreStep {
 func (x *ReplicationBatch) GetTenure() uint64 {
 	if x != nil {
 		return x.Tenure
+	}
+	return 0
+}
+
+func (x *ReplicationBatch) GetAhead() uint64 {
+	if x != nil {
+		return x.Ahead
 	}
 	return 0
 }
@@ -7388,6 +7396,7 @@ type LinkPosition struct {
 	Tenure        uint64                 `protobuf:"fixed64,3300,opt,name=tenure,proto3" json:"tenure,omitempty"`     // in which the log had reached the row; from version 6 on
 	Suspended     *LinkPosition          `protobuf:"bytes,3301,opt,name=suspended,proto3" json:"suspended,omitempty"` // only in answers to a query: the position that waits for a reconciliation
 	Former        *PositionCheck         `protobuf:"bytes,3302,opt,name=former,proto3" json:"former,omitempty"`       // the last position in the region's previous log, which may return; from version 6 on
+	Ahead         *LinkPosition          `protobuf:"bytes,3900,opt,name=ahead,proto3" json:"ahead,omitempty"`         // how far the link has last read ahead: see state/read_ahead.go; from version 8 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7467,6 +7476,13 @@ func (x *LinkPosition) GetSuspended() *LinkPosition {
 func (x *LinkPosition) GetFormer() *PositionCheck {
 	if x != nil {
 		return x.Former
+	}
+	return nil
+}
+
+func (x *LinkPosition) GetAhead() *LinkPosition {
+	if x != nil {
+		return x.Ahead
 	}
 	return nil
 }
@@ -8410,7 +8426,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04Step\x12\t\n" +
 	"\x05WHOLE\x10\x00\x12\t\n" +
 	"\x05SPEND\x10\x01\x12\t\n" +
-	"\x05ENTER\x10\x02\"\xdd\x02\n" +
+	"\x05ENTER\x10\x02\"\xf4\x02\n" +
 	"\x10ReplicationBatch\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x14\n" +
@@ -8420,7 +8436,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0ereconciliation\x18\x06 \x01(\v2\x1d.parley.log.v1.ReconciliationR\x0ereconciliation\x12\x1b\n" +
 	"\bdatabase\x18\xe1\x01 \x01(\bR\bdatabase\x12>\n" +
 	"\frestore_step\x18\xe6\x10 \x01(\x0e2\x1a.parley.log.v1.RestoreStepR\vrestoreStep\x12\x17\n" +
-	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\"\x96\x01\n" +
+	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x12\x15\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\x04R\x05ahead\"\x96\x01\n" +
 	"\x0eReconciliation\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12&\n" +
@@ -8526,7 +8543,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x11row_of_last_event\x18\xf4\x1c \x01(\x04R\x0erowOfLastEvent\x12,\n" +
 	"\x12time_of_last_event\x18\xf5\x1c \x01(\x03R\x0ftimeOfLastEvent\x12$\n" +
 	"\rlast_deletion\x18\xd2\x06 \x01(\x04R\flastDeletion\x122\n" +
-	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"\xf9\x01\n" +
+	"\x15last_row_with_content\x18\xd3\x06 \x01(\x04R\x12lastRowWithContent\"\xad\x02\n" +
 	"\fLinkPosition\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1c\n" +
@@ -8534,7 +8551,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
 	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x12:\n" +
 	"\tsuspended\x18\xe5\x19 \x01(\v2\x1b.parley.log.v1.LinkPositionR\tsuspended\x125\n" +
-	"\x06former\x18\xe6\x19 \x01(\v2\x1c.parley.log.v1.PositionCheckR\x06former\"\xf8\x04\n" +
+	"\x06former\x18\xe6\x19 \x01(\v2\x1c.parley.log.v1.PositionCheckR\x06former\x122\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\v2\x1b.parley.log.v1.LinkPositionR\x05ahead\"\xf8\x04\n" +
 	"\x03Row\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -8910,22 +8928,23 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	86,  // 202: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
 	73,  // 203: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
 	87,  // 204: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	75,  // 205: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 206: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 207: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	109, // 208: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	44,  // 209: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 210: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	76,  // 211: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 212: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 213: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	81,  // 214: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	82,  // 215: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	216, // [216:216] is the sub-list for method output_type
-	216, // [216:216] is the sub-list for method input_type
-	216, // [216:216] is the sub-list for extension type_name
-	216, // [216:216] is the sub-list for extension extendee
-	0,   // [0:216] is the sub-list for field type_name
+	73,  // 205: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	75,  // 206: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 207: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 208: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	109, // 209: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	44,  // 210: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 211: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	76,  // 212: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 213: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 214: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	81,  // 215: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	82,  // 216: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	217, // [217:217] is the sub-list for method output_type
+	217, // [217:217] is the sub-list for method input_type
+	217, // [217:217] is the sub-list for extension type_name
+	217, // [217:217] is the sub-list for extension extendee
+	0,   // [0:217] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

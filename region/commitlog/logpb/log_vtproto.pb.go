@@ -6465,6 +6465,15 @@ func (m *ReplicationBatch) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Ahead != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Ahead))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xf3
+		i--
+		dAtA[i] = 0xe0
+	}
 	if m.Tenure != 0 {
 		i -= 8
 		binary.LittleEndian.PutUint64(dAtA[i:], uint64(m.Tenure))
@@ -7670,6 +7679,20 @@ func (m *LinkPosition) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.Ahead != nil {
+		size, err := m.Ahead.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xf3
+		i--
+		dAtA[i] = 0xe2
 	}
 	if m.Former != nil {
 		size, err := m.Former.MarshalToSizedBufferVT(dAtA[:i])
@@ -10606,6 +10629,9 @@ func (m *ReplicationBatch) SizeVT() (n int) {
 	if m.Tenure != 0 {
 		n += 11
 	}
+	if m.Ahead != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.Ahead))
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -11065,6 +11091,10 @@ func (m *LinkPosition) SizeVT() (n int) {
 	}
 	if m.Former != nil {
 		l = m.Former.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.Ahead != nil {
+		l = m.Ahead.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
@@ -28651,6 +28681,25 @@ func (m *ReplicationBatch) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Tenure = uint64(binary.LittleEndian.Uint64(dAtA[iNdEx:]))
 			iNdEx += 8
+		case 3900:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Ahead", wireType)
+			}
+			m.Ahead = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Ahead |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -31626,6 +31675,42 @@ func (m *LinkPosition) UnmarshalVT(dAtA []byte) error {
 				m.Former = &PositionCheck{}
 			}
 			if err := m.Former.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 3900:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Ahead", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.Ahead == nil {
+				m.Ahead = &LinkPosition{}
+			}
+			if err := m.Ahead.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

@@ -31,7 +31,7 @@ func (r Reader) readPositionsAt(meta *logpb.Meta) ([]*logpb.Pos, error) {
 	err := r.scan([]byte{tableLink}, []byte{tableLink + 1}, func(_, value []byte) (bool, error) {
 		p := &logpb.LinkPosition{}
 		err := p.UnmarshalVT(value)
-		positions = append(positions, &logpb.Pos{Origin: p.GetOrigin(), Seq: p.GetRow()})
+		positions = append(positions, &logpb.Pos{Origin: p.GetOrigin(), Seq: FurthestRead(p).GetRow()})
 		return true, err
 	})
 	return latestPositions(positions, meta.GetInheritedPositions()), err

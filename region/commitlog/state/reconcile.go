@@ -200,9 +200,10 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	}
 	former := p.GetFormer()
 	if p.GetOrigin() != "" && !SameLog(p.GetOrigin(), batch.GetOrigin()) {
-		former = &logpb.PositionCheck{Origin: p.GetOrigin(), Row: p.GetRow(), Tenure: p.GetTenure()}
+		read := FurthestRead(p)
+		former = &logpb.PositionCheck{Origin: read.GetOrigin(), Row: read.GetRow(), Tenure: read.GetTenure()}
 	}
-	p = &logpb.LinkPosition{Origin: batch.GetOrigin(), Row: batch.GetUpto()}
+	p = &logpb.LinkPosition{Origin: batch.GetOrigin(), Row: batch.GetUpto(), Ahead: p.GetAhead()}
 	if t.version >= VersionTenures {
 		p.Tenure, p.Former = batch.GetTenure(), former
 	}

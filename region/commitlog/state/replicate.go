@@ -31,6 +31,9 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	if batch.GetAhead() > 0 && t.version >= VersionReadAhead {
+		return t.replicateAhead(from, p, batch)
+	}
 	if !isReadable(p, batch.GetOrigin()) {
 		return refuse(WrongPosition, "the commit log has no position in %s to resume from", batch.GetOrigin()), nil
 	}

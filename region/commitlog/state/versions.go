@@ -241,6 +241,8 @@ const (
 	// versionRelayedEvents is the first version in which replicas pass on the events of a former replica: see
 	// former_replicas.go.
 	versionRelayedEvents = 8
+	// VersionReadAhead is the first version in which a link can write items beyond its position: see read_ahead.go.
+	VersionReadAhead = 8
 	// versionDuplicateRecords is the first version that replicates which events are copies of each other: see
 	// duplicate_records.go.
 	versionDuplicateRecords = 8
