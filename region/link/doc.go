@@ -12,6 +12,8 @@
 //   - An interrupted reader continues without losing or duplicating events.
 //   - The events of an origin are written in order. Missing earlier events are fetched first, or recorded as lost if no
 //     region has them.
+//   - From entry version 8 on, other conversations don't wait for a long fetch, unless the region has never read that
+//     log. Users' homes, notices and the position do wait: see read_ahead.go.
 //   - A region that has lost its log gets back the events that other regions have.
 //   - If a log has lost rows that a reader has already read, the reader applies nothing from it until the log has a new
 //     origin (rollback.go). Meanwhile, that log's region counts as down.
@@ -65,5 +67,5 @@
 // # Ownership
 //
 // Links owns its connections and readers. Close ends them. A Service only counts its tunnels. Links.mu is locked
-// before peer.mu, and path.mu last.
+// before peer.mu, and path.mu last. lookahead.mu is a leaf.
 package link

@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -22,17 +23,33 @@ const (
 type missing struct {
 	conv        event.Conv
 	after, upto event.Cursor
+	waiting     *linkpb.Rows // the rows that need the events; nil in a reconciliation
 	// isReconciling means that this region also asks the other regions, over their own links. So it is not an error if
 	// the history region cannot be reached now.
 	isReconciling bool
 	// isKnownLost means that an earlier search has recorded the events as lost.
 	isKnownLost bool
-	write       func([]*logpb.ReplicationItem) error // writes what was fetched to this region's log
+	// isFormerReplica means that no member needs the conversation in this region yet.
+	isFormerReplica bool
+	write           func([]*logpb.ReplicationItem) error // writes what was fetched to this region's log
+}
+
+// isLong reports whether other conversations shouldn't wait for the fetch. That includes a single page of a former
+// replica, because a move or a standby can bring back thousands of them in a row.
+func (m missing) isLong() bool {
+	return m.isFormerReplica || m.after.Count(m.upto) > uint64(knob.FetchedEvents.Or(maxFetchEvents))
 }
 
 // fetch reads missing events from the other region and writes them, page by page. Events that neither the other region
 // nor its history region has are recorded as lost. Otherwise later events would wait for them.
+//
+// If the fetch is long, a reader that reads ahead skips the conversation instead.
 func (r *reader) fetch(ctx context.Context, m missing) error {
+	if r.ahead != nil && m.isLong() {
+		r.ahead.skipped[m.conv] = true
+		return nil
+	}
+
 	q := history.Query{
 		Forward:       true,
 		After:         m.after,
@@ -43,6 +60,9 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		AllowsTrimmed: true,
 	}
 	for more := !q.After.Covers(q.Upto); more; {
+		if r.lookahead != nil && m.isLong() {
+			r.lookahead.keepRunning(r, m.waiting)
+		}
 		page, err := r.peer.page(ctx, m.conv, q)
 		if m.isReconciling && !q.LocalOnly && errors.Is(err, shard.ErrUnavailable) {
 			q.LocalOnly = true

@@ -260,5 +260,5 @@ func (s *Service) Heard(ctx context.Context, q *linkpb.HeardRequest) (*logpb.Lin
 		return &logpb.LinkPosition{}, nil
 	}
 	p, err := shard.LinkPosition(ctx, q.GetLost())
-	return &logpb.LinkPosition{Origin: p.GetOrigin(), Row: p.GetRow()}, toStatus(err)
+	return &logpb.LinkPosition{Origin: p.GetOrigin(), Row: state.FurthestRead(p).GetRow()}, toStatus(err)
 }

@@ -52,6 +52,9 @@ type reader struct {
 
 	// lost is set in a reader that only reconciles, alongside the reader that follows the log: see lost_regions.go.
 	lost string
+	// lookahead is set in the reader that follows the log, and ahead in the one that reads ahead: see read_ahead.go.
+	lookahead *lookahead
+	ahead     *overtaking
 }
 
 // follow starts the readers for a region.
@@ -74,6 +77,8 @@ func (r *reader) read(ctx context.Context) {
 	unavailable := 0 // consecutive attempts to which a node answered that its log is unavailable
 	r.lastUp, r.hasWarned = time.Now(), false
 	defer r.markRestored()
+	r.lookahead = &lookahead{ctx: ctx}
+	defer r.lookahead.running.Wait()
 	for ctx.Err() == nil {
 		start, route := time.Now(), r.peer.conn.route()
 		wasUp, err := r.follow(ctx)
@@ -196,19 +201,14 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 	readCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	via := r.peer.conn.route().via // the stream ends when the route changes
-	stream, rows, err := r.peer.startReading(readCtx, &linkpb.ReadRequest{
-		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
-		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones, Read: positionChecks(position),
-	})
+	stream, rows, err := r.peer.startReading(readCtx, r.readRequest(position))
 	if err != nil {
 		return err
 	}
 	source := rows.GetClock().GetNode()
 	r.log.Info("link established", "origin", rows.GetOrigin(), "position", rows.GetAfter())
 	onConnected()
-	// If the origins differ, this is another log, or the rows after the position were removed.
-	isSameLog := rows.GetOrigin() == position.GetOrigin()
-	if !isSameLog || !slices.Equal(position.GetZones(), r.zones) {
+	if !r.canResume(position, rows) {
 		cancel()
 		r.log.Info("reconciling with another region: no usable position in its commit log")
 		return r.reconcile(ctx, silenceTimer, position.GetOrigin())
@@ -229,11 +229,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 			continue
 		}
 		silenceTimer.Pause()
-		if slices.ContainsFunc(rows.GetItems(), func(x *logpb.ReplicationItem) bool { return x.GetEvent() != nil }) {
-			r.peer.conn.pace.Alert()
-		}
-		r.peer.addLinkTimes(rows.GetItems())
-		addLinkNodes(rows.GetItems(), source, via)
+		r.recordArrival(rows.GetItems(), source, via)
 		if err := r.replicate(ctx, rows); err != nil {
 			return err
 		}
@@ -241,6 +237,30 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 			return nil
 		}
 	}
+}
+
+// readRequest returns the request for the rows after a position.
+func (r *reader) readRequest(position *logpb.LinkPosition) *linkpb.ReadRequest {
+	return &linkpb.ReadRequest{
+		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
+		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones, Read: positionChecks(position),
+		Ahead: r.ahead != nil,
+	}
+}
+
+// canResume reports whether a stream that begins with greeting continues from a position. If the origins differ, this
+// is another log, or the rows after the position were removed.
+func (r *reader) canResume(position *logpb.LinkPosition, greeting *linkpb.Rows) bool {
+	return greeting.GetOrigin() == position.GetOrigin() && slices.Equal(position.GetZones(), r.zones)
+}
+
+// recordArrival notes that the link is busy if it has carried events, and adds the link to their traces.
+func (r *reader) recordArrival(items []*logpb.ReplicationItem, source, via string) {
+	if slices.ContainsFunc(items, func(x *logpb.ReplicationItem) bool { return x.GetEvent() != nil }) {
+		r.peer.conn.pace.Alert()
+	}
+	r.peer.addLinkTimes(items)
+	addLinkNodes(items, source, via)
 }
 
 // errSilent ends a link that was silent for maxSilence.
@@ -254,7 +274,7 @@ func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
 		return err
 	}
 	for {
-		refusal, err := r.writeItems(ctx, rows, rows.GetUpto(), rows.GetItems())
+		refusal, err := r.writeItems(ctx, rows, rows.GetUpto(), r.withoutSkipped(rows.GetItems()))
 		if err != nil || refusal == nil {
 			return err
 		}
@@ -295,6 +315,9 @@ func (r *reader) writeItems(
 		if len(items) == 0 {
 			batch.Upto = upto
 		}
+		if r.ahead != nil {
+			batch.After, batch.Upto, batch.Ahead = 0, 0, rows.GetUpto()
+		}
 		result, err := r.localShard().Replicate(ctx, batch)
 		if err != nil || result.Refusal != nil || len(items) == 0 {
 			return result.Refusal, err
@@ -331,11 +354,21 @@ func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *s
 		}
 		return r.writeFetched(ctx, rows, []*logpb.ReplicationItem{{Snapshot: snapshot}})
 	}
-	r.log.Info("fetching missing events", "conversation", refusal.Conv, "have", refusal.Have, "want", refusal.Want)
+
+	view, err := r.localShard().Conversation(ctx, refusal.Conv)
+	if err != nil {
+		return err
+	}
+
+	if r.ahead == nil {
+		r.log.Info("fetching missing events", "conversation", refusal.Conv, "have", refusal.Have, "want", refusal.Want)
+	}
 	return r.fetch(ctx, missing{
-		conv:  refusal.Conv,
-		after: refusal.Have,
-		upto:  refusal.Want,
+		conv:            refusal.Conv,
+		after:           refusal.Have,
+		upto:            refusal.Want,
+		waiting:         rows,
+		isFormerReplica: view != nil && !view.NeedsReplica,
 		write: func(items []*logpb.ReplicationItem) error {
 			r.peer.traceFetched(items, r.region.Name())
 			return r.writeFetched(ctx, rows, items)

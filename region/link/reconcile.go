@@ -42,7 +42,7 @@ func (s *Service) Compare(q *linkpb.CompareRequest, stream grpc.ServerStreamingS
 	if err != nil {
 		return toStatus(err)
 	}
-	if q.GetLost() == "" {
+	if q.GetLost() == "" && !q.GetAhead() {
 		err := recordPosition(ctx, shard, &logpb.ReaderPosition{Region: q.GetRegion(), Row: row, Reconciles: true})
 		if err != nil {
 			return toStatus(err)
@@ -94,7 +94,7 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 	stream, err := r.peer.client.Compare(ctx, &linkpb.CompareRequest{
 		Zones:  r.zones,
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), Origin: &formerOrigin,
-		Lost: r.lost,
+		Lost: r.lost, Ahead: r.ahead != nil,
 	})
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 			return err
 		}
 		last = next
-		if err := r.writeReconciled(ctx, last, false, last.GetItems()); err != nil {
+		if err := r.writeReconciled(ctx, last, false, r.withoutSkipped(last.GetItems())); err != nil {
 			return err
 		}
 		for _, item := range last.GetItems() {
@@ -128,6 +128,15 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 	}
 	if r.lost != "" {
 		return skipped
+	}
+	if r.ahead != nil {
+		r.ahead.start = &logpb.LinkPosition{
+			Origin: last.GetOrigin(),
+			Row:    last.GetRow(),
+			Tenure: last.GetTenure(),
+			Zones:  r.zones,
+		}
+		return nil
 	}
 	return r.writeReconciled(ctx, last, true, nil)
 }
@@ -189,7 +198,7 @@ func (r *reader) fetchDifferences(
 			return r.writeReconciled(ctx, source, false, items)
 		},
 	}
-	if err := r.fetch(ctx, m); err != nil {
+	if err := r.fetch(ctx, m); err != nil || r.ahead != nil { // no later event waits for those in a gap
 		return err
 	}
 	m.isKnownLost = true

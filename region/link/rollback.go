@@ -24,7 +24,8 @@ import (
 // reconcile before it continues reading.
 func positionChecks(p *logpb.LinkPosition) []*logpb.PositionCheck {
 	p = cmp.Or(p.GetSuspended(), p)
-	all := []*logpb.PositionCheck{{Origin: p.GetOrigin(), Row: p.GetRow(), Tenure: p.GetTenure()}}
+	read := state.FurthestRead(p)
+	all := []*logpb.PositionCheck{{Origin: read.GetOrigin(), Row: read.GetRow(), Tenure: read.GetTenure()}}
 	if p.GetFormer() != nil {
 		all = append(all, p.GetFormer())
 	}

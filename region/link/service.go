@@ -118,9 +118,11 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 		return toStatus(err)
 	}
 	defer feed.Close()
-	start := &logpb.ReaderPosition{Region: q.GetRegion(), Row: after}
-	if err := recordPosition(stream.Context(), sh, start); err != nil {
-		return toStatus(err)
+	if !q.GetAhead() {
+		start := &logpb.ReaderPosition{Region: q.GetRegion(), Row: after}
+		if err := recordPosition(stream.Context(), sh, start); err != nil {
+			return toStatus(err)
+		}
 	}
 	// The first message confirms at once that the link works.
 	greeting := &linkpb.Rows{Origin: origin, After: after, Upto: after, Clock: s.clockAtReply(clock)}

@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -104,7 +105,8 @@ func (c *call) checkDown(region *worldtest.Region) func(context.Context) error {
 func (c *call) isReadBeyond(region *worldtest.Region, rows []uint64) bool {
 	for _, other := range c.world.Regions {
 		for i, sh := range other.Node().Region().Shards() {
-			if p, err := sh.LinkPosition(c.t.Context(), region.Name); err == nil && p.GetRow() > rows[i] {
+			p, err := sh.LinkPosition(c.t.Context(), region.Name)
+			if err == nil && state.FurthestRead(p).GetRow() > rows[i] {
 				return true
 			}
 		}

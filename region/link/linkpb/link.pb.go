@@ -340,8 +340,9 @@ type ReadRequest struct {
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"` // of the reader's log: both regions need the same number
 	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`  // the log to which the position belongs; if the region has another one, the answer names it and ends
 	After         uint64                 `protobuf:"varint,5,opt,name=after,proto3" json:"after,omitempty"`
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"` // those that the reader holds: it gets nothing of the rooms of other zones
-	Read          []*logpb.PositionCheck `protobuf:"bytes,3300,rep,name=read,proto3" json:"read,omitempty"`   // in this region's logs, without the reader's name
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`  // those that the reader holds: it gets nothing of the rooms of other zones
+	Read          []*logpb.PositionCheck `protobuf:"bytes,3300,rep,name=read,proto3" json:"read,omitempty"`    // in this region's logs, without the reader's name
+	Ahead         bool                   `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"` // the region reads ahead, and still needs the earlier rows: see read_ahead.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -423,6 +424,13 @@ func (x *ReadRequest) GetRead() []*logpb.PositionCheck {
 		return x.Read
 	}
 	return nil
+}
+
+func (x *ReadRequest) GetAhead() bool {
+	if x != nil {
+		return x.Ahead
+	}
+	return false
 }
 
 type Rows struct {
@@ -698,6 +706,7 @@ type CompareRequest struct {
 	Lost          string                 `protobuf:"bytes,950,opt,name=lost,proto3" json:"lost,omitempty"`          // the reader keeps its position, and needs only what this lost region may have written
 	Origin        *string                `protobuf:"bytes,50,opt,name=origin,proto3,oneof" json:"origin,omitempty"` // of the reader's position, or empty; unset in earlier versions
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`       // as in ReadRequest
+	Ahead         bool                   `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"`      // the region reads ahead, and still needs the earlier rows: see read_ahead.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -772,6 +781,13 @@ func (x *CompareRequest) GetZones() []string {
 		return x.Zones
 	}
 	return nil
+}
+
+func (x *CompareRequest) GetAhead() bool {
+	if x != nil {
+		return x.Ahead
+	}
+	return false
 }
 
 // ReconcileBatch is a part of the state. All parts together cover at least the log up to a row.
@@ -2142,7 +2158,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\"?\n" +
 	"\x0fChangeRoomReply\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xcb\x01\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xe2\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2150,7 +2166,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\x04R\x05after\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x121\n" +
-	"\x04read\x18\xe4\x19 \x03(\v2\x1c.parley.log.v1.PositionCheckR\x04read\"\xca\x01\n" +
+	"\x04read\x18\xe4\x19 \x03(\v2\x1c.parley.log.v1.PositionCheckR\x04read\x12\x15\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\bR\x05ahead\"\xca\x01\n" +
 	"\x04Rows\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x124\n" +
 	"\x05items\x18\x02 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x14\n" +
@@ -2169,14 +2186,15 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x16\n" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x05 \x01(\x04R\x03row\"\x0e\n" +
-	"\fReachedReply\"\xaa\x01\n" +
+	"\fReachedReply\"\xc1\x01\n" +
 	"\x0eCompareRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x13\n" +
 	"\x04lost\x18\xb6\a \x01(\tR\x04lost\x12\x1b\n" +
 	"\x06origin\x182 \x01(\tH\x00R\x06origin\x88\x01\x01\x12\x15\n" +
-	"\x05zones\x18\xe8\a \x03(\tR\x05zonesB\t\n" +
+	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x15\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\bR\x05aheadB\t\n" +
 	"\a_origin\"\xbc\x01\n" +
 	"\x0eReconcileBatch\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x10\n" +
