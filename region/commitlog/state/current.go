@@ -55,8 +55,14 @@ func (r Reader) ChangesOf(conv event.Conv, ids []event.ID, upto event.Cursor) (a
 		return nil, NotMember(conv)
 	}
 
+	q := Query{
+		Upto:            upto,
+		Limit:           MaxReactions,
+		Bytes:           MaxReactionBytes,
+		threadReactions: make(map[event.ID][]*event.Event),
+	}
 	for size := 0; len(all) < len(ids) && size < maxChangeBytes; {
-		x, err := r.changesOf(c, ids[len(all)], upto)
+		x, err := r.changesOf(c, ids[len(all)], q)
 		if err != nil {
 			return nil, err
 		}
@@ -66,7 +72,7 @@ func (r Reader) ChangesOf(conv event.Conv, ids []event.ID, upto event.Cursor) (a
 	return all, nil
 }
 
-func (r Reader) changesOf(c *conversation, id event.ID, upto event.Cursor) (x Changes, err error) {
+func (r Reader) changesOf(c *conversation, id event.ID, q Query) (x Changes, err error) {
 	x.Of = id
 	e, err := r.Event(c.id, id)
 	if err != nil {
@@ -84,11 +90,11 @@ func (r Reader) changesOf(c *conversation, id event.ID, upto event.Cursor) (x Ch
 		return x, err
 	}
 
-	if x.Edit, err = r.latestEditOf(c.id, copies, upto, isStandingEdit); err != nil {
+	if x.Edit, err = r.latestEditOf(c.id, copies, q.Upto, isStandingEdit); err != nil {
 		return x, err
 	}
 
-	q := Query{ReactionsTo: id, Upto: upto, Limit: MaxReactions, Bytes: MaxReactionBytes}
+	q.ReactionsTo = id
 	x.Reactions, x.MoreReactions, err = r.page(c, q)
 	return x, err
 }
@@ -117,28 +123,23 @@ func (r Reader) eachReaction(c *conversation, q Query, f func(*event.Event) (mor
 	if err != nil {
 		return err
 	}
-	lists, err := r.reactionLists(c.id, copies)
+	isIndexed, err := r.hasStandingIndex()
 	if err != nil {
 		return err
 	}
 
-	var found []*event.Event
-	for _, prefix := range lists {
-		enough := len(found) + q.Limit + 1
-		err := r.eachListed(c, prefix, q, func(e *event.Event) bool {
-			if e.Kind == event.KindReaction && !e.IsDeleted() && slices.Contains(copies, e.Ref) {
-				e.Ref = q.ReactionsTo
-				found = append(found, e)
-			}
-			return len(found) < enough
-		})
-		if err != nil {
-			return err
-		}
+	find := r.reactionsInThread
+	if isIndexed {
+		find = r.listedReactions
+	}
+	found, err := find(c, copies, q)
+	if err != nil {
+		return err
 	}
 
 	slices.SortFunc(found, event.Order)
 	for _, e := range slices.Backward(found) {
+		e.Ref = q.ReactionsTo
 		if !f(e) {
 			break
 		}
@@ -146,24 +147,45 @@ func (r Reader) eachReaction(c *conversation, q Query, f func(*event.Event) (mor
 	return nil
 }
 
-// reactionLists returns the prefixes of the lists that include the reactions to an event's copies.
-func (r Reader) reactionLists(conv event.Conv, copies []event.ID) (prefixes [][]byte, err error) {
-	isIndexed, err := r.hasStandingIndex()
+// listedReactions returns enough reactions to each of an event's copies for a query.
+func (r Reader) listedReactions(c *conversation, copies []event.ID, q Query) (found []*event.Event, err error) {
+	for _, id := range copies {
+		enough := len(found) + q.Limit + 1
+		err := r.eachListed(c, standingPrefix(c.id, id, standingReactions), q, func(e *event.Event) bool {
+			found = append(found, e)
+			return len(found) < enough
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return found, nil
+}
+
+// reactionsInThread is listedReactions while an upgrade is still building the index. It reads the event's whole thread.
+func (r Reader) reactionsInThread(c *conversation, copies []event.ID, q Query) ([]*event.Event, error) {
+	th, err := r.findThread(c.id, copies[0])
 	if err != nil {
 		return nil, err
 	}
-	if isIndexed {
-		for _, id := range copies {
-			prefixes = append(prefixes, standingPrefix(conv, id, standingReactions))
+
+	all, isKnown := q.threadReactions[th.id]
+	if !isKnown {
+		for _, root := range th.copies {
+			err = errors.Join(err, r.eachListed(c, threadKey(c.id, root), q, func(e *event.Event) bool {
+				if e.Kind == event.KindReaction && !e.IsDeleted() {
+					all = append(all, e)
+				}
+				return true
+			}))
 		}
-		return prefixes, nil
+	}
+	if q.threadReactions != nil {
+		q.threadReactions[th.id] = all
 	}
 
-	th, err := r.findThread(conv, copies[0])
-	for _, root := range th.copies {
-		prefixes = append(prefixes, threadKey(conv, root))
-	}
-	return prefixes, err
+	isOther := func(e *event.Event) bool { return !slices.Contains(copies, e.Ref) }
+	return slices.DeleteFunc(slices.Clone(all), isOther), err
 }
 
 // EncodeChanges converts changes for another node.

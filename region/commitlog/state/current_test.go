@@ -132,6 +132,22 @@ func TestOpeningARoomCostsTheSameWhateverItsPast(t *testing.T) {
 	}
 }
 
+func TestPageReadsAThreadOnceWhileTheIndexIsBuilt(t *testing.T) {
+	r := newAgedRoom(t, VersionCurrentState-1)
+	defer r.w.close()
+	replies := r.write(100, event.Event{Kind: event.KindMessage, Ref: r.mention, Text: "reply"})
+	r.version = Version
+	r.deleteAll(r.write(2, event.Event{Kind: event.KindReaction, Ref: replies[1], Text: "+1"})[:1])
+
+	keys := r.keysReadBy(func() {
+		changes, err := r.ChangesOf(r.conv, replies, nil)
+		require.NoError(t, err)
+		require.Empty(t, changes[0].Reactions)
+		require.Len(t, changes[1].Reactions, 1)
+	})
+	require.Less(t, keys, 20*len(replies))
+}
+
 func BenchmarkOpenRoomWithPast(b *testing.B) {
 	for past := range roomPasts {
 		for _, n := range []int{100, 10_000} {

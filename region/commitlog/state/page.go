@@ -32,6 +32,8 @@ type Query struct {
 	Select Selection
 	// ReactionsTo selects only the standing reactions to an event, backward.
 	ReactionsTo event.ID
+	// threadReactions lets several such queries share what they have found in whole threads. It may be nil.
+	threadReactions map[event.ID][]*event.Event
 	// Member is the user who asks, or "". The page is refused if that user is not a member.
 	Member string
 
