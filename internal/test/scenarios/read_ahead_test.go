@@ -233,8 +233,8 @@ func TestRollbackOfRowsThatWereOnlyReadAheadIsNoticed(t *testing.T) {
 	})
 }
 
-// Otherwise, deactivating a user would void decisions that the operator has already seen.
-func TestDecisionsFollowRowsThatWereReadAhead(t *testing.T) {
+// Otherwise, deactivating a user would spare their decisions in the room that is being fetched.
+func TestRestrictionsAreConcurrentWithRowsThatWereReadAhead(t *testing.T) {
 	withFormerReplica(t, twoRegions, func(t *testing.T, r *returningReplica) {
 		r.addBob()
 		r.requireOvertakes("seen")
@@ -243,8 +243,7 @@ func TestDecisionsFollowRowsThatWereReadAhead(t *testing.T) {
 		require.NoError(t, err)
 		positions, err := r.bb.Shards()[0].ReadPositions(r.ctx)
 		require.NoError(t, err)
-		require.Equal(t, last, positions[1].GetSeq())
-		require.Less(t, r.position().GetRow(), last)
+		require.Less(t, positions[1].GetSeq(), last)
 	})
 }
 

@@ -10,8 +10,8 @@ import (
 //
 //   - The region has everything up to LinkPosition.row. The link resumes from there, and whatever waits for a region to
 //     catch up compares that row.
-//   - The region has read nothing beyond FurthestRead. That is the row that a rollback must not have lost, that other
-//     regions ask about when the log is lost, and that this region's decisions follow.
+//   - The region has read nothing beyond FurthestRead. That is the row that a rollback must not have lost, and that
+//     other regions ask about when the log is lost.
 
 // replicateAhead writes items from beyond the position p, which doesn't move.
 func (t *txn) replicateAhead(from string, p *logpb.LinkPosition, batch *logpb.ReplicationBatch) (Result, error) {

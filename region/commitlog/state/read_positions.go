@@ -13,6 +13,8 @@ import (
 // A new or recovered region has no positions, or stale positions, and may be unable to reach some regions. So it
 // inherits the positions of each region that it reconciles with: whatever that region had read also precedes this
 // region's later decisions. Inherited positions only order decisions. Links never resume from them.
+//
+// Rows that a link has read ahead don't count, because it has skipped some rooms' decisions among them.
 
 // ReadPositions returns this shard's position in each region's log, its own included. Some may be inherited.
 func (r Reader) ReadPositions() ([]*logpb.Pos, error) {
@@ -31,7 +33,7 @@ func (r Reader) readPositionsAt(meta *logpb.Meta) ([]*logpb.Pos, error) {
 	err := r.scan([]byte{tableLink}, []byte{tableLink + 1}, func(_, value []byte) (bool, error) {
 		p := &logpb.LinkPosition{}
 		err := p.UnmarshalVT(value)
-		positions = append(positions, &logpb.Pos{Origin: p.GetOrigin(), Seq: FurthestRead(p).GetRow()})
+		positions = append(positions, &logpb.Pos{Origin: p.GetOrigin(), Seq: p.GetRow()})
 		return true, err
 	})
 	return latestPositions(positions, meta.GetInheritedPositions()), err
