@@ -90,12 +90,16 @@ func (l *lookahead) isNeeded() bool {
 	return time.Since(l.neededAt) < minReadAhead
 }
 
-// readAhead is the work of a second reader. It returns nil at once if the log can't read ahead: its upgrade isn't
+// readAhead is the work of a second reader. It returns nil at once if the log can't read ahead: an upgrade isn't
 // finalized, or it has never read the other log.
 func (r *reader) readAhead(ctx context.Context, waiting *linkpb.Rows, isNeeded func() bool) error {
 	b, err := r.localShard().Bootstrap(ctx)
 	if err != nil || b.GetInUse() < state.VersionReadAhead {
 		return err
+	}
+
+	if v := r.region.Peers.Info(r.peer.name).Version; v > 0 && v < state.VersionReadAhead {
+		return nil // an earlier binary would take the second reader's row for this region's position
 	}
 
 	position, err := r.localShard().LinkPosition(ctx, r.peer.name)
