@@ -48,6 +48,8 @@ type conversation struct {
 	hasNewestPage, hasFirstPage, loading, counting bool
 	oldest                                         event.ID
 
+	moreReactions map[event.ID]olderReactions // by loaded message
+
 	outgoing []*outgoing
 	typing   map[string]time.Time // time of the latest typing notice of each user
 	draft    draft
@@ -88,6 +90,7 @@ func newConversation(conv event.Conv) *conversation {
 	return &conversation{
 		conv: conv, known: make(map[event.ID]bool), typing: make(map[string]time.Time), scroll: scroll{follow: true},
 		counted: struct{ version, unread int }{version: -1}, delayed: make(map[event.ID]bool),
+		moreReactions: make(map[event.ID]olderReactions),
 	}
 }
 
@@ -169,9 +172,7 @@ func (c *conversation) removeOutgoing(e *event.Event, me string) {
 
 // addEarlierPage adds a page of history that ends where the loaded events begin.
 func (c *conversation) addEarlierPage(events []*event.Event, more bool) {
-	for _, e := range events {
-		c.addEvent(e)
-	}
+	c.addPaged(events)
 	if len(events) > 0 {
 		c.oldest = events[0].ID()
 		// In a later epoch, a wrong clock may have dated the event before those that precede it.
@@ -181,17 +182,33 @@ func (c *conversation) addEarlierPage(events []*event.Event, more bool) {
 	c.version++
 }
 
+// addPaged adds the events of a backward page.
+func (c *conversation) addPaged(events []*event.Event) {
+	for _, e := range events {
+		delivered := c.delivered
+		c.addEvent(e)
+		if isChange(e) { // it may have overtaken live events
+			c.delivered = delivered
+		}
+	}
+}
+
 // hasExpired reports whether an event is older than the conversation's retention period.
 func (c *conversation) hasExpired(e *event.Event) bool {
 	return c.info != nil && e.Stamp.TS < c.info.ExpiredBefore
 }
 
-// trim removes the oldest events beyond limit.
+// trim removes the oldest events beyond limit, and the changes that then precede all messages.
 func (c *conversation) trim(limit int) {
 	n := len(c.events) - limit
 	if n <= 0 {
 		return
 	}
+	for n < len(c.events)-1 && isChange(c.events[n]) {
+		n++
+	}
+
+	c.keepCounting(c.events[:n])
 	c.forget(c.events[:n])
 	c.events = slices.Clone(c.events[n:])
 	// Late events may precede the loaded pages, with a hole after them.
@@ -206,6 +223,7 @@ func (c *conversation) forget(events []*event.Event) {
 	for _, e := range events {
 		delete(c.known, e.ID())
 		delete(c.delayed, e.ID())
+		delete(c.moreReactions, e.ID())
 	}
 }
 
@@ -218,8 +236,8 @@ func (c *conversation) unread(me string) int {
 		return c.counted.unread
 	}
 	n := 0
-	if !c.hasNewestPage && c.info != nil && c.info.Unread != nil && c.read.Equal(c.info.Read) {
-		n = c.unreadSinceInfo(me)
+	if c.hasServerCount() && (!c.hasNewestPage || !c.info.Unread.More) {
+		n, _ = c.unreadSinceInfo(c.events)
 	} else { // all events that are not loaded count
 		n = int(min(c.read.Count(c.head), 1<<20))
 		for _, e := range c.events {
@@ -232,18 +250,36 @@ func (c *conversation) unread(me string) int {
 	return c.counted.unread
 }
 
-// unreadSinceInfo returns the number of unread messages by the server's count, and those that have arrived since.
-func (c *conversation) unreadSinceInfo(me string) int {
-	n, upto := c.info.Unread.Messages, c.info.Unread.Upto
+// hasServerCount reports whether the server has counted the messages after the present read mark.
+func (c *conversation) hasServerCount() bool {
+	return c.info != nil && c.info.Unread != nil && c.read.Equal(c.info.Read)
+}
+
+// unreadSinceInfo adds the later messages among some events to the server's count. upto covers the counted ones.
+func (c *conversation) unreadSinceInfo(events []*event.Event) (n int, upto event.Cursor) {
+	n, upto = c.info.Unread.Messages, c.info.Unread.Upto
 	if upto == nil {
 		upto = c.info.Head
 	}
-	for _, e := range c.events {
-		if e.Seq > upto.Get(e.Origin) && e.From != me && e.CountsAsUnread() {
+	for _, e := range events {
+		if e.Seq > upto.Get(e.Origin) && e.From != c.me && e.CountsAsUnread() {
 			n++
+			upto = upto.With(e.Origin, e.Seq)
 		}
 	}
-	return n
+	return n, upto
+}
+
+// keepCounting moves the unread messages among the oldest events into the server's count, before they are removed.
+func (c *conversation) keepCounting(oldest []*event.Event) {
+	if !c.hasServerCount() {
+		return
+	}
+
+	about, unread := *c.info, *c.info.Unread
+	unread.Messages, unread.Upto = c.unreadSinceInfo(oldest)
+	about.Unread = &unread
+	c.info = &about
 }
 
 // row returns the row of an event.

@@ -4,7 +4,7 @@
 // # Guarantees
 //
 //   - Each message is shown once, in the order that all regions agree on, however late it arrives. It has its latest
-//     text, or is shown as deleted.
+//     text. A deleted message is shown as deleted, or left out if the server leaves it out of its page.
 //   - A sent message is shown at once, with a mark until it is answered. Without a connection it waits for the next
 //     one. Run names messages that were refused or not answered, and unsent text, on Config.Notes, and returns
 //     ErrNotSent. A deleted room's unsent messages are dropped with it.

@@ -167,7 +167,7 @@ func TestEncryptionWithARealServer(t *testing.T) {
 	laptop.press(tea.KeyPressMsg{Code: tea.KeyEscape})
 	ada.shows("Waiting for approval")
 	ada.enter("/encryption approve " + code)
-	laptop.shows("launch on Monday at noon")
+	laptop.shows(`launch on Monday at noon \(edited\) yes 1`)
 	laptop.enter("/encryption devices")
 	id := laptop.shows(`([0-9a-f]{8}) · "[^"]*" · approved · [^·]*· this device`)
 	laptop.press(tea.KeyPressMsg{Code: tea.KeyEscape})

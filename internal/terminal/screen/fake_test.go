@@ -18,6 +18,8 @@ type fake struct {
 	in   *inbox
 	done chan struct{}
 
+	isOld bool // its region ignores History.Current
+
 	mu      sync.Mutex
 	logs    map[event.Conv][]*event.Event
 	convs   map[event.Conv]*wire.Conversation // as info and create tell of them
@@ -59,16 +61,23 @@ func (f *fake) History(_ context.Context, h wire.History) (*wire.Page, error) {
 	defer f.mu.Unlock()
 	f.asked++
 	log := f.logs[h.Conv]
+	if h.Current && !f.isOld {
+		return currentPage(log, h), nil
+	}
+	return rawPage(log, h), nil
+}
+
+func rawPage(log []*event.Event, h wire.History) *wire.Page {
 	if h.Onward {
 		log = slices.DeleteFunc(slices.Clone(log), func(e *event.Event) bool { return e.Seq <= h.After.Get(e.Origin) })
 		n := min(len(log), h.Limit)
-		return &wire.Page{Conv: h.Conv, Events: log[:n], More: n < len(log)}, nil
+		return &wire.Page{Conv: h.Conv, Events: log[:n], More: n < len(log)}
 	}
 	if i := slices.IndexFunc(log, func(e *event.Event) bool { return e.ID() == h.Before }); i >= 0 {
 		log = log[:i]
 	}
 	from := max(len(log)-h.Limit, 0)
-	return &wire.Page{Conv: h.Conv, Events: log[from:], More: from > 0}, nil
+	return &wire.Page{Conv: h.Conv, Events: log[from:], More: from > 0}
 }
 
 func (f *fake) Info(_ context.Context, conv event.Conv) (*wire.Conversation, error) {

@@ -113,6 +113,9 @@ func (m *model) lines(c *conversation) []line {
 		if c.delayed[id] && from.author != "" {
 			from.end, from.hasEndLine = strings.TrimSuffix("delayed · "+from.end, " · "), true
 		}
+		if _, ok := c.moreReactions[id]; ok && !r.deleted {
+			from.reactions += " …"
+		}
 		d := old[id]
 		if d.look != from {
 			d = drawnRow{from, m.draw(from)}

@@ -35,9 +35,10 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
 	c.scroll, c.unreadFrom = scroll{follow: true}, nil
 	c.reading.isListing, c.reading.hasFailed = false, false
-	if c.unread(m.user) > 0 {
+	if n := c.unread(m.user); n > 0 {
 		c.unreadFrom = append(event.Cursor{}, c.read...)
-		c.scroll.seek = c.read.Count(c.head) < maxUnread // more would take long to load
+		isExact := c.isListed() || (c.hasServerCount() && !c.info.Unread.More)
+		c.scroll.seek = (isExact && n < maxUnread) || c.read.Count(c.head) < maxUnread // more would take long to load
 	}
 	c.version++
 	m.recall.offset = 0

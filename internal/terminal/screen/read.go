@@ -39,7 +39,7 @@ func (m *model) markInView() tea.Cmd {
 	if c.scroll.seek {
 		m.seekUnseen(c)
 	}
-	if !m.isWatching(c) || len(c.reading.unread) == 0 {
+	if !m.isWatching(c) || c.read.Covers(c.reading.listed) {
 		return nil
 	}
 	covered := 0
@@ -98,14 +98,15 @@ func (m *model) fetchUnread() tea.Cmd {
 		return nil
 	}
 	c.reading.isListing = true
-	f, head := wire.History{Conv: c.conv, After: c.reading.listed, Onward: true, Limit: wire.MaxPage}, c.head
+	f := wire.History{Conv: c.conv, After: c.reading.listed, Onward: true, Limit: wire.MaxPage, Current: true}
+	head := c.head
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(*model) tea.Cmd {
 			c.reading.hasFailed = err != nil
 			if err == nil {
 				c.reading.isListing = false
-				c.addUnreadPage(page.Events, page.More, head)
+				c.addUnreadPage(page, head)
 				return nil
 			}
 			if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -13,8 +14,8 @@ const maxUnread = 1000
 // reading lists the events that a conversation's read mark doesn't cover, loaded or not. The mark has one position per
 // origin, so it can't pass a message that the user has yet to see.
 type reading struct {
-	unread    []unreadEvent // in order
-	listed    event.Cursor  // covers the read events and the listed ones
+	unread    []unreadEvent // in order, without changes
+	listed    event.Cursor  // covers the read events, the listed ones, and the changes around them
 	latest    event.Place   // of the latest known event that the mark covers
 	isListing bool          // unread events were requested
 	hasFailed bool          // the latest request has failed
@@ -96,6 +97,11 @@ func (c *conversation) noteRemoval(e *event.Event) {
 // listUnread lists the next unread event of an origin.
 func (c *conversation) listUnread(e *event.Event) {
 	r := &c.reading
+	if isChange(e) {
+		r.listed = r.listed.With(e.Origin, e.Seq)
+		return
+	}
+
 	isCopy := func(x *event.Event) bool { // two regions have accepted the message
 		return x.Key == e.Key && x.From == e.From && x.Origin != e.Origin && x.Seq <= r.listed.Get(x.Origin)
 	}
@@ -111,15 +117,23 @@ func (c *conversation) listUnread(e *event.Event) {
 }
 
 // addUnreadPage lists a page of the events after the listed ones. head is the head from before the request.
-func (c *conversation) addUnreadPage(events []*event.Event, more bool, head event.Cursor) {
-	for _, e := range events {
-		if e.Seq > c.reading.listed.Get(e.Origin) {
+func (c *conversation) addUnreadPage(page *wire.Page, head event.Cursor) {
+	for _, e := range page.Events {
+		mayBeAhead := page.Current && isChange(e) // of the next page's messages
+		if e.Seq > c.reading.listed.Get(e.Origin) && !mayBeAhead {
 			c.listUnread(e)
 		}
 		c.noteRemoval(e)
 	}
-	if !more {
-		c.reading.listed = c.reading.listed.Max(head)
+	if page.More {
+		return
+	}
+
+	c.reading.listed = c.reading.listed.Max(head)
+	for _, e := range slices.Concat(c.events, c.window.changes) {
+		if e.Seq > head.Get(e.Origin) { // it has arrived during the request
+			c.noteReading(e)
+		}
 	}
 }
 
@@ -154,6 +168,7 @@ func (c *conversation) nextMark() event.Cursor {
 		return mark
 	}
 	var held []string
+	end := r.listed
 	for i := range r.unread {
 		switch u := &r.unread[i]; {
 		case u.isUnseen && !r.isLate(u):
@@ -161,9 +176,10 @@ func (c *conversation) nextMark() event.Cursor {
 		case slices.Contains(held, u.Origin):
 		case u.isUnseen:
 			held = append(held, u.Origin)
+			end = end.With(u.Origin, u.seq-1)
 		default:
 			mark = mark.With(u.Origin, u.seq)
 		}
 	}
-	return mark
+	return end
 }

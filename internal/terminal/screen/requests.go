@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,20 +58,22 @@ func (m *model) fetchNearby() tea.Cmd {
 	case c.window.isCut && top+2*height > len(lines):
 		return m.fetchLater(c)
 	}
-	return nil
+	return m.fetchReactions(c)
 }
 
-// fetchEarlier fetches the newest page of a conversation, or the page before the loaded events.
+// fetchEarlier fetches the newest page of a conversation, or the page before the loaded events. It has messages in
+// their current state, or raw events if a region isn't upgraded.
 func (m *model) fetchEarlier(c *conversation) tea.Cmd {
 	before := c.oldest
-	return m.history(c, wire.History{Before: before}, func(page *wire.Page) {
+	return m.history(c, wire.History{Before: before, Current: true}, func(page *wire.Page) {
 		if c.oldest == before { // otherwise the events that follow the page were removed
 			c.addEarlierPage(page.Events, page.More)
+			c.noteMoreReactions(page)
 		}
 	})
 }
 
-// fetchLater fetches the page after the loaded events.
+// fetchLater fetches the page after the loaded events. It has raw events, because they may change loaded messages.
 func (m *model) fetchLater(c *conversation) tea.Cmd {
 	after := c.window.upto
 	return m.history(c, wire.History{After: after, Onward: true}, func(page *wire.Page) {
@@ -83,7 +86,7 @@ func (m *model) fetchLater(c *conversation) tea.Cmd {
 // history fetches a page of a conversation, one at a time.
 func (m *model) history(c *conversation, f wire.History, take func(*wire.Page)) tea.Cmd {
 	c.loading = true
-	f.Conv, f.Limit = c.conv, wire.DefaultPage
+	f.Conv, f.Limit = c.conv, cmp.Or(f.Limit, wire.DefaultPage)
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(m *model) tea.Cmd {
@@ -91,7 +94,9 @@ func (m *model) history(c *conversation, f wire.History, take func(*wire.Page)) 
 				c.loading = false
 				take(page)
 				m.people.want(namedIn(page.Events...)...)
-				m.trim(c)
+				if c != m.currentConversation() || !c.scroll.follow { // otherwise the screen needs the page
+					m.trim(c)
+				}
 				return nil
 			}
 			var refusal *wire.Error
@@ -99,6 +104,7 @@ func (m *model) history(c *conversation, f wire.History, take func(*wire.Page)) 
 				m.showFailure("load messages in "+m.title(c.conv), err)
 				if !refusal.Retryable() {
 					c.loading, c.hasNewestPage, c.hasFirstPage = false, true, true
+					clear(c.moreReactions)
 					return nil
 				}
 			}

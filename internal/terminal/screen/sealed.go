@@ -264,7 +264,7 @@ func (m *model) searchSealed(c *conversation, words []string) tea.Cmd {
 	m.showNote("Searching on this device…")
 	return m.request(func(ctx context.Context) answerMsg {
 		var events []*event.Event
-		next, more := wire.History{Conv: c.conv, Limit: wire.MaxPage}, true
+		next, more := wire.History{Conv: c.conv, Limit: wire.MaxPage, Current: true}, true
 		for more && len(events) < maxSearched {
 			page, err := m.client.History(ctx, next)
 			if err != nil {
@@ -276,6 +276,7 @@ func (m *model) searchSealed(c *conversation, words []string) tea.Cmd {
 			}
 			events = slices.Concat(page.Events, events)
 		}
+		slices.SortFunc(events, event.Order) // a page's changes may follow later pages
 		rows := decryptedRows(c.conv, events, m.openAll(ctx, events, 0))
 		return func(m *model) tea.Cmd {
 			query := oneLine(strings.Join(words, " "))

@@ -12,7 +12,7 @@ type eventWindow struct {
 	isCut bool
 	// upto covers the loaded events and those before them. All other events sort after the last loaded one.
 	upto event.Cursor
-	// changes has the latest edits, deletions and reactions that upto does not cover, up to limit. So loaded events
+	// changes has the latest edits, deletions and reactions after the loaded events, up to limit. So loaded events
 	// have their present text.
 	changes []*event.Event
 	limit   int
@@ -45,9 +45,14 @@ func (c *conversation) trimAround(limit int) {
 	c.version++
 }
 
-// addChange adds a change that upto does not cover.
+// isChange reports whether an event changes another one, and has no row of its own.
+func isChange(e *event.Event) bool {
+	return e.Kind == event.KindEdit || e.Kind == event.KindDelete || e.Kind == event.KindReaction
+}
+
+// addChange adds a change that sorts after the loaded events.
 func (s *eventWindow) addChange(e *event.Event) {
-	if e.Kind != event.KindEdit && e.Kind != event.KindDelete && e.Kind != event.KindReaction {
+	if !isChange(e) {
 		return
 	}
 	i, held := slices.BinarySearchFunc(s.changes, e, event.Order)
@@ -85,12 +90,19 @@ func (c *conversation) addLaterPage(events []*event.Event, more bool) {
 		upto = upto.Max(event.Cursor(nil).With(e.Origin, e.Seq))
 	}
 	c.version++
-	if !more && upto.Covers(c.delivered) {
-		c.window = eventWindow{}
-		return
+
+	old := c.window
+	c.window = eventWindow{}
+	if more || !upto.Covers(c.delivered) {
+		c.window = eventWindow{isCut: true, upto: upto, limit: old.limit}
 	}
-	c.window.isCut, c.window.upto = true, upto
-	c.window.changes = slices.DeleteFunc(c.window.changes, func(e *event.Event) bool { return c.known[e.ID()] })
+
+	// No later page repeats a change that came with an earlier message, if upto covers it.
+	for _, e := range old.changes {
+		if !c.known[e.ID()] {
+			c.addEvent(e)
+		}
+	}
 }
 
 // clear removes all events, to start again from the latest.
