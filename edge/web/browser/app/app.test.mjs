@@ -36,6 +36,25 @@ async function serve(t, origin, ...args) {
   await Promise.race([listening, exited]);
 }
 
+/** Posts a message in a user's only conversation, with more edits, and more replies in its thread, than a page has. */
+async function streamAnswer(origin, user) {
+  const { token } = await (await fetch(`${origin}/api/token?user=${user}`, { method: 'POST' })).json();
+  const call = async (method, path, body) => {
+    const request = { method, headers: { Authorization: `Bearer ${token}` }, body: JSON.stringify(body) };
+    const response = await fetch(`${homeURL}/v1/conversations${path}`, request);
+    assert.ok(response.ok, `${method} ${path}: ${response.status}`);
+    return response.json();
+  };
+
+  const { conversations: [{ id }] } = await call('GET', '');
+  const sent = await call('POST', `/${id}/messages`, { text: 'Draft' });
+  const ref = `${sent.origin}/${sent.seq}`;
+  for (let i = 1; i <= 60; i++) {
+    await call('PATCH', `/${id}/messages/${ref}`, { text: `Draft ${i}` });
+    await call('POST', `/${id}/messages`, { text: 'A reply', ref, in_thread: true });
+  }
+}
+
 /** A user of the app. It records what the page's WebSockets carry. */
 class User extends Person {
   static async open(browser, name, origin) {
@@ -94,6 +113,14 @@ test('the app chats through a token renewal, a failover and the return', async (
   await buyer.reload();
   await buyer.order().click();
   await receipt.waitFor();
+
+  await seller.reload();
+  await streamAnswer(production, 'customer-1');
+  await seller.order().filter({ hasText: '61 unread' }).click();
+  await eventually(async () => {
+    assert.deepEqual((await seller.messageTexts()).slice(1), ['Buyer (US): Is it in stock?', 'Buyer (US): Draft 60']);
+  });
+  await seller.order().filter({ hasNotText: 'unread' }).waitFor();
 
   await buyer.send('Call 555-0100');
   await buyer.page.getByRole('alert').filter({ hasText: "Please don't share phone numbers." }).waitFor();

@@ -4,8 +4,8 @@ import { useState } from 'react';
 import { useMembers, useMessages } from './hooks.jsx';
 
 /** Shows the messages of an order and who has read the last one, and lets the user post. */
-export function Chat({ client, user, conversation: { id: conv, name } }) {
-  const messages = useMessages(client, conv);
+export function Chat({ client, user, conversation: { id: conv, name, head } }) {
+  const messages = useMessages(client, conv, head);
   const { names, marks } = useMembers(client, conv);
   const [error, setError] = useState('');
   const nameOf = (id) => names[id] || id;

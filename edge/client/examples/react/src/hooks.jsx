@@ -67,7 +67,8 @@ export function useConversations(client) {
 }
 
 /** Returns the latest messages of a conversation, and marks them as read while the page is visible. */
-export function useMessages(client, conv) {
+export function useMessages(client, conv, head) {
+  const [firstHead] = useState(head);
   const [messages, setMessages] = useState([]);
   useEffect(() => {
     const events = new Map(); // by ID, because a live event can also be in the page of history
@@ -87,13 +88,17 @@ export function useMessages(client, conv) {
     }
     const stop = listen(client, { event: (event) => event.conv === conv && add([event]) });
     document.addEventListener('visibilitychange', markRead);
-    read(client, { t: 'history', conv, limit: 50 }).then((page) => add(page?.events ?? []));
+    read(client, { t: 'history', conv, current: true, room_only: true, limit: 50 }).then((page) => {
+      if (!page) return;
+      upto = Cursor.max(upto, Cursor.parse(firstHead)); // the page leaves out events, such as replies in threads
+      add(page.events);
+    });
     return () => {
       isMounted = false;
       stop();
       document.removeEventListener('visibilitychange', markRead);
     };
-  }, [client, conv]);
+  }, [client, conv, firstHead]);
   return messages;
 }
 
