@@ -37,6 +37,8 @@ type Message struct {
 // Open decrypts and verifies a live event, or one from the history. If it can't be read, the error is an *Error with
 // that event. As with plain events, two with the same From and Key are one message, and the one that sorts first
 // remains: a later one fails with CodeReplay, also after a restart.
+//
+// Open a page's events in order, also with wire.History.Current, so that edits and reactions find their messages.
 func (d *Device) Open(ctx context.Context, e *event.Event) (*Message, error) {
 	return d.openEvent(ctx, e, false)
 }

@@ -33,6 +33,8 @@ await client.request({ conv: sent.conv });
 
 const page = await client.request({ t: 'history', conv: sent.conv, limit: 20 });
 events.push(...page.events);
+const linked = await client.request({ t: 'history', conv: sent.conv, current: true, around: 'us-east.k1/17' });
+console.log(linked.current, linked.newer, linked.more_reactions?.length);
 // @ts-expect-error A page has no such field.
 console.log(page.messages);
 // @ts-expect-error The type is misspelled.
