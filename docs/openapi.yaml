@@ -195,7 +195,7 @@ paths:
     get:
       operationId: getMessages
       summary: List a conversation's events in order
-      description: Returns the most recent events unless you pass `before` or `after`.
+      description: Returns the most recent events unless you pass `before` or `after`. With `current=true`, it pages by messages instead, each with its latest edit and its standing reactions, and also accepts `since`, `around`, `room_only` and `reactions`. If the response lacks `current`, a region isn't upgraded yet, and the page has raw events.
       tags: [messages]
       parameters:
         # BEGIN generated: parameters of history without conv

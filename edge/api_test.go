@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -215,6 +216,40 @@ func TestEachRequestOfTheAPIDoesWhatItsFrameDoes(t *testing.T) {
 	_, nodes, err := n.server.cfg.Presence.Locate(t.Context(), "us-east", "ann")
 	require.NoError(t, err)
 	require.Empty(t, nodes, "requests do not make their user online")
+}
+
+func TestAPIPagesByMessages(t *testing.T) {
+	t.Parallel()
+	ann := start(t, nil).apiUser("ann")
+	path := "/v1/conversations/" + ann.must("POST", "/v1/conversations", `{"members":[]}`)["id"].(string) + "/messages"
+	post := func(body string) string {
+		sent := ann.must("POST", path, body)
+		return fmt.Sprint(sent["origin"], "/", sent["seq"])
+	}
+	one, two, three := post(`{"text":"one"}`), post(`{"text":"two"}`), post(`{"text":"three"}`)
+	post(`{"text":"reply","in_thread":true,"ref":"` + one + `"}`)
+	ann.must("PATCH", path+"/"+two, `{"text":"draft"}`)
+	ann.must("PATCH", path+"/"+two, `{"text":"final"}`)
+	ann.must("POST", path+"/"+two+"/reactions", `{"text":"yes"}`)
+
+	for query, want := range map[string]string{
+		"current=false&limit=3":                "draft final yes",
+		"current=true&limit=3":                 "two three reply final yes",
+		"current=true&limit=1&room_only=true":  "three",
+		"current=true&limit=1&before=" + three: "two final yes",
+		"current=true&limit=1&since=" + two:    "three",
+		"current=true&limit=3&around=" + two:   "one two three final yes",
+		"current=true&reactions=" + two:        "yes",
+	} {
+		page := ann.must("GET", path+"?"+query, "")
+		var texts []string
+		for _, e := range page["events"].([]any) {
+			texts = append(texts, e.(map[string]any)["text"].(string))
+		}
+		require.Equal(t, want, strings.Join(texts, " "), query)
+		require.Equal(t, strings.Contains(query, "current=true"), page["current"] == true, query)
+		require.Equal(t, strings.Contains(query, "around"), page["newer"] == true, query)
+	}
 }
 
 // Errors are problems with the codes of the protocol. They name the field, and say when to try again.
