@@ -85,6 +85,16 @@ func TestExamplesOfTheHTTPAPIWork(t *testing.T) {
 	}
 }
 
+func TestExampleOfAStreamedAnswerWorks(t *testing.T) {
+	t.Parallel()
+	programtest.Need(t, "bash", "curl", "jq")
+	n := start(t, nil)
+	n.connect("bob")
+	out, err := n.command(examples(t, "Stream an answer", "sh")[0]).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	require.Contains(t, string(out), "message: The disk\nedit: The disk is full of old logs.\n")
+}
+
 // Whatever follows the stream gets what bob writes.
 func TestExamplesOfEventStreamsWork(t *testing.T) {
 	t.Parallel()
