@@ -2,6 +2,7 @@
 // so cause events that are rare on a real server.
 
 import { createHash, randomUUID } from 'node:crypto';
+import { currentPage } from '../js_test/current_pages.mjs';
 
 const NAMESPACE = Buffer.from('7c9f3a526d0e5b419f6a2f5c1f0b8e34', 'hex');
 
@@ -25,6 +26,8 @@ export class Scripted {
     this.subscriptions = new Map(); // endpoint -> user
     this.unreachable = []; // regions that don't answer for the directory of rooms
     this.gate = null; // a promise that pages of history wait for
+    this.pages = []; // the current pages that it has sent
+    this.hasCurrentPages = true; // false for a region that isn't upgraded
   }
 
   // connect begins a session; send takes frames to the page, close ends its socket.
@@ -238,6 +241,13 @@ export class Scripted {
           const [latest] = conv.events.filter((e) => e.ref === frame.message && ['edit', 'delete'].includes(e.kind)).slice(-1);
           const found = conv.events.filter((e) => `${e.origin}/${e.seq}` === frame.message && latest?.kind !== 'delete');
           answer({ t: 'page', conv: conv.id, events: found.map((e) => ({ ...e, text: (latest ?? e).text })), more: false });
+          break;
+        }
+        if (frame.current && this.hasCurrentPages) {
+          const page = currentPage(conv.events, frame);
+          this.pages.push(page);
+          if (this.gate) this.gate.then(() => answer(page));
+          else answer(page);
           break;
         }
         if (frame.thread) {

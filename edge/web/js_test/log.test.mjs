@@ -124,7 +124,7 @@ test('the events before those held are known for each origin', () => {
   assert.deepEqual([...log.start], []);
 });
 
-test('who scrolls far back and returns misses nothing', () => {
+test('who scrolls far back and returns misses nothing', async () => {
   const log = new Log('u:9,v:1');
   log.ask();
   log.page([2, 3, 4, 5, 6, 7, 8, 9].map((n) => event('u', n, n * 10)), true);
@@ -132,11 +132,11 @@ test('who scrolls far back and returns misses nothing', () => {
   assert.deepEqual([log.events.map((e) => e.seq), [...log.end]], [[2, 3, 4], [['u', 4], ['v', 1]]]);
   log.deliver(event('u', 10, 100));
   assert.equal(log.events.length, 3, 'what is said meanwhile is in history');
-  log.askNext();
   log.next([event('u', 5, 50), event('u', 6, 60)], true);
-  log.askNext();
+  const page = Promise.resolve([7, 8, 9, 10].map((n) => event('u', n, n * 10)));
+  const taken = log.during(page, (events, crossed) => log.next(events, false, crossed));
   log.deliver(event('u', 11, 110)); // crosses the page
-  log.next([7, 8, 9, 10].map((n) => event('u', n, n * 10)), false);
+  await taken;
   assert.deepEqual([log.events.map((e) => e.seq), log.ahead], [[2, 3, 4, 5, 6, 7, 8, 9, 10, 11], false]);
   log.deliver(event('u', 12, 120));
   assert.equal(log.events.at(-1).seq, 12);

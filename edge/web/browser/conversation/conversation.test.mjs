@@ -227,6 +227,31 @@ test('a conversation opens at the first unread message, and later at the last sc
   await eventually(async () => assert.equal(await page.evaluate(() => document.activeElement.querySelector('.bubble > p')?.innerText), 'message 5'));
 });
 
+test('a link shows an old message as it is now, after two requests', async () => {
+  const { id, send } = room('Payments');
+  const ref = idOf(send('bob', 'Pay to account 1111'));
+  for (let n = 0; n < 550; n++) {
+    if (n === 250) send('bob', 'Pay to account 2222', { kind: 'edit', ref });
+    send('bob', `message ${n}`);
+  }
+  for (let n = 0; n <= 100; n++) send(n === 0 ? 'carol' : 'bob', '👍', { kind: 'reaction', ref });
+
+  await alice.conv('Payments').getByText('message 549').waitFor({ state: 'attached' });
+  await alice.page.goto(`${PAGE}/#conv=${id}&message=${ref}`);
+  const row = alice.message('Pay to account 2222');
+  await row.getByText('Edited').waitFor();
+  await row.getByText('1+').waitFor();
+  const pages = world.pages.filter(({ conv }) => conv === id);
+  assert.equal(pages.length, 2);
+  assert.ok(JSON.stringify(pages).length < 100_000);
+
+  await row.getByRole('button', { name: 'Show all reactions' }).click();
+  await eventually(async () => assert.deepEqual(await alice.reactions('Pay to account 2222'), [['👍', 2, false]]));
+
+  send('bob', undefined, { kind: 'delete', ref });
+  await alice.receives('Message deleted');
+});
+
 test('texts are formatted, and mentions show names', async () => {
   const { send } = room('Words');
   const { page, field } = alice;

@@ -2,6 +2,7 @@
 
 import * as Cursor from '../../../client/js/cursor.mjs';
 import { idOf } from '../../../client/js/order.mjs';
+import { currentPage, summaryOf } from '../../js_test/current_pages.mjs';
 import { Scripted } from '../scripted.mjs';
 
 const rootOf = ({ thread, ref }) => thread ?? ref;
@@ -57,7 +58,7 @@ export class Threaded extends Scripted {
     const { following, read } = this.markOf(user, conv, root);
     const unread = events.filter((e) => e.kind === 'message' && rootOf(e) === root && e.from !== user
       && !Cursor.has(Cursor.parse(read), e) && (e.in_thread || !Cursor.has(Cursor.parse(reads.get(user)), e)));
-    return { conv, root, following, read, unread: following ? unread.length : 0 };
+    return { conv, ...summaryOf(events, root), following, read, unread: following ? unread.length : 0 };
   }
 
   #answer(user, { t, conv, root, thread, follow, upto, before, limit }) {
@@ -75,10 +76,8 @@ export class Threaded extends Scripted {
       return { t, ...this.#describe(user, conv, root) };
     }
     if (t !== 'history' || !thread) return null;
-    const all = this.conversations.get(conv).events.filter((e) => [idOf(e), rootOf(e)].includes(thread));
-    const end = before ? all.findIndex((e) => idOf(e) === before) : all.length;
-    const events = all.slice(Math.max(0, end - limit), end);
-    return { t: 'page', conv, events, more: end > limit, threads: [this.#describe(user, conv, thread)] };
+    const page = currentPage(this.conversations.get(conv).events, { conv, thread, before, limit });
+    return { ...page, threads: [this.#describe(user, conv, thread)] };
   }
 
   #extend(user, frame) {
@@ -88,6 +87,9 @@ export class Threaded extends Scripted {
       const mentions = hidden.filter(({ text }) => text.includes(`@${user}`)).length;
       return { ...c, unread: { ...c.unread, in_threads: hidden.length, mentions_in_threads: mentions } };
     };
+    if (frame.current) {
+      return { ...frame, threads: frame.threads.map(({ root }) => this.#describe(user, frame.conv, root)) };
+    }
     if (frame.t === 'welcome') return { ...frame, conversations: frame.conversations.map(count) };
     return frame.t === 'conversation' ? count(frame) : frame;
   }

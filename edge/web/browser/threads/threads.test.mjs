@@ -177,18 +177,23 @@ test('a search result, a pin and a link lead to a reply in its thread', async (t
   await eventually(async () => assert.ok(await isInView(alice.message('Which day?'))));
 });
 
-test('a room pages past a thread that fills its pages, and asks before it loads thousands more', async (t) => {
-  const { alice, room, summary } = await start(t, { author: 'bob', prepare: ({ replies }) => replies(2500, 'carol') });
+test('a room pages past a thread that fills raw pages, and asks before it loads thousands more', async (t) => {
+  const prepare = ({ world, replies }) => {
+    world.hasCurrentPages = false;
+    replies(2500, 'carol');
+  };
+  const { alice, room, summary } = await start(t, { author: 'bob', prepare });
   await alice.choose('Launch');
   await button(room, 'Show earlier messages').click();
   await says(summary, /2500 replies/);
   await room.getByText('This is the beginning of the conversation.').waitFor();
 });
 
-test('without its first message, a thread is reached by its first reply', async (t) => {
+test('if raw pages lack its first message, a thread is reached by its first reply', async (t) => {
   const { alice, panel, summary, inRoom } = await start(t, {
     author: 'bob',
     prepare: ({ world, replies }) => {
+      world.hasCurrentPages = false;
       const { events } = world.conversations.get(replies(2)[0].conv);
       events.splice(events.findIndex(({ text }) => text === 'Which day?'), 1);
     },
@@ -200,12 +205,12 @@ test('without its first message, a thread is reached by its first reply', async 
 });
 
 test('offline, a thread opens from the archive, and its mark and a reply are sent later', async (t) => {
-  const { world, id, alice, page, panel, summary, field, prepared, isRead, inRoom } = await start(t, {
-    prepare: ({ reply }) => reply('bob', 'Friday'),
-  });
+  const { world, id, alice, page, panel, summary, field, reply, isRead, inRoom } = await start(t);
   await alice.choose('Launch');
+  await alice.receives('Which day?');
+  const news = reply('bob', 'Friday');
   await says(summary, /1 new/);
-  await eventually(async () => assert.ok((await archived(page)).some(({ loaded }) => loaded)));
+  await eventually(async () => assert.ok((await archived(page)).some(({ events }) => events.at(-1)?.key === news.key)));
   alice.cut();
   await page.reload();
   await says(summary, /1 new/);
@@ -215,7 +220,7 @@ test('offline, a thread opens from the archive, and its mark and a reply are sen
   await field.press('Enter');
   await panel.getByText('Waiting for connection…').waitFor();
   alice.mend();
-  await eventually(() => assert.ok(isRead(prepared) && world.conversations.get(id).events.at(-1).text === 'Good'));
+  await eventually(() => assert.ok(isRead(news) && world.conversations.get(id).events.at(-1).text === 'Good'));
   assert.deepEqual(await inRoom(), ['Which day?']);
 });
 

@@ -57,7 +57,7 @@ export class Navigation {
     const scrolled = conversation.leave();
     list.showResults(isBehindResults); // at once: what they cover is neither read nor focused
     el.dataset.pane = id ? 'conversation' : 'list';
-    client.select(id, scrolled, isBehindResults || id === this.#reloaded);
+    client.select(id, scrolled, isBehindResults || id === this.#reloaded, Boolean(message && !thread));
     this.#reloaded = null;
     details.view?.update();
     conversation.show(message, thread);

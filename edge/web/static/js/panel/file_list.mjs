@@ -55,7 +55,7 @@ export class FileList {
   get entries() {
     const { results, hasMore, query } = this.lookup;
     /** @type {Message[]} */
-    const held = this.#c.log.events;
+    const held = this.#c.log.all;
     const deleted = new Set([...this.#deleted, ...held.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref)]);
     const oldest = hasMore && results.at(-1); // older files would leave a gap above them
     const isNamed = (/** @type {File} */ { name }) => fold(name).includes(fold(query ?? ''));

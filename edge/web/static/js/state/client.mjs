@@ -25,7 +25,6 @@ import { Rooms } from './rooms.mjs';
 import { Search } from './search.mjs';
 import { Sender } from './sender.mjs';
 import { Signals } from './signals.mjs';
-import { countReply } from './summaries.mjs';
 import { Threads } from './threads.mjs';
 
 const MOST = 600; // events held of a conversation whose past is not in view; beyond,
@@ -64,6 +63,7 @@ export class Client {
     this.listeners = []; // {type, f}
     this.conversations = new Map();
     this.open = null; // id of the conversation in view
+    this.isLinked = false; // it was opened at a message, not at its first unread one
     this.thread = null; // the Thread in view, of this conversation
     this.outbox = new Outbox({
       now: env.now,
@@ -230,10 +230,11 @@ export class Client {
 
   // select opens a conversation. scrolled says that the place where the user has left the one before is to be kept.
   // With staysMarked, it stays marked as unread: something covers it, or the page was only reloaded.
-  select(id, scrolled = false, staysMarked = false) {
+  select(id, scrolled = false, staysMarked = false, isLinked = false) {
     const before = this.get(this.open);
     if (before && !(scrolled && before.log.events.length <= SCROLLED)) this.trim(before);
     this.open = id;
+    this.isLinked = isLinked;
     const c = this.get(id);
     if (c) {
       c.newAfter = c.isUnread ? c.read : null;
@@ -491,7 +492,7 @@ export class Client {
   onEvent(c, event) {
     c.updateLast(event);
     c.countUnread(event, this.me);
-    countReply(c.log, event);
+    this.threads.summarize(c, event);
     if (this.thread?.c === c) this.thread.add(event);
   }
 

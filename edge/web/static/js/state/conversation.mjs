@@ -5,6 +5,7 @@ import { describeCall, endsAnswered, isCall } from './calls.mjs';
 import { asReceived, isEncrypted, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
+import { repliesTo } from './summaries.mjs';
 import { ThreadMark } from './thread_mark.mjs';
 import { Unread } from './unread.mjs';
 
@@ -12,6 +13,7 @@ const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
 const isListed = (event, log) =>
   LISTED.has(event.kind) || (isCall(event) && describeCall(event, '', endsAnswered(event, log.events)) !== '');
 const ARCHIVED = 500; // events at most, with those that stay in threads
+const MAX_EXPIRED = 50; // expired entries that are searched for threads that go on
 const NO_CONTENT = {
   text: undefined, data: undefined, files: undefined, mentions: undefined, sealed: undefined, warning: undefined,
 };
@@ -63,7 +65,7 @@ export class Conversation {
     const held = loaded ? log.latest(most).slice(-ARCHIVED).map(asReceived) : [];
     const deleted = new Set(held.filter((event) => event.kind === 'delete').map(({ ref }) => ref));
     const events = held.map((event) => (deleted.has(idOf(event)) ? { ...event, text: undefined, data: undefined, files: undefined } : event))
-      .map((event) => (event.summary ? { ...event, summary: undefined } : event)); // it quotes a reply
+      .map((event) => (event.summary && (this.isEncrypted || !log.isSparse) ? { ...event, summary: undefined } : event)); // it quotes a reply
     const threads = [...this.threads].filter(([, mark]) => mark.following || mark.isUnsent)
       .map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
@@ -71,23 +73,26 @@ export class Conversation {
     unread.mentions -= this.counter.hails.size; // Hails keeps those
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
-      cursor, events, more: log.more || held.length < log.events.length, loaded, threads, group: this.isGroup, ...settings,
+      cursor, events, more: log.more || held.length < log.events.length, threads, group: this.isGroup, ...settings,
+      loaded: loaded && !log.isSparse, sparse: loaded && log.isSparse, // earlier versions must not take a sparse log
       retention_days: this.retentionDays, expired_before: this.expiredBefore,
       mark: [read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
+        .concat(events.filter((event) => event.isInDoubt).length)
         .concat(Object.values(settings), this.retentionDays, this.expiredBefore, JSON.stringify(threads)).join(' '),
     };
   }
 
   // restore takes up the events of a record.
-  restore({ cursor, events, more, loaded, threads = [] }) {
+  restore({ cursor, events, more, loaded, sparse = false, threads = [] }) {
     this.restored = true;
     this.counter.followed.clear(); // a record doesn't say whether its numbers were exact
     const upto = Cursor.parse(cursor);
     for (const [root, record] of threads) this.threads.set(root, new ThreadMark(this).restore(record, upto));
-    if (!loaded) return;
+    if (!loaded && !sparse) return;
     this.log = new Log(cursor);
     this.log.ask();
     this.log.page(events, more);
+    this.log.isSparse = sparse;
   }
 
   update(frame) {
@@ -122,9 +127,15 @@ export class Conversation {
     const isGone = (event) => this.hasExpired(event) || (event.kind === 'edit' && expired.has(event.ref));
     const emptied = (event) => (isGone(event) ? { ...event, ...NO_CONTENT } : event);
     log.events = log.events.map(emptied);
+    log.changes = log.changes.map(emptied);
+    for (const event of log.events) {
+      const last = event.summary?.last ?? event.counted;
+      if (last && this.hasExpired(last)) Object.assign(event, { summary: undefined, lacksReplies: false });
+    }
     this.last &&= emptied(this.last);
     this.pins = this.pins.filter((event) => !this.hasExpired(event));
-    if (log.loaded && log.events.some((event) => this.hasExpired(event) && !event.epoch)) log.more = false;
+    const past = log.events.filter((event) => this.hasExpired(event) && !event.epoch);
+    if (log.loaded && past.length > (log.isSparse ? MAX_EXPIRED : 0)) log.more = false;
   }
 
   /** @param {{ts: number}} event */
@@ -132,9 +143,10 @@ export class Conversation {
     return event.ts < this.expiredBefore;
   }
 
-  /** The held events that are shown. */
+  /** The held events that are shown. An expired message stays, as a deleted one, if only it leads to its replies. */
   get unexpired() {
-    return this.expiredBefore ? this.log.events.filter((event) => !this.hasExpired(event)) : this.log.events;
+    const isShown = (event) => !this.hasExpired(event) || (event.lacksReplies && repliesTo(event) > 0);
+    return this.expiredBefore ? this.log.events.filter(isShown) : this.log.events;
   }
 
   // updateLast updates the event that the list shows: a later one takes its place, and edits and deletions change it.
@@ -242,7 +254,15 @@ export class Conversation {
   recount(me) {
     const { log } = this;
     if (!log.loaded || log.ahead || !Cursor.covers(this.read, log.start)) return;
-    this.counter.replace(log.events.filter((event) => !this.reading.has(event)), log.cursor, this.read, me);
+    this.countFrom(log.events.filter((event) => !this.reading.has(event)), me);
+  }
+
+  /** Counts again, from all unread events. Only the server has counted the replies that a sparse log lacks. */
+  countFrom(events, me) {
+    const { counter, log } = this;
+    const { hidden } = counter;
+    counter.replace(events, log.cursor, this.read, me);
+    if (log.isSparse) counter.hidden = hidden;
   }
 
   // isCalled reports whether an unread message mentions the user.

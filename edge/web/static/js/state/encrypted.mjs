@@ -204,7 +204,9 @@ export class Encrypted {
     if (frame.t === 'event') this.#veil(frame, conv, false);
     for (const event of frame.events ?? []) this.#veil(event, conv, request.t === 'pins' || Boolean(request.message));
     for (const { event, parent } of frame.items ?? []) for (const e of [event, parent]) this.#veil(e, event.conv, true);
-    for (const { last_reply: last } of frame.threads ?? []) if (last && isEncrypted(conv)) Object.assign(last, NOTHING);
+    for (const { last_reply: last } of [frame, ...frame.threads ?? []]) {
+      if (last && isEncrypted(conv)) Object.assign(last, NOTHING);
+    }
     frame.results &&= frame.results.filter((/** @type {any} */ { event }) => !isEncrypted(event.conv));
     return frame;
   }
@@ -237,7 +239,7 @@ export class Encrypted {
    */
   targetOf(conv, ref) {
     if (!ref || !isEncrypted(conv)) return undefined;
-    const held = [...this.#client.get(conv).log.events, ...this.#client.thread?.log.events ?? []];
+    const held = [...this.#client.get(conv).log.all, ...this.#client.thread?.log.events ?? []];
     const event = held.find((other) => idOf(other) === ref);
     return event && { from: event.from, key: event.key, files: event.files };
   }

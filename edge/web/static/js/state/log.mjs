@@ -5,6 +5,9 @@
 // sorts before the first is left to history, while there is `more` of it. The last held is the
 // newest, unless the user has scrolled far back (`ahead`). The cursor counts what was delivered,
 // whether it is held or not.
+//
+// Pages of messages in their current state make a log sparse. It then lacks what no longer matters, and a room's log
+// also lacks the replies that stay in threads. Raw pages can't continue it: their messages' edits may be among the gaps.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf } from '../../../../client/js/order.mjs';
@@ -17,7 +20,24 @@ export { compare, idOf };
  */
 export const isAside = ({ kind, thread, in_thread: isInThread }) => Boolean(kind === 'message' ? isInThread : thread);
 
+const CHANGES = new Set(['edit', 'reaction', 'delete', 'dup']);
+
+/**
+ * Reports whether an event only changes another one.
+ * @param {{kind: string}} event
+ */
+export const isChange = ({ kind }) => CHANGES.has(kind);
+
+/**
+ * Returns the events of a page that follow each other. In a current page, changes may be from much later.
+ * @param {{events: any[], current?: boolean}} page
+ */
+export const entriesOf = ({ events, current }) => (current ? events.filter((event) => !isChange(event)) : events);
+
 export class Log {
+  /** @type {Set<any[]>} for each request in flight, the events that have arrived since it was sent */
+  #crossings = new Set();
+
   // A log begins after head, with no events: they are paged when somebody looks.
   constructor(head) {
     this.cursor = Cursor.parse(head);
@@ -28,8 +48,9 @@ export class Log {
     this.more = false; // there are older events than those held
     this.skipped = 0; // events of the oldest pages, if all of them stay in threads or are joins, which share a line
     this.ahead = false; // there are newer ones than those held
-    this.end = null; // cursor of all events up to the last one held, if there are newer ones
-    this.newest = null; // newer ones that came while the next page was on its way
+    this.end = null; // cursor of all events up to the last one held, if there are newer ones; a minimum if sparse
+    this.changes = []; // those of the newer ones that may change what is held
+    this.isSparse = false;
   }
 
   // deliver takes an event of the live stream. False means that one before it never came:
@@ -39,29 +60,63 @@ export class Log {
     if (event.seq > have + 1) return false;
     this.cursor.set(event.origin, Math.max(have, event.seq));
     this.put(event);
+    if (this.isSparse && event.kind === 'edit') this.#forgetEditsBefore(event);
     return true;
+  }
+
+  /** Keeps a streamed message small. An encrypted edit replaces nothing, because it may turn out to be forged. */
+  #forgetEditsBefore(edit) {
+    if (edit.sealed || !edit.text) return;
+    const stands = (e) => e.kind !== 'edit' || e.ref !== edit.ref || e.from !== edit.from || compare(e, edit) >= 0;
+    this.events = this.events.filter((event, i) => i === 0 || stands(event)); // pages continue from the first
+    this.changes = this.changes.filter(stands);
+  }
+
+  /**
+   * Waits for a response, and passes it to take with the events that arrived meanwhile, which it may lack.
+   * @template T
+   * @param {Promise<any>} request
+   * @param {(response: any, crossed: any[]) => T} take
+   */
+  async during(request, take) {
+    const crossed = [];
+    this.#crossings.add(crossed);
+    try {
+      return take(await request, crossed);
+    } finally {
+      this.#crossings.delete(crossed);
+    }
   }
 
   // put shows an event at its place, without a word on what was delivered.
   put(event) {
+    for (const crossed of this.#crossings) crossed.push(event);
+    this.#place(event);
+  }
+
+  /** Like put, for events that aren't new. */
+  merge(events) {
+    for (const event of events) this.#place(event);
+  }
+
+  #place(event) {
     if (!this.asked) return;
     if (this.more && this.events.length > 0 && compare(event, this.events[0]) < 0) {
       this.late.push(event);
       return;
     }
-    const at = rank(this.events, event);
-    if (this.ahead && at === this.events.length) {
-      this.newest?.push(event);
-      return;
-    }
-    const known = this.events[at];
+    const isBeyond = this.ahead && rank(this.events, event) === this.events.length;
+    if (isBeyond && !isChange(event)) return;
+    const held = isBeyond ? this.changes : this.events;
+    const at = rank(held, event);
+    const known = held[at];
     if (known && idOf(known) === idOf(event)) {
       if (known.took === undefined) Object.assign(known, { took: event.took, own: event.own });
       if (known.hasGuessedPlace) {
         Object.assign(known, { in_thread: event.in_thread, hasGuessedPlace: event.hasGuessedPlace });
       }
       if (known.hasGuessedFiles) Object.assign(known, { files: event.files, hasGuessedFiles: event.hasGuessedFiles });
-    } else this.events.splice(at, 0, event);
+    } else held.splice(at, 0, event);
   }
 
   // ask: the first page is asked for. What is delivered from now on may lie beyond its end.
@@ -78,18 +133,38 @@ export class Log {
 
   // page takes the newest page, or the next older one. What was delivered while it was on
   // its way may lie in it or not.
-  page(events, more) {
+  page(events, more, current = false) {
     const delivered = this.loaded ? this.late : this.events;
+    const entries = entriesOf({ events, current });
     this.late = [];
-    this.events = this.loaded ? events.concat(this.events) : events;
+    this.events = this.loaded ? entries.concat(this.events) : entries;
     this.loaded = true;
-    this.more = more && events.length > 0;
-    for (const event of delivered) this.put(event);
+    this.more = more && entries.length > 0;
+    if (current) this.#takeChanges(events);
+    this.merge(delivered);
+  }
+
+  /** Takes the changes of a current page. Held copies of them may refer to a duplicate, which the page leaves out. */
+  #takeChanges(events) {
+    const changes = new Map(events.filter(isChange).map((event) => [idOf(event), event]));
+    for (const event of this.all) if (changes.has(idOf(event))) event.ref = changes.get(idOf(event)).ref;
+    this.isSparse = true;
+    this.merge(changes.values());
+  }
+
+  /** The events held, and the later changes. */
+  get all() {
+    return this.events.concat(this.changes);
+  }
+
+  /** Reports whether an event counts toward the size, as it does toward the limit of a page. */
+  counts(event) {
+    return !isAside(event) && !(this.isSparse && isChange(event));
   }
 
   /** The number of events held, without those that stay in threads: they may outnumber what fills the screen. */
   get size() {
-    return this.events.reduce((n, event) => (isAside(event) ? n : n + 1), 0);
+    return this.events.reduce((n, event) => (this.counts(event) ? n + 1 : n), 0);
   }
 
   /**
@@ -98,41 +173,49 @@ export class Log {
    */
   latest(size) {
     let n = 0;
-    return this.events.slice(Math.max(0, this.events.findLastIndex((event) => !isAside(event) && ++n === size)));
+    return this.events.slice(Math.max(0, this.events.findLastIndex((event) => this.counts(event) && ++n === size)));
   }
 
   // drop forgets the newest events beyond a size, while the user looks at older ones.
   drop(size) {
     let n = 0;
-    const most = this.events.findIndex((event) => !isAside(event) && ++n > size);
+    const most = this.events.findIndex((event) => this.counts(event) && ++n > size);
     if (!this.loaded || most < 0) return;
     if (!this.ahead) this.end = new Map(this.cursor);
-    for (const { origin, seq } of this.events.splice(most)) if (this.end.get(origin) >= seq) this.end.set(origin, seq - 1);
+    const dropped = this.events.splice(most);
+    for (const { origin, seq } of dropped) if (this.end.get(origin) >= seq) this.end.set(origin, seq - 1);
     this.ahead = true;
-    this.newest = null;
+    this.#keepChanges(dropped.filter(isChange).concat(this.changes));
+    if (this.isSparse) for (const event of this.events) event.lacksReplies = true; // no page brings them back
+  }
+
+  /** Keeps those of the later changes that affect what is held. */
+  #keepChanges(changes) {
+    const ids = new Set(this.events.map(idOf));
+    this.changes = [];
+    for (const event of changes) {
+      if (!ids.has(event.ref)) continue;
+      ids.add(idOf(event));
+      this.changes.push(event);
+    }
   }
 
   // replace holds other events than before: the last of them is followed by newer ones. end is the cursor of all events up to it.
   replace(events, more, end) {
-    Object.assign(this, { events, more, end, asked: true, loaded: true, ahead: true, late: [], newest: null });
+    Object.assign(this, { events, more, end, asked: true, loaded: true, ahead: true, late: [], changes: [] });
+    this.isSparse = false;
   }
 
-  // askNext: the page after the last event held is asked for.
-  askNext() {
-    this.newest = [];
-  }
-
-  // next takes that page.
-  next(events, more) {
-    const newest = this.newest ?? [];
-    this.newest = null;
+  // next takes the page after the last event held, and the events that have crossed it.
+  next(events, more, crossed = [], current = false) {
     this.ahead = false;
-    for (const event of events) {
-      this.put(event);
+    for (const event of entriesOf({ events, current })) {
+      this.#place(event);
       if ((this.end.get(event.origin) ?? 0) < event.seq) this.end.set(event.origin, event.seq);
     }
     this.ahead = more;
-    if (!more) for (const event of newest) this.put(event);
+    this.merge(this.changes.splice(0).concat(crossed));
+    if (current) this.#takeChanges(events);
   }
 
   /** The cursor of the events that sort before those held. An origin may have such events without any that is held. */
@@ -151,6 +234,7 @@ export class Log {
     if (!this.loaded || this.size <= size) return;
     this.events = this.latest(size);
     this.more = true;
+    this.#keepChanges(this.changes);
   }
 }
 

@@ -1,7 +1,8 @@
 // Marks moves the read marks over what the user has seen, and tells the server.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
-import { compare } from './log.mjs';
+import { compare, entriesOf } from './log.mjs';
+import { CURRENT } from './pages.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
 /** @import { ChatEvent } from './reading.mjs' */
@@ -58,7 +59,7 @@ export class Marks {
     const { unseen, hasUnknown } = c.reading;
     const { messages, more } = c.counter.total;
     if (hasUnknown || c.log.ahead || (messages === unseen.length && !more)) return;
-    c.counter.replace(unseen.sort(compare), c.log.cursor, c.read, me);
+    c.countFrom(unseen.sort(compare), me);
     if (more || c.counter.total.messages !== messages) on.changed();
   }
 
@@ -83,8 +84,8 @@ export class Marks {
     let isStuck = true;
     try {
       const after = Cursor.format(range.after);
-      const page = await client.request({ t: 'history', conv: c.id, after, limit: LOOKED_UP });
-      c.reading.onLookedUp(range, page, client.me);
+      const page = await client.request({ t: 'history', conv: c.id, ...CURRENT, after, limit: LOOKED_UP });
+      c.reading.onLookedUp(range, { events: entriesOf(page), more: page.more }, client.me);
       isStuck = page.more && page.events.length === 0;
     } catch {
       // It is tried again.

@@ -3,11 +3,16 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { explain } from '../shared/errors.mjs';
 import { compare, idOf, isAside } from './log.mjs';
+import { noteMoreReactions } from './reactions.mjs';
+import { attachCounts } from './summaries.mjs';
 
 const PAGE = 60; // events, at first, or more if more are unread
 const FURTHER = 200; // events of each further page
 const AROUND = 100; // events before a message that is shown out of the past
 const RETRY_AFTER = 5000; // ms after a page that leads nowhere
+
+/** Asks for a room's messages in their current state. A region that isn't upgraded responds with raw events. */
+export const CURRENT = { current: true, room_only: true };
 
 export class Pages {
   constructor(client) {
@@ -22,21 +27,25 @@ export class Pages {
     c.loading = true;
     c.error = '';
     client.on.changed();
-    const unread = Cursor.count(c.read, Cursor.max(c.head, log.cursor));
-    const frame = { t: 'history', conv: c.id, limit: log.loaded ? FURTHER : Math.min(FURTHER, Math.max(PAGE, unread + PAGE / 2)) };
+    const { messages, more: isMinimum } = c.counter.total;
+    const unread = isMinimum ? Cursor.count(c.read, Cursor.max(c.head, log.cursor)) : messages;
+    const first = client.isLinked ? PAGE : Math.min(FURTHER, Math.max(PAGE, unread + PAGE / 2));
+    const frame = { t: 'history', conv: c.id, limit: log.loaded ? FURTHER : first };
     if (log.loaded) frame.before = idOf(log.events[0]);
     else log.ask();
+    if (log.isSparse || !log.ahead) Object.assign(frame, CURRENT); // only raw pages bring the later edits of raw ones
     try {
-      const { events, more, threads } = await client.connection.request(frame);
-      log.page(events, more);
-      log.skipped = events.every((event) => isAside(event) || event.kind === 'join') ? log.skipped + events.length : 0;
-      client.threads.onPage(c, events, threads);
-      c.expire();
-      for (const event of events) {
-        c.updateLast(event); // the list may have an older wording
-        if (event.from === client.me) client.outbox.settle(event.key);
-      }
-      c.recount(client.me);
+      await log.during(client.connection.request(frame), (page, crossed) => {
+        const { events, more, current } = page;
+        if (!this.#accept(c, log, page)) return;
+        log.page(events, more, current);
+        log.skipped = events.every((event) => isAside(event) || event.kind === 'join') ? log.skipped + events.length : 0;
+        this.#onPage(c, page, crossed);
+        for (const event of events) {
+          c.updateLast(event); // the list may have an older wording
+          if (event.from === client.me) client.outbox.settle(event.key);
+        }
+      });
     } catch (error) {
       log.unanswered();
       if (error.retry_ms !== undefined) {
@@ -54,16 +63,19 @@ export class Pages {
     const { log } = c;
     if (c.loading || !c.member || !log.ahead || client.connection.state !== 'online') return;
     c.loading = true;
-    log.askNext();
+    const from = log.isSparse ? { ...CURRENT, since: idOf(log.events.at(-1)) } : { after: Cursor.format(log.end) };
     try {
-      const { events, more, threads } = await client.connection.request({ t: 'history', conv: c.id, after: Cursor.format(log.end), limit: FURTHER });
-      if (more && events.length === 0) { // the view would ask for the same page at once
+      const request = client.connection.request({ t: 'history', conv: c.id, ...from, limit: FURTHER });
+      const isStuck = await log.during(request, (page, crossed) => {
+        if (!this.#accept(c, log, page)) return false;
+        log.next(page.events, page.more, crossed, page.current);
+        this.#onPage(c, page, crossed);
+        return page.more && page.events.length === 0;
+      });
+      if (isStuck) { // the view would ask for the same page at once
         client.after(() => this.#loaded(c), RETRY_AFTER);
         return;
       }
-      log.next(events, more);
-      client.threads.onPage(c, events, threads);
-      c.recount(client.me);
     } catch (error) {
       if (error.retry_ms !== undefined) {
         client.after(() => this.#loaded(c), error.retry_ms);
@@ -74,20 +86,29 @@ export class Pages {
     this.#loaded(c);
   }
 
+  /** Reports whether a page continues the log of c. If raw events follow current pages, c starts again at its end. */
+  #accept(c, log, { current }) {
+    if (c.log === log && log.isSparse && !current) this.client.latest(c);
+    return c.log === log;
+  }
+
+  /** Updates c after its log has taken a page. */
+  #onPage(c, page, crossed = []) {
+    const { threads, me } = this.client;
+    noteMoreReactions(page);
+    if (page.current) attachCounts(page, c.log.ahead);
+    threads.onPage(c, page.events, page.threads);
+    if (page.current) for (const event of crossed) threads.summarize(c, event);
+    c.expire();
+    c.recount(me);
+  }
+
   // around replaces what is held of c by the events around one of them. It returns whether that is possible.
   async around(c, id) {
-    const { client } = this;
-    const at = id.lastIndexOf('/');
-    const [origin, seq] = [id.slice(0, at), Number(id.slice(at + 1))];
     c.loading = true;
     try {
-      const { events, more, threads } = await client.request({ t: 'history', conv: c.id, before: id, limit: AROUND });
-      const end = new Map([[origin, seq - 1]]);
-      for (const event of events) end.set(event.origin, event.seq);
-      if (more) for (const other of Cursor.max(c.head, c.log.cursor).keys()) if (!end.has(other)) end.set(other, await this.#countBefore(c, other, events.at(-1)));
-      c.log.replace(events, more, end);
-      client.threads.onPage(c, events, threads);
-      c.expire();
+      if (await this.#currentAround(c, id)) return true;
+      await this.#rawBefore(c, id);
     } catch {
       return false;
     } finally {
@@ -95,6 +116,42 @@ export class Pages {
     }
     await this.next(c);
     return true;
+  }
+
+  /** Loads a message and its neighbors in their current state. It returns false if the region can't provide that. */
+  #currentAround(c, id) {
+    const { log } = c;
+    const request = this.client.request({ t: 'history', conv: c.id, ...CURRENT, around: id, limit: FURTHER });
+    return log.during(request, (page, crossed) => {
+      if (!page.current) return false;
+      if (c.log !== log) return this.#currentAround(c, id); // changes were missed meanwhile
+
+      const hasEvents = page.events.length > 0;
+      log.replace([], page.more && hasEvents, new Map());
+      log.next(page.events, Boolean(page.newer) && hasEvents, crossed, true);
+      this.#onPage(c, page, crossed);
+      return true;
+    });
+  }
+
+  /** Loads the raw events before one of them. */
+  async #rawBefore(c, id) {
+    const at = id.lastIndexOf('/');
+    const [origin, seq] = [id.slice(0, at), Number(id.slice(at + 1))];
+    const page = await this.client.request({ t: 'history', conv: c.id, before: id, limit: AROUND });
+    const { events, more } = page;
+    const end = new Map([[origin, seq - 1]]);
+    for (const event of events) end.set(event.origin, event.seq);
+    if (more) for (const other of Cursor.max(c.head, c.log.cursor).keys()) if (!end.has(other)) end.set(other, await this.#countBefore(c, other, events.at(-1)));
+    c.log.replace(events, more, end);
+    this.#onPage(c, page);
+  }
+
+  /** Returns a message that the pages of c have left out because it stays in its thread, or undefined. */
+  async omittedReply(c, id) {
+    if (!c.log.isSparse || c.log.events.some((event) => idOf(event) === id)) return undefined;
+    const page = await this.client.request({ t: 'history', conv: c.id, message: id }).catch(() => null);
+    return page?.events.find((event) => event.in_thread);
   }
 
   // countBefore returns how many events of an origin are not after another event. The server is asked for the neighbours of some.

@@ -1,6 +1,7 @@
 // Single messages of any conversation, for the previews of links and for saved messages. The server gives a message
 // only to members of its conversation.
 
+import { mayReferTo } from './encrypted.mjs';
 import { idOf } from './log.mjs';
 
 /** @import { Client } from './client.mjs' */
@@ -66,6 +67,21 @@ export class Quotes {
     }
     const { event } = entry;
     return event && (!c || c.hasExpired(event)) ? null : event;
+  }
+
+  /**
+   * Returns the reply that an event quotes, like an item. Pages leave it out if it is deleted or stays in its thread.
+   * @param {import('./conversation.mjs').Conversation} c
+   * @param {{ref: string, thread?: string}} reply
+   */
+  quotedBy(c, reply) {
+    const isSparse = c.log.isSparse || this.#client.thread?.log.isSparse;
+    if (!isSparse || !c.member || !reply.thread || reply.thread === reply.ref) return undefined;
+
+    const event = this.get(c.id, reply.ref);
+    if (event === null) return { deleted: true };
+    if (!event || !mayReferTo(reply, event)) return undefined;
+    return { event, text: event.text, mentions: event.mentions, warning: event.warning };
   }
 
   /** @type {(entry: Entry, conv: string, id: string) => Promise<void>} */

@@ -146,12 +146,14 @@ export class Reading {
    */
   #scan(me) {
     const { log, read } = this.#c;
-    const lastRead = log.events.findLast((/** @type {ChatEvent} */ event) => Cursor.has(read, event));
+    // A mark passes over what current pages leave out, even if that is later than an unseen message.
+    const lastRead = log.events.findLast((event) => Cursor.has(read, event) && (!log.isSparse || log.counts(event)));
     if (lastRead && !this.#isLate(lastRead)) this.#lastRead = lastRead;
     this.#start = log.start;
     for (const event of log.late) this.#note(event, isMessage(event, me));
     // Events beyond the cursor wait: one of their origin may still be on its way.
     this.#sortOut(log.events, this.#start, log.cursor, !log.ahead, me);
+    for (const event of log.changes) if (event.kind === 'delete') this.#note(event, false);
   }
 
   /**

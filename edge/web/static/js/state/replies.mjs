@@ -1,6 +1,7 @@
 // Replies: the thread of a message, which is the message and all that refers to it, also through others.
 
 import { idOf, Log } from './log.mjs';
+import { noteMoreReactions } from './reactions.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
 /** @import { ChatEvent, Item } from './summaries.mjs' */
@@ -9,7 +10,7 @@ const PAGE = 100; // events
 const MAX_TAKEN = 500; // events that a thread takes from its conversation, since all of them are drawn
 
 /**
- * Returns the events of a thread that its conversation holds: the latest ones, without a gap.
+ * Returns the events of a thread that its conversation holds: the latest ones, unless it `hasGaps`.
  * @param {Conversation} c
  * @param {string} root
  * @returns {ChatEvent[]}
@@ -22,6 +23,17 @@ export function eventsOf({ log }, root) {
     if (isPart) ids.add(idOf(event));
     return isPart;
   });
+}
+
+/**
+ * Reports whether the pages of a conversation may have left out replies of a thread.
+ * @param {Conversation} c
+ * @param {string} root
+ */
+export function hasGaps({ log }, root) {
+  if (!log.isSparse) return false;
+  const first = log.events.find((event) => idOf(event) === root);
+  return !first || Boolean(first.ref || first.lacksReplies);
 }
 
 // Thread loads the thread of one message, takes what arrives for it, and moves its mark over what the user sees.
@@ -39,8 +51,12 @@ export class Thread {
     this.error = '';
     this.loading = null; // the log into which a page is loaded
     const held = eventsOf(c, id).slice(-MAX_TAKEN);
-    if (held.length > 0) {
+    if (hasGaps(c, id)) {
       this.log.ask();
+      this.log.merge(held);
+    } else if (held.length > 0) {
+      this.log.ask();
+      this.log.isSparse = c.log.isSparse;
       this.log.page(held, idOf(held[0]) !== id);
     }
     this.resume();
@@ -63,10 +79,17 @@ export class Thread {
     const thread = client.threads.nameOf(c, id);
     log.ask();
     try {
-      const frame = { t: 'history', conv: c.id, thread, limit: PAGE, before };
-      const { events, more, threads } = await client.request(frame);
-      log.page(events, more);
+      const page = await client.request({ t: 'history', conv: c.id, thread, current: true, limit: PAGE, before });
+      const { events, more, threads, current } = page;
+      if (log.isSparse && !current) { // raw events can't continue it
+        if (this.log === log) this.log = new Log('');
+        this.resume();
+        return;
+      }
+      log.page(events, more, current);
+      noteMoreReactions(page);
       this.id = threads?.[0]?.root ?? id; // a link may name any event of the thread
+      if (current && !before && !more && this.log === log) this.#share(events);
       client.threads.onPage(c, events, threads);
     } catch (error) {
       log.unanswered();
@@ -74,6 +97,15 @@ export class Thread {
     }
     if (this.loading === log) this.loading = null;
     client.on.changed();
+  }
+
+  /** Gives the conversation all events of a short thread, so that it opens without a request from now on. */
+  #share(events) {
+    const { log } = this.c;
+    const first = log.events.find((event) => idOf(event) === this.id);
+    if (!first?.lacksReplies || log.ahead) return;
+    log.merge(events);
+    first.lacksReplies = false;
   }
 
   // add adds a new event of the conversation, if it belongs to the thread.

@@ -1,7 +1,7 @@
 // What a conversation shows of its threads: not the replies that stay in them, but a summary below each first message.
 //
-// Replies sort after their first message. So a log that reaches the present has all of them, and summaries are exact.
-// Far back in the history they come with the pages, and new events adjust them.
+// Where the log has all replies to a message, its summary is made from them. Otherwise it comes with the page, and new
+// events adjust it. If their effect is in doubt, the server is asked again.
 
 import { idOf } from './log.mjs';
 
@@ -31,6 +31,7 @@ import { idOf } from './log.mjs';
  * @property {number} seq
  * @property {number} ts
  * @property {string} kind
+ * @property {string} [key]
  * @property {string} from
  * @property {string} [text]
  * @property {string[]} [mentions]
@@ -41,7 +42,11 @@ import { idOf } from './log.mjs';
  * @property {{state: string}} [unsent] its item in the outbox
  * @property {number} [replies] as its page said
  * @property {Set<string>} [came] the replies since then
- * @property {Set<string>} [gone] those of the page that were deleted since
+ * @property {Set<string>} [gone] the replies that were deleted since
+ * @property {{id: string, ts: number}} [counted] the last reply that a current page included in `replies`
+ * @property {boolean} [lacksReplies] whether the log may lack replies to it, even if it reaches the present
+ * @property {boolean} [isInDoubt] whether its summary must be requested again
+ * @property {{before?: string}} [moreReactions] where its reactions continue, if the log lacks older ones
  * @property {Summary} [summary]
  */
 
@@ -92,25 +97,81 @@ export function attachSummaries(events, threads) {
 }
 
 /**
- * Adjusts a summary for an event that arrives after the page with the first message of its thread.
- * @param {{events: ChatEvent[]}} log
+ * Notes in the messages of a room's current page which replies the server has counted, and whether any are left out.
+ * @param {{events: ChatEvent[], threads?: {root: string, last_reply?: Preview}[]}} page
+ * @param {boolean} isFarBack whether the log doesn't take new replies
+ */
+export function attachCounts({ events, threads = [] }, isFarBack) {
+  const messages = events.filter(({ kind }) => kind === 'message');
+  for (const root of messages.filter(({ ref }) => !ref)) {
+    const id = idOf(root);
+    const last = threads.find((thread) => thread.root === id)?.last_reply;
+    root.counted = last && { id: last.id, ts: last.ts };
+    root.lacksReplies = isFarBack || messages.filter((event) => rootOf(event) === id).length < (root.replies ?? 0);
+  }
+}
+
+/**
+ * Replaces a summary with what the server says about the thread.
+ * @param {ChatEvent} root
+ * @param {{replies?: number, participants?: string[], last_reply?: Preview}} thread
+ */
+export function replaceSummary(root, { replies = 0, participants = [], last_reply: last }) {
+  Object.assign(root, { replies, came: undefined, gone: undefined, isInDoubt: false });
+  root.counted = last && { id: last.id, ts: last.ts };
+  root.summary = { participants, last };
+}
+
+/**
+ * Adjusts a summary for an event that arrives after the page with the first message of its thread, and returns that
+ * message. It is idempotent.
+ * @param {{events: ChatEvent[], changes: ChatEvent[]}} log
  * @param {ChatEvent} event
  */
-export function countReply({ events }, event) {
-  const { kind, ref, from, ts, text, mentions, warning } = event;
-  const root = ref && events.find((e) => idOf(e) === rootOf(event));
-  if (!root) return;
+export function countReply({ events, changes }, event) {
+  const { kind, ref, text, mentions, warning } = event;
+  const root = ref ? events.find((e) => idOf(e) === rootOf(event)) : undefined;
+  if (!ref || !root) return undefined;
+
   const last = root.summary?.last;
+  if (last?.id === ref && (kind === 'edit' || kind === 'delete')) Object.assign(last, { text, mentions, warning });
+
   if (kind === 'message') {
-    (root.came ??= new Set()).add(idOf(event));
-    const reply = { id: idOf(event), from, ts, text, mentions, warning };
-    if (ts >= (last?.ts ?? 0)) root.summary = withReply(root.summary, reply);
-  } else if (last?.id === ref && (kind === 'edit' || kind === 'delete')) {
-    Object.assign(last, { text, mentions, warning });
+    const isCopy = events.some((e) => e.key === event.key && e.from === event.from && e.origin !== event.origin);
+    if (isCopy) doubt(root);
+    else addReply(root, event);
+  } else if (kind === 'delete' && ref !== idOf(root)) {
+    const deleted = events.concat(changes).find((e) => idOf(e) === ref);
+    const isReply = last?.id === ref || root.came?.has(ref) || deleted?.kind === 'message';
+    if (isReply) (root.gone ??= new Set()).add(ref);
+    if (isReply || !deleted) doubt(root);
   }
-  if (kind !== 'delete' || ref === idOf(root) || root.came?.delete(ref)) return;
-  const isReply = last?.id === ref || events.some((e) => idOf(e) === ref && e.kind === 'message');
-  if (isReply) (root.gone ??= new Set()).add(ref);
+  return root;
+}
+
+/**
+ * @param {ChatEvent} root
+ * @param {ChatEvent} event
+ */
+function addReply(root, event) {
+  const { from, ts, text, mentions, warning } = event;
+  const id = idOf(event);
+  if (root.counted && ts <= root.counted.ts) {
+    if (id !== root.counted.id) doubt(root); // either it is late, or the page was ahead of the live events
+    return;
+  }
+
+  (root.came ??= new Set()).add(id);
+  const isLast = ts >= (root.summary?.last?.ts ?? 0);
+  if (isLast) root.summary = withReply(root.summary, { id, from, ts, text, mentions, warning });
+}
+
+/**
+ * Has a summary requested again, if it depends on the server's.
+ * @param {ChatEvent} root
+ */
+function doubt(root) {
+  if (root.lacksReplies || root.counted) root.isInDoubt = true;
 }
 
 /**
@@ -124,6 +185,7 @@ export function roomItems(items, isComplete, hasStart = false) {
   /** @type {Map<string | undefined, Item>} */
   const roots = new Map();
   const shown = [];
+  const hasAllReplies = (/** @type {Item} */ { event }) => isComplete && !event.lacksReplies;
   for (const item of items) {
     const { type, key, id, event, ts, text, mentions, files, warning } = item;
     const isFailed = event.unsent?.state === 'failed';
@@ -132,12 +194,13 @@ export function roomItems(items, isComplete, hasStart = false) {
     if (type !== 'message') continue;
     const root = roots.get(item.root);
     if (!item.root) {
-      Object.assign(item, isComplete ? { replies: 0 } : { summary: event.summary });
+      Object.assign(item, hasAllReplies(item) ? { replies: 0 } : { summary: event.summary });
       roots.set(id, item);
-    } else if (root && isComplete && !item.deleted && !isFailed) {
-      const isInRoom = !event.in_thread;
-      root.summary = withReply(root.summary, { id, from: event.from, ts, text, mentions, files, warning, isInRoom });
-      root.replies++;
+    } else if (root && !item.deleted && !isFailed) {
+      const isUncounted = hasAllReplies(root) || Boolean(event.unsent);
+      const reply = { id, from: event.from, ts, text, mentions, files, warning, isInRoom: !event.in_thread };
+      if (isUncounted || ts >= (root.summary?.last?.ts ?? 0)) root.summary = withReply(root.summary, reply);
+      if (isUncounted) root.replies++;
     } else if (!root && hasStart && event.in_thread && !item.deleted && !isFailed) {
       shown.push(item);
       roots.set(item.root, item);

@@ -5,8 +5,8 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { itemsOf } from './items.mjs';
 import { idOf } from './log.mjs';
-import { eventsOf } from './replies.mjs';
-import { attachSummaries, rootOf } from './summaries.mjs';
+import { eventsOf, hasGaps } from './replies.mjs';
+import { attachSummaries, countReply, replaceSummary, rootOf } from './summaries.mjs';
 import { NOTHING, ThreadMark } from './thread_mark.mjs';
 
 /** @import { Client } from './client.mjs' */
@@ -211,6 +211,16 @@ export class Threads {
   }
 
   /**
+   * Adjusts the summary of a new event's thread.
+   * @param {Conversation} c
+   * @param {ChatEvent} event
+   */
+  summarize(c, event) {
+    const root = countReply(c.log, event);
+    if (root?.isInDoubt) this.sync(c, idOf(root));
+  }
+
+  /**
    * Soon sends the mark of a thread, if it has moved, and requests the thread's state.
    * @param {Conversation} c
    * @param {string} root
@@ -239,9 +249,17 @@ export class Threads {
     const { read } = mark;
     const upto = mark.isUnsent ? Cursor.format(read) : undefined;
     try {
-      const thread = await client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), upto });
-      if (Cursor.covers(read, mark.read)) mark.isUnsent = false;
-      this.#take(c, thread);
+      const { log } = c;
+      const request = client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), upto });
+      await log.during(request, (thread, crossed) => {
+        if (Cursor.covers(read, mark.read)) mark.isUnsent = false;
+        this.#take(c, thread);
+
+        const first = log.events.find((event) => event.isInDoubt && idOf(event) === root);
+        if (!first) return;
+        replaceSummary(first, thread);
+        for (const event of crossed) if (rootOf(event) === root) this.summarize(c, event);
+      });
     } catch (error) {
       const { code } = /** @type {{code: string}} */ (error);
       if (code === 'unavailable') client.after(() => this.sync(c, root), RETRY_AFTER);
@@ -270,6 +288,9 @@ export class Threads {
     for (const [c, root, mark] of this.#all()) {
       mark.isCurrent = false;
       if (mark.isUnsent) this.sync(c, root);
+    }
+    for (const c of client.conversations.values()) {
+      for (const event of c.log.events) if (event.isInDoubt) this.sync(c, idOf(event));
     }
     try {
       const isWhole = await this.#takePages();
@@ -336,7 +357,8 @@ export class Threads {
   #recount(c, root) {
     const { me, thread } = this.#client;
     const mark = this.markOf(c, root);
-    const isOpen = thread?.c === c && thread.id === root;
+    const isOpen = thread?.c === c && thread.id === root && thread.log.loaded;
+    if (mark.following && !isOpen && hasGaps(c, root)) return false;
     /** @type {ChatEvent[]} */
     const events = mark.following ? (isOpen ? thread.log.events : eventsOf(c, root)) : [];
     if (mark.following && (c.stale || !events.some((event) => idOf(event) === root))) return false;

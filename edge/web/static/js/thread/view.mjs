@@ -71,6 +71,7 @@ export class ThreadView {
     this.composer.takeDrops(this.el);
     const own = {
       ...on, get me() { return client.me; }, menu: (id, el) => this.actions.menu(id, el), react: (id, text) => this.actions.react(id, text),
+      moreReactions: (id) => this.actions.moreReactions(id),
       jump: (id) => this.#jumpTo(id),
     };
     this.rows = new Rows(this.list, {
@@ -140,7 +141,7 @@ export class ThreadView {
     // Where all replies went to the room, as those of earlier clients do, none needs a label.
     const sharedLabel = this.items.some(({ event }) => event.in_thread) && `Also sent ${destinationOf(c)}`;
     this.context = { ...context, thread: id, sharedLabel };
-    if (this.wanted || !this.stick || !this.#isLooking) this.firstNew ??= thread.unseen(this.items)[0]?.id;
+    if (log.loaded && (this.wanted || !this.stick || !this.#isLooking)) this.firstNew ??= thread.unseen(this.items)[0]?.id;
     this.composer.show(c, id);
     this.#hold(() => {
       this.#frame();

@@ -5,6 +5,7 @@ import { format as addressOf } from '../shared/address.mjs';
 import { copy } from '../shared/clipboard.mjs';
 import { h, icon, iconButton } from '../shared/dom.mjs';
 import { reactionOf } from '../state/items.mjs';
+import { loadReactions } from '../state/reactions.mjs';
 import { dialog, form, menu } from './view_dialog.mjs';
 import { chooseEmoji } from './view_emoji.mjs';
 import { details } from './view_message.mjs';
@@ -89,6 +90,7 @@ export class Actions {
     ], [
       item.text && ['copy', 'Copy text', () => this.#copy(item.text)],
       ['link', 'Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, isInThread && item.root)}`)],
+      can && item.event.moreReactions && ['smile', 'Show all reactions', () => this.moreReactions(id)],
       !mine && ['person', 'View profile', () => client.on.profile(from)],
       !c.isOneToOne && !mine && ['send', `Message ${client.profiles.name(from)}`, () => view.write(from)],
     ], [
@@ -133,6 +135,11 @@ export class Actions {
       if (!mine) this.#act(item, { kind: 'reaction', ref: id, text });
       else if (!mine.startsWith('unsent/')) this.#act(item, { kind: 'delete', ref: mine });
     });
+  }
+
+  moreReactions(id) {
+    const item = this.view.items.find((i) => i.id === id);
+    if (item) loadReactions(this.client, this.view.conversation, item.event);
   }
 
   // choose adds any emoji as a reaction.

@@ -77,6 +77,7 @@ export class ConversationView {
       get me() { return client.me; },
       menu: (id, el) => this.actions.menu(id, el),
       react: (id, text) => this.actions.react(id, text),
+      moreReactions: (id) => this.actions.moreReactions(id),
       jump: (id) => this.jumpTo(id),
       go: onGo,
       visit: onVisit,
@@ -158,7 +159,8 @@ export class ConversationView {
       return;
     }
     const { events, more } = c.log;
-    if (wanted.new && more && events.length < FIRST_NEW && !Cursor.has(c.newAfter, events[0]) && !c.error) {
+    const held = c.log.isSparse ? c.log.size : events.length;
+    if (wanted.new && more && held < FIRST_NEW && !Cursor.has(c.newAfter, events[0]) && !c.error) {
       this.client.pages.load(c); // all that is here is new
       return;
     }
@@ -197,9 +199,9 @@ export class ConversationView {
     const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
     if (this.stick && !isShort) this.client.trim(c);
     const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
-    const items = itemsOf([...events, ...(c.log.ahead ? [] : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user, c.id), c.direct, me);
+    const items = itemsOf([...events, ...(c.log.ahead ? c.log.changes : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user, c.id), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
-    this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf };
+    this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf, quotedBy: (event) => this.client.quotes.quotedBy(c, event) };
     this.hasEnd = !c.log.ahead;
     const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter, c.newFrom) : [];
     this.#hold(() => this.#edge(c), shown);
@@ -219,7 +221,7 @@ export class ConversationView {
 
   // seen tells what is on screen, and shows what remains above and below it.
   #seen(c) {
-    if (this.#looking && !this.wanted) {
+    if (this.#looking && !this.wanted && this.#jumps === 0) {
       const events = Cursor.covers(c.read, c.log.cursor) ? [] : this.#onScreen();
       this.client.seen(c, events.at(-1) ?? null, events[0] ?? null);
       if (!c.newAfter && c.reading.missed.length > 0) {
@@ -357,6 +359,7 @@ export class ConversationView {
 
   // ---- scrolling
 
+  #jumps = 0; // messages that are being loaded to be shown. Meanwhile, the present place isn't read or extended
   #check = null; // the timer of the next check of what is in view
 
   get #atEnd() {
@@ -417,12 +420,20 @@ export class ConversationView {
     if (moved !== 0) this.scroller.scrollTop += moved;
   }
 
+  /** Returns how many px from an end of the log the next page is fetched. Merely opening a room or a link needs none. */
+  #margin({ isSparse, ahead }) {
+    if (!isSparse) return NEAR;
+    if (this.stick) return this.scroller.clientHeight / 2;
+    return ahead ? NEAR / 2 : NEAR;
+  }
+
   #older(c) {
-    if (!c.log.loaded || c.error) return;
-    if (this.scroller.scrollTop < NEAR && c.log.more && c.log.skipped < MAX_SKIPPED) {
+    if (!c.log.loaded || c.error || this.#jumps > 0) return;
+    const near = this.#margin(c.log);
+    if (this.scroller.scrollTop < near && c.log.more && c.log.skipped < MAX_SKIPPED) {
       if (!this.stick && !c.loading && c.log.size > HELD) c.log.drop(NEARBY);
       this.client.pages.load(c);
-    } else if (c.log.ahead && this.#below < NEAR) {
+    } else if (c.log.ahead && this.#below < near) {
       if (!c.loading && c.log.size > HELD) c.log.trim(NEARBY);
       this.client.pages.next(c);
     }
@@ -453,6 +464,20 @@ export class ConversationView {
 
   // jumpTo shows a message, which may have to be loaded first.
   async jumpTo(id) {
+    this.#jumps++;
+    try {
+      await this.#loadAndShow(id);
+    } finally {
+      this.#jumps--;
+    }
+
+    const c = this.conversation;
+    if (!c) return;
+    this.#seen(c);
+    this.#older(c);
+  }
+
+  async #loadAndShow(id) {
     const c = this.conversation;
     const found = () => this.virtualList.items.findIndex((row) => row.id === id);
     const isElsewhere = () => this.conversation !== c;
@@ -464,7 +489,8 @@ export class ConversationView {
         await this.client.pages.around(c, id);
       }
       if (isElsewhere()) return;
-      const reply = this.#replyInThread(id);
+      const reply = this.#replyInThread(id) ?? await this.client.pages.omittedReply(c, id);
+      if (isElsewhere()) return;
       if (reply) {
         this.openReply(reply);
         if (isMissing) this.toEnd(); // the room has nothing to show at that place
@@ -479,6 +505,5 @@ export class ConversationView {
     const row = this.#place(found());
     row.classList.add('flash');
     mark(row.querySelector('.bubble'), this.client.search.wordsOf(id));
-    this.#seen(c);
   }
 }

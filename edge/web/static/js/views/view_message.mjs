@@ -18,7 +18,7 @@ const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicato
 const REACTION = 24; // characters shown of a reaction
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
-export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles, previewOf, notify, hails }) {
+export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles, previewOf, quotedBy, notify, hails }) {
   const { type, key, event } = item;
   const conv = event?.conv ?? event?.unsent?.conv;
   const nameOf = (user) => profiles.name(user, conv);
@@ -34,7 +34,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
   return {
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), name: nameOf(event.from), room, group: item.group, followed: item.followed,
     text: words(item), users: mentioned(item, users, nameOf), calls: !mine && !item.deleted && (calls(item, me) || hails.has(event)), plain: item.deleted || !item.text, conv, files: item.deleted ? null : item.files, deleted: item.deleted, forwarded: !item.deleted && item.forwarded ? profiles.name(item.forwarded, conv) : '',
-    quoted: item.replyTo && !item.group && !item.deleted ? { id: item.replyTo, from: item.quoted && profiles.name(item.quoted.event.from, conv), text: item.quoted ? (item.quoted.deleted ? '' : caveat(item.quoted)) + clip(brief(item.quoted, nameOf), 240) : 'View original message' } : null,
+    quoted: item.replyTo && !item.group && !item.deleted ? quoteFace(item.replyTo, item.quoted ?? quotedBy?.(event), nameOf) : null,
     data: item.edited || !item.text ? undefined : event.data,
     unreadable: !item.deleted && !item.text && event.unreadable?.message, hasUnreadableEdit: item.hasUnreadableEdit,
     warning: !item.deleted && !item.repeatsWarning && item.warning, written: !item.deleted && event.written,
@@ -44,10 +44,18 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     summary: item.replies > 0 && !thread ? summaryFace(item, threads?.get(item.root ?? item.id), profiles, conv) : null,
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
+    hasMoreReactions: !item.deleted && Boolean(event.moreReactions),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed, imported: item.isFirstImported,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
     unsent: event.unsent ? { state: event.unsent.state, online, ...failed(event) } : null,
   };
+}
+
+// quoteFace is what a reply shows of the message that it quotes, which may be unknown.
+function quoteFace(id, quoted, nameOf) {
+  if (!quoted) return { id, text: 'View original message' };
+  const text = (quoted.deleted ? '' : caveat(quoted)) + clip(brief(quoted, nameOf), 240);
+  return { id, from: quoted.event && nameOf(quoted.event.from), text };
 }
 
 // reactors returns the names of those who have reacted, and whether any reaction has a warning that isn't calm.
@@ -71,7 +79,7 @@ function words(item) {
   return item.text || contentOf(item.event);
 }
 
-// draw makes the node of a face. on: { me, menu(id, el), react(id, text), jump(id), go(conv, message), thread(id), isOwn(origin), url(conv, file), retry(key), discard(key) }
+// draw makes the node of a face. on: { me, menu(id, el), react(id, text), moreReactions(id), jump(id), go(conv, message), thread(id), isOwn(origin), url(conv, file), retry(key), discard(key) }
 export function draw(f, on) {
   if (f.type === 'day') return h('li', { class: 'day' }, f.text);
   if (f.type === 'new') return h('li', { class: 'new' }, 'New messages');
@@ -105,10 +113,11 @@ export function draw(f, on) {
           f.preview && h('ul', { class: 'preview', 'aria-label': 'Linked message' }, row(f.preview, on.go)),
           f.doubtfulEdit && quotedEdit(f.doubtfulEdit)),
         !unsent && iconButton('more', `More actions for message from ${f.name}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
-      f.reactions.length > 0 && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
+      (f.reactions.length > 0 || f.hasMoreReactions) && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
         type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
-      }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length)))),
+      }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length, f.hasMoreReactions && '+'))),
+      f.hasMoreReactions && h('button', { type: 'button', class: 'chip', tabindex: -1, onclick: () => on.moreReactions(f.id) }, 'Show all reactions')),
       h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed || f.imported || f.isSaved ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }

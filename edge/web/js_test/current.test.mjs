@@ -1,0 +1,314 @@
+// Pages of messages in their current state.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as Cursor from '../../client/js/cursor.mjs';
+import { Conversation } from '../static/js/state/conversation.mjs';
+import { arrange, itemsOf } from '../static/js/state/items.mjs';
+import { idOf } from '../static/js/state/log.mjs';
+import { loadReactions } from '../static/js/state/reactions.mjs';
+import { Thread } from '../static/js/state/replies.mjs';
+import { roomItems } from '../static/js/state/summaries.mjs';
+import { currentPage, summaryOf } from './current_pages.mjs';
+import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
+
+const times = (n, f) => Array.from({ length: n }, (_, i) => f(i));
+const reactionsOf = ({ reactions }) => [...reactions].map(([text, users]) => `${text} ${users.size}`).sort();
+
+/** A room on a server, and alice's tab once she has opened it. */
+class Room {
+  events = [];
+  head = new Map();
+  pages = [];
+  isUpgraded = true;
+  maxLimit = Infinity;
+
+  /** Adds an event, delivers it if the tab is open, and returns its ID. */
+  post({ origin = US, ...fields } = {}) {
+    this.head.set(origin, (this.head.get(origin) ?? 0) + 1);
+    const posted = event(origin, this.head.get(origin), this.events.length + 1, fields);
+    this.events.push(posted);
+    this.tab?.socket.frame(posted);
+    return idOf(posted);
+  }
+
+  fill(n, fields) {
+    return times(n, () => this.post(fields));
+  }
+
+  async open(fields) {
+    const head = Cursor.format(this.head);
+    this.tab = await Tab.start({ conversations: [conversation({ kind: 'room', head, read: head, ...fields })] });
+    this.client = this.tab.client;
+    this.c = this.tab.conv;
+    this.client.select(CONV);
+    await this.serve();
+  }
+
+  /** Answers requests until there are none. meanwhile runs after each response is made and before it arrives. */
+  async serve(meanwhile = () => {}) {
+    await settle();
+    const { socket } = this.tab;
+    const requests = [...socket.take('history'), ...socket.take('thread')];
+    for (const request of requests) {
+      const response = this.#answer(request);
+      if (request.t === 'history') this.pages.push(response);
+      meanwhile();
+      await socket.frame({ re: request.id, ...response });
+    }
+    if (requests.length > 0) await this.serve(meanwhile);
+  }
+
+  #answer(request) {
+    const { t, root, message, before, after, current } = request;
+    const limit = Math.min(request.limit, this.maxLimit);
+    if (t === 'thread') return { t, conv: CONV, ...summaryOf(this.events, root) };
+    if (current && this.isUpgraded) return currentPage(this.events, { ...request, limit });
+
+    const page = { t: 'page', conv: CONV, more: false };
+    if (message) {
+      const isDeleted = this.events.some(({ kind, ref }) => kind === 'delete' && ref === message);
+      return { ...page, events: this.events.filter((e) => idOf(e) === message && !isDeleted) };
+    }
+    if (after !== undefined) {
+      const rest = this.events.filter((e) => !Cursor.has(Cursor.parse(after), e));
+      return { ...page, events: rest.slice(0, limit), more: rest.length > limit };
+    }
+    const end = before ? this.events.findIndex((e) => idOf(e) === before) : this.events.length;
+    return { ...page, events: this.events.slice(Math.max(0, end - limit), end), more: end > limit };
+  }
+
+  /** Calls a method of Pages, and answers it. */
+  page(method, id, meanwhile) {
+    this.client.pages[method](this.c, id);
+    return this.serve(meanwhile);
+  }
+
+  /** Replaces the log with its stored copy. */
+  reload(size) {
+    const record = structuredClone(this.c.record(size));
+    const restored = new Conversation(record);
+    restored.restore(record);
+    this.c.log = restored.log;
+  }
+
+  get items() {
+    const { unexpired, log } = this.c;
+    return roomItems(itemsOf([...unexpired, ...log.changes], String), !log.ahead);
+  }
+
+  item(id) {
+    return this.items.find((item) => item.id === id);
+  }
+}
+
+const PASTS = {
+  '10,000 edits': (room, ref) => room.fill(10_000, { kind: 'edit', ref }),
+  '10,000 deletions': (room) => room.fill(10_000).map((ref) => room.post({ kind: 'delete', ref, text: undefined })),
+  '5,000 replies in a thread': (room, ref) => room.fill(5000, { ref, in_thread: true }),
+};
+for (const [name, write] of Object.entries(PASTS)) {
+  test(`a room with ${name} opens with one small page, and is then read`, async () => {
+    const room = new Room();
+    const ids = room.fill(20);
+    write(room, ids[19]);
+    await room.open({ read: `${US}:18`, unread: { messages: 2 } });
+    assert.deepEqual(room.items.map(({ id }) => id), ids);
+    assert.equal(room.c.counter.total.messages, 2);
+    assert.equal(arrange(room.items, 'alice', room.c.newAfter).at(-3).type, 'new');
+
+    room.client.seen(room.c);
+    await room.serve();
+    assert.deepEqual([room.c.read, room.c.isUnread, room.pages.length], [room.head, false, 1]);
+    assert.ok(JSON.stringify(room.pages).length < 10_000);
+  });
+}
+
+test('a linked message has its latest text and reactions, and follows live changes', async () => {
+  const room = new Room();
+  const ref = room.post({ text: 'Pay to account 1111' });
+  room.fill(250);
+  room.post({ kind: 'edit', ref, text: 'Pay to account 2222' });
+  const reaction = room.post({ kind: 'reaction', ref, text: 'ok', origin: EU });
+  room.fill(300);
+  await room.open();
+  await room.page('around', ref);
+  const shown = () => [room.item(ref).text, room.item(ref).edited, reactionsOf(room.item(ref))];
+  assert.deepEqual([shown(), room.pages.length], [['Pay to account 2222', true, ['ok 1']], 2]);
+
+  room.fill(50, { kind: 'edit', ref, text: 'Pay to account 3333' });
+  room.post({ kind: 'delete', ref: reaction, thread: ref });
+  assert.deepEqual(shown(), ['Pay to account 3333', true, []]);
+  assert.equal(room.c.log.all.filter(({ kind }) => kind === 'edit').length, 1);
+
+  room.post({ kind: 'delete', ref });
+  assert.ok(room.item(ref).deleted);
+});
+
+test('a later edit in a page doesn’t mark the messages before it as read', async () => {
+  const room = new Room();
+  const ids = room.fill(700);
+  room.post({ kind: 'edit', ref: ids[0] });
+  await room.open({ read: '', unread: { messages: 700 } });
+  room.client.seen(room.c); // looks up the oldest unread messages
+  await room.serve();
+  assert.equal(room.c.reading.has({ origin: US, seq: 300 }), false);
+
+  await room.page('around', ids[0]);
+  room.client.seen(room.c);
+  assert.equal(Cursor.format(room.c.read), `${US}:100`);
+});
+
+test('a thread whose replies the room lacks has the server’s summary, and loads when it is opened', async () => {
+  const room = new Room();
+  const ref = room.post();
+  const replies = room.fill(150, { ref, in_thread: true });
+  await room.open();
+  assert.deepEqual([room.item(ref).replies, room.item(ref).summary.last.id], [150, replies[149]]);
+
+  const thread = new Thread(room.client, room.c, ref);
+  await room.serve();
+  thread.load();
+  await room.serve();
+  assert.deepEqual(thread.log.events.map(idOf), [ref, ...replies]);
+});
+
+test('a short thread that was opened is stored with its room', async () => {
+  const room = new Room();
+  const ref = room.post();
+  room.fill(3, { ref, in_thread: true });
+  await room.open();
+  assert.equal(new Thread(room.client, room.c, ref).log.loaded, false);
+  await room.serve();
+
+  room.reload(100);
+  const { log } = new Thread(room.client, room.c, ref);
+  assert.deepEqual([log.loaded, log.events.length, room.item(ref).replies], [true, 4, 3]);
+});
+
+test('an expired message leads to its replies until they expire too', async () => {
+  const room = new Room();
+  const [, ref] = room.fill(2);
+  room.post({ ref, in_thread: true });
+  await room.open({ expired_before: 3 });
+  assert.deepEqual(room.items.map(({ id, deleted, replies }) => [id, deleted, replies]), [[ref, true, 1]]);
+
+  room.c.update(conversation({ expired_before: 4 }));
+  assert.deepEqual(room.items, []);
+});
+
+test('a quoted reply that pages leave out is requested', async () => {
+  const room = new Room();
+  const thread = room.post();
+  const quoted = room.fill(2, { ref: thread, in_thread: true, text: 'hidden' });
+  const replies = quoted.map((ref) => room.post({ ref, thread }));
+  room.post({ kind: 'delete', ref: quoted[1], thread });
+  await room.open();
+
+  const quotes = () => replies.map((id) => room.client.quotes.quotedBy(room.c, room.item(id).event));
+  quotes();
+  await room.serve();
+  assert.deepEqual([quotes()[0].text, quotes()[1].deleted], ['hidden', true]);
+});
+
+test('further reactions are loaded on request', async () => {
+  const room = new Room();
+  const ref = room.post();
+  const reactions = times(350, (i) => room.post({ kind: 'reaction', ref, text: 'ok', from: `user${i}` }));
+  await room.open();
+  assert.deepEqual(reactionsOf(room.item(ref)), ['ok 100']);
+
+  loadReactions(room.client, room.c, room.item(ref).event);
+  await room.serve(() => room.post({ kind: 'delete', ref: reactions.shift(), thread: ref }));
+  assert.deepEqual([reactionsOf(room.item(ref)), room.item(ref).event.moreReactions], [['ok 348'], undefined]);
+});
+
+for (const isUpgraded of [true, false]) {
+  test(`no edit is lost if a region ${isUpgraded ? 'stops' : 'starts'} sending current pages`, async () => {
+    const room = Object.assign(new Room(), { isUpgraded });
+    const ids = room.fill(150);
+    room.post({ kind: 'edit', ref: ids[0], text: 'edited' });
+    await room.open();
+
+    room.isUpgraded = !isUpgraded;
+    while (room.c.log.more) await room.page('load');
+    assert.deepEqual([room.items.map(({ id }) => id), room.item(ids[0]).text], [ids, 'edited']);
+  });
+}
+
+test('a link works in a region that isn’t upgraded, and so does the way back after its upgrade', async () => {
+  const room = Object.assign(new Room(), { isUpgraded: false });
+  const ids = room.fill(500);
+  room.post({ kind: 'edit', ref: ids[5], text: 'edited' });
+  await room.open();
+  await room.page('around', ids[5]);
+
+  room.isUpgraded = true;
+  while (room.c.log.ahead) await room.page('next');
+  assert.deepEqual([room.items.map(({ id }) => id), room.item(ids[5]).text], [ids, 'edited']);
+});
+
+test('the server can’t word the summary of an encrypted thread', async () => {
+  const { client } = await Tab.start();
+  const conv = `${CONV.slice(0, 14)}e${CONV.slice(15)}`;
+  const thread = client.encrypted.screen({ t: 'thread', conv, last_reply: { text: 'forged' } });
+  assert.equal(thread.last_reply.text, undefined);
+});
+
+/** Returns a function that picks from a list, in the same way for the same seed. */
+function picker(seed) {
+  let state = seed;
+  return (list) => {
+    state = (Math.imul(state, 1103515245) + 12345) >>> 0;
+    return list[Math.floor((state / 2 ** 32) * list.length)];
+  };
+}
+
+/** Posts a message, or a reply to or a change of an event that stands. */
+function postAny(room, pick) {
+  const origin = pick([US, EU]);
+  const deleted = new Set(room.events.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
+  const target = pick(room.events.filter((e) => ['message', 'reaction'].includes(e.kind) && !deleted.has(idOf(e))));
+  if (!target || pick([true, false, false])) return room.post({ origin });
+
+  const removal = { kind: 'delete', text: undefined };
+  const choices = [removal, { kind: 'edit' }, { kind: 'reaction' }, { in_thread: true }, { in_thread: true }, {}];
+  const fields = target.kind === 'reaction' ? removal : pick(choices);
+  return room.post({ origin, ref: idOf(target), thread: target.thread ?? target.ref, ...fields });
+}
+
+test('what is shown equals the fold of all events, however the user moves and whatever crosses a page', async () => {
+  const faces = (items) => items.filter(({ deleted }) => !deleted)
+    .map((item) => [item.id, item.text, item.edited, reactionsOf(item), item.replies, item.summary?.last?.text]);
+
+  for (let seed = 1; seed <= 15; seed++) {
+    const pick = picker(seed);
+    const room = Object.assign(new Room(), { maxLimit: 6 });
+    const post = () => times(pick([0, 1, 3]), () => postAny(room, pick));
+    times(30, post);
+    await room.open();
+
+    const steps = [
+      post,
+      () => room.page('load', undefined, post),
+      () => room.page('next', undefined, post),
+      () => room.page('around', idOf(pick(room.events)), post),
+      () => new Thread(room.client, room.c, pick(room.items)?.id ?? `${US}/1`),
+      () => room.c.log.drop(4),
+      () => room.c.log.trim(4),
+      () => room.c.log.ahead || room.reload(5),
+    ];
+    for (let step = 0; step < 40; step++) {
+      await pick(steps)();
+      for (const meanwhile of [post, undefined]) {
+        room.client.threads.flush();
+        await room.serve(meanwhile);
+      }
+
+      const { events, more, ahead } = room.c.log;
+      const isHeld = ({ ts }) => (!more || ts >= events[0].ts) && (!ahead || ts <= events.at(-1).ts);
+      const want = roomItems(itemsOf(room.events, String), true).filter(isHeld);
+      assert.deepEqual(faces(room.items), faces(want), `seed ${seed}, step ${step}`);
+    }
+  }
+});
