@@ -123,7 +123,7 @@ func replaceEvents(
 ) error {
 	var events []*event.Event
 	for _, x := range all {
-		events = append(events, x.Events()...)
+		events = append(events, x.Content()...)
 	}
 	events, err := replace(ctx, events)
 	if err != nil {
@@ -171,6 +171,9 @@ func mergeChanges(x, other state.Changes) state.Changes {
 	if other.Edit != nil && (x.Edit == nil || event.Order(other.Edit, x.Edit) > 0) {
 		x.Edit = other.Edit
 	}
+
+	x.Dups = slices.SortedFunc(slices.Values(slices.Concat(x.Dups, other.Dups)), event.Order)
+	x.Dups = slices.CompactFunc(x.Dups, func(a, b *event.Event) bool { return a.ID() == b.ID() })
 
 	pages := []Page{{Events: x.Reactions, More: x.MoreReactions}, {Events: other.Reactions, More: other.MoreReactions}}
 	shareEvents(pages)

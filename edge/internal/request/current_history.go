@@ -112,7 +112,7 @@ func (p *currentPage) add(ctx context.Context, s *Session, q history.Query, maxB
 			return true, nil
 		}
 		if isFull && len(changes.Reactions) > 0 {
-			changes = state.Changes{Edit: changes.Edit, MoreReactions: true}
+			changes.Reactions, changes.MoreReactions = nil, true
 			part, size = p.partFor(e, changes, page.Replies, threads[e.ID()])
 		}
 

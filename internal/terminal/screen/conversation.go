@@ -187,7 +187,7 @@ func (c *conversation) addPaged(events []*event.Event) {
 	for _, e := range events {
 		delivered := c.delivered
 		c.addEvent(e)
-		if isChange(e) { // it may have overtaken live events
+		if comesWithMessage(e) { // it may have overtaken live events
 			c.delivered = delivered
 		}
 	}

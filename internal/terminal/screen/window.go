@@ -50,6 +50,9 @@ func isChange(e *event.Event) bool {
 	return e.Kind == event.KindEdit || e.Kind == event.KindDelete || e.Kind == event.KindReaction
 }
 
+// comesWithMessage reports whether a page by messages has an event with its message, however much later it is.
+func comesWithMessage(e *event.Event) bool { return isChange(e) || e.Kind == event.KindDup }
+
 // addChange adds a change that sorts after the loaded events.
 func (s *eventWindow) addChange(e *event.Event) {
 	if !isChange(e) {

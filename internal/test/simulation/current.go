@@ -89,7 +89,9 @@ func (u reader) readOutward(ctx context.Context, request wire.History, start eve
 	return all, nil
 }
 
-func isChange(e *event.Event) bool { return e.Kind == event.KindEdit || e.Kind == event.KindReaction }
+func isChange(e *event.Event) bool {
+	return e.Kind == event.KindEdit || e.Kind == event.KindReaction || e.Kind == event.KindDup
+}
 
 func isStandingReply(e *event.Event) bool {
 	return e.Kind == event.KindMessage && !e.Ref.IsZero() && e.HasContent()
@@ -130,8 +132,11 @@ func fold(events []*event.Event, request wire.History) (kept []*event.Event) {
 	for _, e := range events {
 		isKept := e.HasContent()
 		switch e.Kind {
-		case event.KindDelete, event.KindDup, event.KindLost:
+		case event.KindDelete, event.KindLost:
 			isKept = false
+		case event.KindDup:
+			isOriginal := func(x *event.Event) bool { return x.ID() == e.Ref && x.Kind == event.KindMessage }
+			isKept = isShown[e.Ref] && slices.ContainsFunc(kept, isOriginal)
 		case event.KindEdit:
 			isKept = isShown[e.Ref] && latestEdit[e.Ref] == e
 		case event.KindReaction:

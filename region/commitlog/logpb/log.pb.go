@@ -372,7 +372,7 @@ func (x *Event) GetForwarded() string {
 type Changes struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Of            *Pos                   `protobuf:"bytes,1,opt,name=of,proto3" json:"of,omitempty"`
-	Events        []*Event               `protobuf:"bytes,2,rep,name=events,proto3" json:"events,omitempty"` // its latest edit, and its newest reactions
+	Events        []*Event               `protobuf:"bytes,2,rep,name=events,proto3" json:"events,omitempty"` // its latest edit, its newest reactions and its dups
 	MoreReactions bool                   `protobuf:"varint,3,opt,name=more_reactions,json=moreReactions,proto3" json:"more_reactions,omitempty"`
 	IsDeleted     bool                   `protobuf:"varint,4,opt,name=is_deleted,json=isDeleted,proto3" json:"is_deleted,omitempty"`
 	unknownFields protoimpl.UnknownFields

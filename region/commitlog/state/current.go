@@ -15,6 +15,7 @@ type Changes struct {
 	Edit          *event.Event   // the latest one, or nil
 	Reactions     []*event.Event // the newest that stand, the oldest of them first
 	MoreReactions bool           // older ones stand too
+	Dups          []*event.Event // which later events may name instead of the entry
 	IsDeleted     bool           // this log has the entry's deletion, even if it lacks the entry
 }
 
@@ -25,8 +26,11 @@ const (
 	maxChangeBytes = 64 << 10
 )
 
-// Events returns the edit and the reactions.
-func (x Changes) Events() []*event.Event {
+// Events returns the edit, the reactions and the dups.
+func (x Changes) Events() []*event.Event { return slices.Concat(x.Content(), x.Dups) }
+
+// Content returns the edit and the reactions.
+func (x Changes) Content() []*event.Event {
 	if x.Edit == nil {
 		return x.Reactions
 	}
@@ -92,6 +96,16 @@ func (r Reader) changesOf(c *conversation, id event.ID, q Query) (x Changes, err
 
 	if x.Edit, err = r.latestEditOf(c.id, copies, q.Upto, isStandingEdit); err != nil {
 		return x, err
+	}
+
+	for _, other := range copies[1:] {
+		dup, err := r.Event(c.id, other)
+		if err != nil {
+			return x, err
+		}
+		if dup != nil && dup.Kind == event.KindDup && q.covers(other) {
+			x.Dups = append(x.Dups, dup)
+		}
 	}
 
 	q.ReactionsTo = id
@@ -210,6 +224,8 @@ func DecodeChanges(encoded []*logpb.Changes) (all []Changes, err error) {
 				return nil, err
 			case e.Kind == event.KindEdit:
 				x.Edit = e
+			case e.Kind == event.KindDup:
+				x.Dups = append(x.Dups, e)
 			default:
 				x.Reactions = append(x.Reactions, e)
 			}
