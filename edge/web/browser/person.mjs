@@ -45,10 +45,10 @@ export class Person {
     await this.page.locator('.shell[data-state="online"]').waitFor();
   }
 
-  // leave closes the page, and fails if it had problems.
-  async leave() {
+  // leave closes the page, and fails if it had problems other than those that match expected.
+  async leave(expected) {
     await this.page.close();
-    assert.deepEqual(this.problems, [], `in the page of ${this.name}`);
+    assert.deepEqual(this.problems.filter((text) => !expected?.test(text)), [], `in the page of ${this.name}`);
   }
 
   get field() { return this.page.getByRole('textbox', { name: 'Message' }); }

@@ -273,8 +273,7 @@ async function blocked() {
   await office.send('a large file');
   await alice.message('a large file').getByRole('button', { name: large.name }).waitFor();
   // If the proxy is slow to respond, the page tries the regions meanwhile. They don't allow the proxy's origin.
-  office.problems = office.problems.filter((text) => !/\/v1\/stream' .* blocked by CORS policy/.test(text));
-  await office.leave();
+  await office.leave(/\/v1\/stream' .* blocked by CORS policy/);
 }
 
 // removed: a removed member receives no messages of the room, until they are added again.
