@@ -82,6 +82,7 @@ func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *stat
 			return err
 		}
 		after, more = pastPage(after, page), page.More
+		task.pagesToRepeat++
 
 		if isLastCopy, err := w.hasLostEvents(ctx, task.Conv, page); err != nil {
 			return err

@@ -25,8 +25,6 @@ import (
 const (
 	// pageEvents is how many older events are copied at a time, and pageTasks how many conversations are listed.
 	pageEvents, pageTasks = 500, 100
-	// recountInterval is how often missing content is looked for again. It may also have been deleted.
-	recountInterval = 10 * time.Minute
 )
 
 // olderTask is a row of the table "older".
@@ -36,6 +34,8 @@ type olderTask struct {
 	Requested  *time.Time // changes when the copy has to start again
 	Missing    int64      // how many events have no content anywhere; 0 until the copy has ended
 	IsAccepted bool       // an operator has given up on them
+
+	pagesToRepeat int // how many of this attempt's pages the next attempt would read again
 }
 
 // IsCopying implements history.Database.
@@ -77,14 +77,8 @@ func (w *writer) startOlderCopies(ctx context.Context) (stop func()) {
 		Wake:       w.olderEventsAdded,
 	}
 
-	var recountedAt time.Time
-	round := func(ctx context.Context) error {
-		recounts := time.Since(recountedAt) >= recountInterval
-		if recounts {
-			defer func() { recountedAt = time.Now() }()
-		}
-		return w.copyOlderRound(ctx, recounts)
-	}
+	pauses := make(olderPauses)
+	round := func(ctx context.Context) error { return w.copyOlderRound(ctx, pauses) }
 
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
@@ -99,7 +93,9 @@ func (w *writer) startOlderCopies(ctx context.Context) (stop func()) {
 }
 
 // copyOlderRound goes through the table once, and counts the missing events. A conversation that fails delays no other.
-func (w *writer) copyOlderRound(ctx context.Context, recounts bool) (failure error) {
+func (w *writer) copyOlderRound(ctx context.Context, pauses olderPauses) (failure error) {
+	defer pauses.forgetUnlisted(time.Now())
+
 	var missing int64
 	for after := (event.Conv{}); ; {
 		tasks, err := queryPage(ctx, w.s, "older_next", pgx.RowToAddrOfStructByPos[olderTask],
@@ -113,9 +109,7 @@ func (w *writer) copyOlderRound(ctx context.Context, recounts bool) (failure err
 			if task.IsAccepted && task.Missing > 0 {
 				continue
 			}
-			if task.Missing == 0 || recounts {
-				failure = cmp.Or(failure, w.runOlderTask(ctx, task))
-			}
+			failure = cmp.Or(failure, pauses.runIfDue(ctx, task, w.runOlderTask))
 			missing += task.Missing
 			w.missingEvents.Store(max(w.missingEvents.Load(), missing)) // the round may take hours
 		}
@@ -180,6 +174,8 @@ func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *sta
 		if missing == 0 {
 			task.Done = after.String()
 			job.ReportProgress(ctx)
+		} else {
+			task.pagesToRepeat++
 		}
 		if err := w.writeOlderEvents(ctx, task, page.Events); err != nil {
 			return err
