@@ -25,6 +25,8 @@ import (
 const (
 	// pageEvents is how many older events are copied at a time, and pageTasks how many conversations are listed.
 	pageEvents, pageTasks = 500, 100
+	// maxReported is how many conversations ReportMissing remembers.
+	maxReported = 1000
 )
 
 // olderTask is a row of the table "older".
@@ -59,12 +61,23 @@ func (s *Store) hasOlderTask(ctx context.Context, shard int, conv event.Conv) (b
 
 // ReportMissing implements history.Database. It lists the conversation, so that the shard's leader examines it.
 func (s *Store) ReportMissing(ctx context.Context, shard int, conv event.Conv) {
+	if at, ok := s.reportedAt.Get(conv); ok && time.Since(at.(time.Time)) < recountInterval {
+		return
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	_ = s.runBatch(ctx, func(b *pgx.Batch, queries map[string]string) { // or the next read does
+	err := s.runBatch(ctx, func(b *pgx.Batch, queries map[string]string) {
 		b.Queue(queries["older_add"], s.cfg.Region, shard, []event.Conv{conv})
 	})
+	if err != nil {
+		s.unreadableLog.Do(func() {
+			s.cfg.Logger.Warn("cannot record that content is missing: the next read retries", "conv", conv, "err", err)
+		})
+		return
+	}
+	s.reportedAt.Add(conv, time.Now())
 }
 
 // startOlderCopies works on the table "older" until the function that it returns is called.

@@ -167,3 +167,18 @@ func TestDeletionsReachAllCopiesOfOlderEvents(t *testing.T) {
 	us.written(st)
 	require.Equal(t, []string{"7", "9"}, rows(t, url, "SELECT seq::text FROM events WHERE text <> '' ORDER BY ts"))
 }
+
+func TestRepeatedReadsOfMissingContentWriteOnce(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	migrate(t, url)
+	st, err := Open(newTestRegion(t, "us-east", url).cfg)
+	require.NoError(t, err)
+	defer func() { require.NoError(t, st.Close()) }()
+
+	room := event.NewRoom()
+	for _, written := range []int{1, 0} {
+		st.ReportMissing(t.Context(), 0, room)
+		require.Len(t, rows(t, url, "DELETE FROM older RETURNING done"), written)
+	}
+}

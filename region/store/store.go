@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/sony/gobreaker/v2"
@@ -69,8 +70,10 @@ type Store struct {
 	breaker *gobreaker.CircuitBreaker[struct{}]
 	// lastFailure is the text of the latest error that the breaker has counted; nil before the first.
 	lastFailure atomic.Pointer[string]
-	// unreadableLog limits the log messages about rows that can't be decrypted.
+	// unreadableLog limits the log messages about rows that are missing or can't be decrypted.
 	unreadableLog rate.Sometimes
+	// reportedAt has the time.Time of each event.Conv's latest ReportMissing.
+	reportedAt *lru.Cache
 	// hostTurn selects the first host for the next connection to CockroachDB.
 	hostTurn atomic.Uint32
 
@@ -108,7 +111,12 @@ func Open(cfg Config) (*Store, error) {
 	}
 	cfg.Timeout = cmp.Or(cfg.Timeout, defaultTimeout)
 	cfg.Jobs = cmp.Or(cfg.Jobs, &job.Runner{Logger: cfg.Logger})
+	reportedAt, err := lru.New(maxReported)
+	if err != nil {
+		return nil, err
+	}
 	s := &Store{
+		reportedAt:    reportedAt,
 		cfg:           cfg,
 		unreadableLog: rate.Sometimes{Interval: time.Minute},
 		slow:          slowOperations{added: make(chan struct{}, 1)},
