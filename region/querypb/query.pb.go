@@ -2771,7 +2771,6 @@ type AskReply struct {
 	ThreadMarks          []*logpb.ThreadMark           `protobuf:"bytes,1701,rep,name=thread_marks,json=threadMarks,proto3" json:"thread_marks,omitempty"`
 	Pins                 []*logpb.Pos                  `protobuf:"bytes,830,rep,name=pins,proto3" json:"pins,omitempty"`
 	StoredRow            uint64                        `protobuf:"varint,960,opt,name=stored_row,json=storedRow,proto3" json:"stored_row,omitempty"`
-	UnstoredSince        int64                         `protobuf:"varint,961,opt,name=unstored_since,json=unstoredSince,proto3" json:"unstored_since,omitempty"` // Unix milliseconds
 	IsUntrimmed          bool                          `protobuf:"varint,962,opt,name=is_untrimmed,json=isUntrimmed,proto3" json:"is_untrimmed,omitempty"`
 	HasLostTrimmed       bool                          `protobuf:"varint,963,opt,name=has_lost_trimmed,json=hasLostTrimmed,proto3" json:"has_lost_trimmed,omitempty"`
 	Zones                []*logpb.Zone                 `protobuf:"bytes,1020,rep,name=zones,proto3" json:"zones,omitempty"`
@@ -3150,13 +3149,6 @@ func (x *AskReply) GetPins() []*logpb.Pos {
 func (x *AskReply) GetStoredRow() uint64 {
 	if x != nil {
 		return x.StoredRow
-	}
-	return 0
-}
-
-func (x *AskReply) GetUnstoredSince() int64 {
-	if x != nil {
-		return x.UnstoredSince
 	}
 	return 0
 }
@@ -4023,7 +4015,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xd0\x14\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xb0\x14\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -4082,13 +4074,12 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\fthread_marks\x18\xa5\r \x03(\v2\x19.parley.log.v1.ThreadMarkR\vthreadMarks\x12'\n" +
 	"\x04pins\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\x04pins\x12\x1e\n" +
 	"\n" +
-	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12&\n" +
-	"\x0eunstored_since\x18\xc1\a \x01(\x03R\runstoredSince\x12\"\n" +
+	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12\"\n" +
 	"\fis_untrimmed\x18\xc2\a \x01(\bR\visUntrimmed\x12)\n" +
 	"\x10has_lost_trimmed\x18\xc3\a \x01(\bR\x0ehasLostTrimmed\x12*\n" +
 	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\x127\n" +
 	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\x129\n" +
-	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUse\"\x97\x02\n" +
+	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUseJ\x06\b\xc1\a\x10\xc2\a\"\x97\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +

@@ -3102,13 +3102,6 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i--
 		dAtA[i] = 0x90
 	}
-	if m.UnstoredSince != 0 {
-		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.UnstoredSince))
-		i--
-		dAtA[i] = 0x3c
-		i--
-		dAtA[i] = 0x88
-	}
 	if m.StoredRow != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.StoredRow))
 		i--
@@ -5687,9 +5680,6 @@ func (m *AskReply) SizeVT() (n int) {
 	}
 	if m.StoredRow != 0 {
 		n += 2 + protohelpers.SizeOfVarint(uint64(m.StoredRow))
-	}
-	if m.UnstoredSince != 0 {
-		n += 2 + protohelpers.SizeOfVarint(uint64(m.UnstoredSince))
 	}
 	if m.IsUntrimmed {
 		n += 3
@@ -13123,25 +13113,6 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.StoredRow |= uint64(b&0x7F) << shift
-				if b < 0x80 {
-					break
-				}
-			}
-		case 961:
-			if wireType != 0 {
-				return fmt.Errorf("proto: wrong wireType = %d for field UnstoredSince", wireType)
-			}
-			m.UnstoredSince = 0
-			for shift := uint(0); ; shift += 7 {
-				if shift >= 64 {
-					return protohelpers.ErrIntOverflow
-				}
-				if iNdEx >= l {
-					return io.ErrUnexpectedEOF
-				}
-				b := dAtA[iNdEx]
-				iNdEx++
-				m.UnstoredSince |= int64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

@@ -94,7 +94,6 @@ var storePositionQuery = register(query[noArgs, state.StorePosition]{
 	encodeReply: func(p state.StorePosition) *reply {
 		return &reply{
 			StoredRow:      p.Row,
-			UnstoredSince:  p.UnstoredSince,
 			IsUntrimmed:    p.IsUntrimmed,
 			HasLostTrimmed: p.HasLostTrimmed,
 		}
@@ -102,7 +101,6 @@ var storePositionQuery = register(query[noArgs, state.StorePosition]{
 	decodeReply: func(a *reply) (state.StorePosition, error) {
 		return state.StorePosition{
 			Row:            a.GetStoredRow(),
-			UnstoredSince:  a.GetUnstoredSince(),
 			IsUntrimmed:    a.GetIsUntrimmed(),
 			HasLostTrimmed: a.GetHasLostTrimmed(),
 		}, nil

@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // Backlog describes the rows of a shard that are not written to the database yet.
@@ -108,14 +111,23 @@ func (w *writer) backlogStart() uint64 { return max(w.assumedUpTo.Load(), w.writ
 // position only describes the backlog: trimming and compaction wait for the database, which may have been restored
 // meanwhile.
 func (w *writer) resumeBacklog(ctx context.Context) {
-	p, err := w.shard.StorePosition(ctx)
+	var p state.StorePosition
+	var unstoredSince int64
+	err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
+		if p, err = l.StorePosition(); err != nil {
+			return err
+		}
+		unstoredSince, err = l.TimeAfter(p.Row)
+		return err
+	})
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("cannot read the database's position from the commit log: "+
 			"the backlog may be inaccurate until the database responds", "err", err)
 	}
+
 	since := time.Now()
-	if p.UnstoredSince > 0 {
-		since = since.Add(-max(0, time.Since(time.UnixMilli(p.UnstoredSince))))
+	if unstoredSince > 0 {
+		since = since.Add(-max(0, time.Since(time.UnixMilli(unstoredSince))))
 	}
 	end, _ := w.shard.LastRow(ctx) // without it, the rows count from when they are first seen
 	w.arrivals.reset(end, since)

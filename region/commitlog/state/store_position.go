@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 
@@ -13,44 +14,45 @@ import (
 // more.
 type StorePosition struct {
 	Row uint64 // the database has all rows up to this one
-	// UnstoredSince is a time, in Unix milliseconds, at which the log had later rows already. It is 0 if none is known.
-	UnstoredSince int64
 	// IsUntrimmed means that the log has never left content to a database.
 	IsUntrimmed bool
 	// HasLostTrimmed means that the database was once restored from a dump that lacked trimmed rows.
 	HasLostTrimmed bool
 }
 
-// StorePosition returns the position of the database, for a leader that cannot ask the database. Rows have no time, so
-// it uses the first event of this region or the first age marker that a compaction wrote after the position, whichever
-// is earlier.
+// StorePosition returns the position of the database, without asking the database.
 func (r Reader) StorePosition() (StorePosition, error) {
 	meta, err := r.Meta()
 	if err != nil {
 		return StorePosition{}, err
 	}
-	p := StorePosition{
+	return StorePosition{
 		Row:            max(meta.GetStored(), meta.GetCompacted()),
 		IsUntrimmed:    meta.GetTrimmed() == 0,
 		HasLostTrimmed: meta.GetHasLostTrimmed(),
-	}
-	rows, err := r.Rows(p.Row, maxTrimRows)
+	}, nil
+}
+
+// TimeAfter returns a time, in Unix milliseconds, at which the log already had rows after the given one, or 0. Rows
+// have no time, so it uses the next event of this region or the next age marker of a compaction, whichever is earlier.
+func (r Reader) TimeAfter(row uint64) (int64, error) {
+	markedAt, err := r.firstTimeAfter(row)
 	if err != nil {
-		return StorePosition{}, err
+		return 0, err
 	}
-	for _, row := range rows {
-		if added, ok := row.Change.(*EventAdded); ok && !added.Event.Imported &&
-			event.RegionOf(added.Event.Origin) == r.region {
-			p.UnstoredSince = added.Event.Stamp.TS
-			break
-		}
+	rows, err := r.Rows(row, maxTrimRows)
+	if err != nil {
+		return 0, err
 	}
 
-	at, err := r.firstTimeAfter(p.Row)
-	if at != 0 && (p.UnstoredSince == 0 || at < p.UnstoredSince) {
-		p.UnstoredSince = at
+	for _, later := range rows {
+		added, ok := later.Change.(*EventAdded)
+		if ok && !added.Event.Imported && event.RegionOf(added.Event.Origin) == r.region {
+			sentAt := added.Event.Stamp.TS
+			return min(sentAt, cmp.Or(markedAt, sentAt)), nil
+		}
 	}
-	return p, err
+	return markedAt, nil
 }
 
 // markerSpan is the time, in milliseconds, whose age markers firstTimeAfter skips at once.

@@ -36,10 +36,12 @@ func TestStorePositionHasTheTimeOfTheFirstRowThatWaits(t *testing.T) {
 	aa.clock += 60_000
 	aa.say(room, "a0", "waits")
 	require.Equal(t, stored, position().Row)
-	require.InDelta(t, notedAt, position().UnstoredSince, 10, "a read mark has no time")
+	since, err := aa.TimeAfter(stored)
+	require.NoError(t, err)
+	require.InDelta(t, notedAt, since, 10, "a read mark has no time")
 }
 
-func TestStorePositionSkipsMostAgeMarkers(t *testing.T) {
+func TestTimeAfterSkipsMostAgeMarkers(t *testing.T) {
 	s, _ := newCrowd(t, 0)
 	const week = 7 * 24 * 60
 	s.writeKeys(func(x *txn) {
@@ -50,11 +52,10 @@ func TestStorePositionSkipsMostAgeMarkers(t *testing.T) {
 	})
 
 	for stored, minute := range map[uint64]int64{0: 1, 178: 179, 179: 180, 180: 181, week - 2: week - 1, week - 1: week, week: 0} {
-		s.writeKeys(func(x *txn) { require.NoError(t, x.put([]byte{tableMeta}, &logpb.Meta{Stored: stored})) })
 		keys := s.keysReadBy(func() {
-			p, err := s.StorePosition()
+			since, err := s.TimeAfter(stored)
 			require.NoError(t, err)
-			require.Equal(t, minute*60_000, p.UnstoredSince)
+			require.Equal(t, minute*60_000, since)
 		})
 		require.Less(t, keys, 500)
 	}
