@@ -66,8 +66,7 @@ func (h *History) ForReplica(ctx context.Context, e *event.Event) (*event.Event,
 		return nil, err
 	}
 
-	page, _ := h.FindMissing(ctx, Page{Events: events}, Query{}) // the other region keeps looking
-	return page.Events[0], nil
+	return h.FindMissingForLink(ctx, Page{Events: events}, Query{}).Events[0], nil
 }
 
 // withOwnContent returns events of one conversation with the content that the region's own database has.

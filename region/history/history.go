@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 
 	"github.com/parley-chat/parley/region/commitlog"
@@ -27,6 +28,7 @@ type History struct {
 	database Database // nil without a database
 
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
+	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout
 }
 
 // New returns the History of the region with a name.

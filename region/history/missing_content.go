@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -19,6 +21,13 @@ import (
 //
 // If nobody has it, readers get a lost event. Logs keep the trimmed event and copy it as it is, so it can still be
 // deleted, and a newer dump brings its content back.
+
+const (
+	// linkContentTimeout is how long a link waits for a region to begin sending missing content.
+	linkContentTimeout = 2 * time.Second
+	// slowRegionPause is how long links skip a region that has taken longer.
+	slowRegionPause = time.Minute
+)
 
 // CheckIndependent returns ErrUnavailable while this region may need another one for the content of a conversation's
 // trimmed events. Until then, other regions must keep their replicas.
@@ -87,12 +96,26 @@ func (h *History) resolveTrimmed(ctx context.Context, page Page, q Query) (Page,
 // FindMissing looks in all regions for the content of a page's trimmed events, and shortens the page to q.Bytes. An
 // error means that more may be found later. The page is valid even then.
 func (h *History) FindMissing(ctx context.Context, page Page, q Query) (Page, error) {
+	return h.findMissing(ctx, page, q, h.contentsIn)
+}
+
+// FindMissingForLink is FindMissing for a link, whose other conversations wait meanwhile. It skips slow regions. What
+// it doesn't find is copied as missing, and the region that receives it keeps looking.
+func (h *History) FindMissingForLink(ctx context.Context, page Page, q Query) Page {
+	page, _ = h.findMissing(ctx, page, q, h.contentsUnlessSlow)
+	return page
+}
+
+// remoteContents returns the content of the events that another region has.
+type remoteContents func(_ context.Context, region string, _ event.Conv, _ []event.ID) (map[event.ID]Content, error)
+
+func (h *History) findMissing(ctx context.Context, page Page, q Query, read remoteContents) (Page, error) {
 	ids := TrimmedIDs(page.Events)
 	if len(ids) == 0 {
 		return page, nil
 	}
 
-	found, err := h.Contents(ctx, page.Events[0].Conv, ids)
+	found, err := h.contents(ctx, page.Events[0].Conv, ids, read)
 	page.Events = withContents(page.Events, found)
 	return shorten(page, q), err
 }
@@ -100,6 +123,12 @@ func (h *History) FindMissing(ctx context.Context, page Page, q Query) (Page, er
 // Contents implements ContentSource. It reads from the region's database, and asks the other regions for the rest.
 // Events that nobody has are left out, which is an error only while a region doesn't respond.
 func (h *History) Contents(ctx context.Context, conv event.Conv, ids []event.ID) (map[event.ID]Content, error) {
+	return h.contents(ctx, conv, ids, h.contentsIn)
+}
+
+func (h *History) contents(
+	ctx context.Context, conv event.Conv, ids []event.ID, read remoteContents,
+) (map[event.ID]Content, error) {
 	found, err := h.ownContents(ctx, conv, ids)
 	if err != nil {
 		return nil, err
@@ -108,8 +137,9 @@ func (h *History) Contents(ctx context.Context, conv event.Conv, ids []event.ID)
 	if len(missing) == 0 || h.remote == nil {
 		return found, nil
 	}
+
 	ask := func(ctx context.Context, region string) (map[event.ID]Content, error) {
-		return h.contentsIn(ctx, region, conv, missing)
+		return read(ctx, region, conv, missing)
 	}
 	answers, err := fanout.Partial(ctx, pageTimeout, h.peers.Names(), ask)
 	for _, contents := range answers {
@@ -136,7 +166,25 @@ func missingFrom(found map[event.ID]Content, ids []event.ID) (missing []event.ID
 	return missing
 }
 
-// contentsIn returns the content of the events that another region has.
+// contentsUnlessSlow is contentsIn with a short timeout. A region that misses it isn't asked for a while.
+func (h *History) contentsUnlessSlow(
+	ctx context.Context, region string, conv event.Conv, ids []event.ID,
+) (map[event.ID]Content, error) {
+	if at, ok := h.slowAt.Load(region); ok && time.Since(at.(time.Time)) < slowRegionPause {
+		return nil, fmt.Errorf("%w: %s is slow to respond", shard.ErrUnavailable, region)
+	}
+
+	call, cancel := progress.WithTimeout(ctx, linkContentTimeout)
+	defer cancel()
+
+	found, err := h.contentsIn(call, region, conv, ids)
+	if call.Err() != nil && ctx.Err() == nil {
+		h.slowAt.Store(region, time.Now())
+	}
+	return found, err
+}
+
+// contentsIn implements remoteContents.
 func (h *History) contentsIn(
 	ctx context.Context, region string, conv event.Conv, ids []event.ID,
 ) (map[event.ID]Content, error) {

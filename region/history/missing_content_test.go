@@ -3,10 +3,12 @@ package history_test
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -24,14 +26,19 @@ func (emptyDatabase) ReportMissing(context.Context, int, event.Conv) {}
 // regionsWithContent has two regions: bb, which returns one event per page, and cc, which returns all at once.
 type regionsWithContent struct {
 	region.OtherRegions
-	inBB    []*event.Event
-	inCC    []*event.Event
-	errOfCC error
+	inBB     []*event.Event
+	inCC     []*event.Event
+	errOfCC  error
+	isCCHung bool
 }
 
 func (*regionsWithContent) Names() []string { return []string{"bb", "cc"} }
 
-func (r *regionsWithContent) Page(_ context.Context, at string, _ event.Conv, q history.Query) (history.Page, error) {
+func (r *regionsWithContent) Page(ctx context.Context, at string, _ event.Conv, q history.Query) (history.Page, error) {
+	if at == "cc" && r.isCCHung {
+		<-ctx.Done()
+		return history.Page{}, ctx.Err()
+	}
 	if at == "cc" {
 		return history.Page{Events: r.inCC}, r.errOfCC
 	}
@@ -80,4 +87,26 @@ func TestDeletionInOneRegionHidesMissingContent(t *testing.T) {
 	events, err := h.WithContent(t.Context(), []*event.Event{trimmed})
 	require.NoError(t, err)
 	require.Equal(t, []*event.Event{whole.Emptied()}, events)
+}
+
+func TestSlowRegionDelaysALinkOnceAMinute(t *testing.T) {
+	whole := &event.Event{Conv: event.NewRoom(), Origin: "aa.1", Seq: 1, Kind: event.KindMessage, Text: "found"}
+	trimmed := whole.Emptied()
+	trimmed.Stored = true
+	others := &regionsWithContent{inBB: []*event.Event{whole}, isCCHung: true}
+	h := region.New("aa", regiontest.Open(t, 1, nil), others).History
+	h.SetDatabase(emptyDatabase{})
+
+	clocktest.Bubble(t, func(t *testing.T) {
+		for range 2 {
+			start := time.Now()
+			for range 10 {
+				e, err := h.ForReplica(t.Context(), trimmed)
+				require.NoError(t, err)
+				require.Equal(t, "found", e.Text)
+			}
+			require.Equal(t, 2*time.Second, time.Since(start))
+			time.Sleep(time.Minute) // virtual time
+		}
+	})
 }

@@ -71,7 +71,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		if err != nil {
 			return err
 		}
-		page, _ = r.region.History.FindMissing(ctx, page, q) // the rest is copied as missing
+		page = r.region.History.FindMissingForLink(ctx, page, q)
 		more = page.More
 		if more && len(page.Events) == 0 {
 			return fmt.Errorf("%s sent an empty page but indicated that there are more", r.peer.name)
