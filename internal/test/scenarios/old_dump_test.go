@@ -1,8 +1,12 @@
 package scenarios
 
 import (
+	"archive/zip"
+	"bytes"
 	"context"
 	"fmt"
+	"io"
+	"io/fs"
 	"slices"
 	"testing"
 	"time"
@@ -16,6 +20,8 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -253,5 +259,43 @@ func TestRepeatedMoveDeletesACopyThatADumpBroughtBack(t *testing.T) {
 		d.waitForRows("aa", want...)
 		d.moveBoth("bb")
 		d.requireHistory(d.bb.SignIn("amy"), want...)
+	})
+}
+
+func TestExportLeavesOutOnlyTheMissingContent(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		d.waitForStatus(d.aa, 2)
+		body, err := d.aa.Admin().Export(t.Context(), exporter.Request{Room: d.room.String()})
+		require.NoError(t, err)
+		content, err := io.ReadAll(body)
+		require.NoError(t, err)
+		require.NoError(t, body.Close())
+
+		z, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+		require.NoError(t, err)
+		m, err := archive.ReadManifest(z)
+		require.NoError(t, err)
+		page, err := fs.ReadFile(z, m.Conversations[0].Pages[0])
+		require.NoError(t, err)
+		require.Contains(t, string(page), "tea first")
+		require.NotContains(t, string(page), "tea by")
+		require.Contains(t, fmt.Sprint(m.Omissions), "no region or database has them")
+	})
+}
+
+func TestMissingContentHoldsUpNoStandby(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		d.aa.Configure = func(c *config.Config) { c.Standby = "bb" }
+		d.aa.Restart()
+		d.waitForRows("bb", "tea first", "last")
+		d.waitForStatus(d.bb, 2)
+		v, err := d.bb.Node().Region().ShardOf(d.room).Conversation(t.Context(), d.room)
+		require.NoError(t, err)
+		require.True(t, v.NeedsReplica && len(v.HistoryStart) == 0 && !v.NeedsBackfill)
+
+		d.restore(d.newer)
+		d.waitForRows("bb", allTexts...)
 	})
 }

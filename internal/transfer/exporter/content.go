@@ -92,7 +92,7 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 		if title := replicas[0].Title(); !isDone() {
 			omissions.Missf("Some messages in “%s” couldn't be read from any region.", title)
 		} else if lost > 0 {
-			omissions.LeaveOutf("Some messages in “%s” were lost when a region failed, and no region has them.", title)
+			omissions.LeaveOutf("Some messages in “%s” are lost: no region or database has them.", title)
 		}
 	}
 }
