@@ -50,6 +50,11 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		return nil
 	}
 
+	readsAhead := r.lookahead != nil && m.isLong()
+	if readsAhead {
+		defer r.lookahead.endFetch()
+	}
+
 	q := history.Query{
 		Forward:       true,
 		After:         m.after,
@@ -60,7 +65,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		AllowsTrimmed: true,
 	}
 	for more := !q.After.Covers(q.Upto); more; {
-		if r.lookahead != nil && m.isLong() {
+		if readsAhead {
 			r.lookahead.keepRunning(r, m.waiting)
 		}
 		page, err := r.peer.page(ctx, m.conv, q)

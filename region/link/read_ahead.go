@@ -35,9 +35,10 @@ type lookahead struct {
 	ctx     context.Context // ends with this node's leadership
 	running sync.WaitGroup
 
-	mu       sync.Mutex
-	neededAt time.Time   // when the main reader last requested a page of a long fetch
-	deadline *time.Timer // stops the second reader; nil unless that is running
+	mu         sync.Mutex
+	isFetching bool        // the main reader is in a long fetch
+	fetchedAt  time.Time   // when its last long fetch ended
+	deadline   *time.Timer // stops the second reader; nil unless that is running
 }
 
 // overtaking is the state of a second reader.
@@ -46,19 +47,24 @@ type overtaking struct {
 	skipped map[event.Conv]bool // the conversations that it leaves to the main reader
 }
 
-// keepRunning starts a second reader for main, or extends the time of the running one. waiting is as in missing.
+// keepRunning makes a second reader run for main until after endFetch. waiting is as in missing.
 func (l *lookahead) keepRunning(main *reader, waiting *linkpb.Rows) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	l.neededAt = time.Now()
+	l.isFetching = true
 	if l.deadline != nil {
-		l.deadline.Reset(maxReadAhead)
+		l.deadline.Stop()
 		return
 	}
 
 	ctx, cancel := context.WithCancel(l.ctx)
-	l.deadline = time.AfterFunc(maxReadAhead, cancel)
+	l.deadline = time.AfterFunc(maxReadAhead, func() {
+		main.log.Info("stopped reading ahead: new messages wait until the link has caught up")
+		cancel()
+	})
+	l.deadline.Stop()
+
 	second := &reader{
 		peer:   main.peer,
 		region: main.region,
@@ -76,6 +82,18 @@ func (l *lookahead) keepRunning(main *reader, waiting *linkpb.Rows) {
 	})
 }
 
+// endFetch gives the main reader maxReadAhead to catch up.
+func (l *lookahead) endFetch() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.isFetching = false
+	l.fetchedAt = time.Now()
+	if l.deadline != nil {
+		l.deadline.Reset(maxReadAhead)
+	}
+}
+
 func (l *lookahead) markStopped() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -83,11 +101,11 @@ func (l *lookahead) markStopped() {
 	l.deadline = nil
 }
 
-// isNeeded reports whether the main reader has just been fetching.
+// isNeeded reports whether the main reader is fetching, or has just been.
 func (l *lookahead) isNeeded() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Since(l.neededAt) < minReadAhead
+	return l.isFetching || time.Since(l.fetchedAt) < minReadAhead
 }
 
 // readAhead is the work of a second reader. It returns nil at once if the log can't read ahead: an upgrade isn't
