@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -15,6 +16,10 @@ import (
 // also keeps the reader's entries small.
 const maxRowsBytes = 64 << 10
 
+// maxRowsTime is the time after which no more rows are added to a message. Each trimmed event takes a request to the
+// database or to other regions, and the reader gives up on a silent stream.
+const maxRowsTime = time.Second
+
 // sendBatch sends a batch in one or more messages. after is the position that the batch continues from.
 func (s *Service) sendBatch(
 	stream linkpb.Region_ReadServer, q *linkpb.ReadRequest, after uint64, batch commitlog.Batch,
@@ -22,7 +27,9 @@ func (s *Service) sendBatch(
 	ctx := stream.Context()
 	for rest := batch.Rows; ; {
 		rows := &linkpb.Rows{Origin: q.GetOrigin(), After: after, Tenure: batch.Tenure}
-		for size := 0; len(rest) > 0 && size < maxRowsBytes; rest = rest[1:] {
+		start := time.Now()
+		size := 0
+		for isFull := false; len(rest) > 0 && !isFull; rest = rest[1:] {
 			before := len(rows.Items)
 			if rows.Items, err = s.appendItems(ctx, rows.Items, int(q.GetShard()), rest[0]); err != nil {
 				return toStatus(err)
@@ -31,10 +38,12 @@ func (s *Service) sendBatch(
 				size += item.SizeVT()
 			}
 			rows.Upto = rest[0].N
+			isFull = size >= maxRowsBytes || time.Since(start) >= maxRowsTime
 		}
 		if len(rest) == 0 {
 			rows.Upto = batch.Upto
 		}
+
 		if rows.Items, err = s.itemsFor(ctx, q, rows.Items); err != nil {
 			return toStatus(err)
 		}

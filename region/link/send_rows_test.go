@@ -4,13 +4,17 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -28,12 +32,22 @@ func (r *recordedRows) Send(rows *linkpb.Rows) error {
 	return nil
 }
 
-func TestALargeBatchIsSentInPiecesThatEachAdvanceThePosition(t *testing.T) {
-	t.Parallel()
+type slowDatabase struct{ history.Database }
+
+func (slowDatabase) Contents(_ context.Context, _ event.Conv, ids []event.ID) (map[event.ID]history.Content, error) {
+	time.Sleep(maxRowsTime / 2) // virtual time
+	return map[event.ID]history.Content{ids[0]: {Text: "old"}}, nil
+}
+
+func TestALargeOrSlowBatchIsSentInPiecesThatEachAdvanceThePosition(t *testing.T) {
 	row := func(n uint64, size int) *state.Row {
 		return &state.Row{N: n, Change: &state.RecordChanged{Record: &logpb.UserHome{User: strings.Repeat("x", size)}}}
 	}
+	trimmed := func(n uint64) *state.Row {
+		return &state.Row{N: n, Change: &state.EventAdded{Event: &event.Event{Origin: "aa.1", Seq: n, Stored: true}}}
+	}
 	service := &Service{region: region.New(us, nil, nil)}
+	service.region.History.SetDatabase(slowDatabase{})
 	for _, c := range []struct {
 		rows []*state.Row
 		want [][3]uint64
@@ -45,10 +59,13 @@ func TestALargeBatchIsSentInPiecesThatEachAdvanceThePosition(t *testing.T) {
 			[]*state.Row{row(11, maxRowsBytes/2), row(13, maxRowsBytes/2), row(15, 100)},
 			[][3]uint64{{10, 13, 2}, {13, 20, 1}},
 		},
+		{[]*state.Row{trimmed(11), trimmed(13), trimmed(15)}, [][3]uint64{{10, 13, 2}, {13, 20, 1}}},
 	} {
 		var stream recordedRows
 		batch := commitlog.Batch{Rows: c.rows, Upto: 20}
-		require.NoError(t, service.sendBatch(&stream, &linkpb.ReadRequest{Region: eu}, 10, batch))
+		clocktest.Bubble(t, func(t *testing.T) {
+			require.NoError(t, service.sendBatch(&stream, &linkpb.ReadRequest{Region: eu}, 10, batch))
+		})
 		require.Equal(t, c.want, stream.sent)
 	}
 }
