@@ -190,19 +190,30 @@ func (w *worker) findUnread(
 	if err != nil || chat == nil {
 		return nil, err
 	}
+
+	read := make(map[string]event.Cursor, len(members))
+	readByAll := chat.Head
+	for _, user := range members {
+		if read[user], err = l.ReadUpTo(q.conv, user); err != nil {
+			return nil, err
+		}
+		readByAll = readByAll.Min(read[user])
+	}
+
 	messages, err := latestMessages(pageReader(l, q.conv), chat.Head, nil, w.cfg.Now(), q.since)
 	if err != nil {
 		return nil, err
 	}
+	messages, err = unreadWithEdits(messages, readByAll, w.cfg.Now(), messageReader(l, q.conv))
+	if err != nil {
+		return nil, err
+	}
+
 	marks, err := l.AllThreadMarks(q.conv, members, messages)
 	if err != nil {
 		return nil, err
 	}
 	for _, user := range members {
-		read, err := l.ReadUpTo(q.conv, user)
-		if err != nil {
-			return nil, err
-		}
 		notice, err := l.Notice(user, q.conv)
 		if err != nil {
 			return nil, err
@@ -219,7 +230,7 @@ func (w *worker) findUnread(
 			}
 			maps.Copy(threads, marks[user])
 		}
-		x.unread = unreadBy(settings[user], chat, known, read, threads)
+		x.unread = unreadBy(settings[user], chat, known, read[user], threads)
 		if notified := logpb.ToCursor(q.dueNotice.GetNotified()); len(q.dueNotice.GetDevices()) > 0 {
 			x.unread = slices.DeleteFunc(x.unread, func(e *event.Event) bool { return notified.Get(e.Origin) < e.Seq })
 		}

@@ -208,23 +208,10 @@ func (w *worker) fillDigest(
 			if chat == nil {
 				continue
 			}
-			done, now := logpb.ToCursor(n.GetMailed()), w.cfg.Now()
-			messages, err := latestMessages(func(upto event.Cursor) ([]*event.Event, bool, error) {
-				q := history.Query{Upto: upto, Limit: MaxCount, LocalOnly: true, Member: d.user}
-				page, err := w.region.History.Page(ctx, conv, q)
-				return page.Events, page.More && len(page.Events) > 0, err
-			}, chat.Head, done, now, time.Time{})
+			messages, err := w.unmailedMessages(ctx, chat, n)
 			if err != nil {
 				return nil, err
 			}
-			messages, err = withLatest(messages, n, now, func(id event.ID) ([]*event.Event, error) {
-				page, err := w.region.History.Page(ctx, conv, history.Query{Messages: []event.ID{id}, LocalOnly: true})
-				return page.Events, err
-			})
-			if err != nil {
-				return nil, err
-			}
-			messages = slices.DeleteFunc(messages, func(e *event.Event) bool { return done.Get(e.Origin) >= e.Seq })
 			threads, err := shard.ThreadMarks(ctx, conv, d.user, messages)
 			if err != nil {
 				return nil, err
@@ -248,6 +235,57 @@ func (w *worker) fillDigest(
 		}
 	}
 	return mailed, nil
+}
+
+// unmailedMessages returns the latest messages that the user of a notice may not have read, and that were in no digest.
+func (w *worker) unmailedMessages(ctx context.Context, chat *state.View, n *logpb.Notice) ([]*event.Event, error) {
+	now := w.cfg.Now()
+	mailed := logpb.ToCursor(n.GetMailed())
+	isMailed := func(e *event.Event) bool { return mailed.Get(e.Origin) >= e.Seq }
+
+	messages, err := latestMessages(func(upto event.Cursor) ([]*event.Event, bool, error) {
+		q := state.Query{Select: state.AllMessages, Upto: upto, Limit: MaxCount, Member: n.GetUser()}
+		page, err := w.region.ShardOf(chat.ID).Page(ctx, chat.ID, q)
+		return page.Events, page.More, err
+	}, chat.Head, mailed, now, time.Time{})
+	if err != nil {
+		return nil, err
+	}
+
+	get := w.contentReader(ctx, chat.ID, n.GetUser())
+	messages, err = unreadWithEdits(slices.DeleteFunc(messages, isMailed), chat.Read, now, get)
+	if err != nil {
+		return nil, err
+	}
+	messages, err = withLatest(messages, n, now, get)
+	return slices.DeleteFunc(messages, isMailed), err
+}
+
+// contentReader is messageReader for any shard. It adds trimmed content, and leaves out a message whose edit is lost.
+func (w *worker) contentReader(ctx context.Context, conv event.Conv, user string) readMessages {
+	return func(ids []event.ID) ([]*event.Event, error) {
+		var stored []*event.Event
+		for chunk := range slices.Chunk(ids, MaxCount/2) { // with their edits, they make a page
+			events, err := w.region.ShardOf(conv).Messages(ctx, conv, chunk, user)
+			if err != nil {
+				return nil, err
+			}
+			stored = append(stored, events...)
+		}
+
+		events, err := w.region.History.WithContent(ctx, stored)
+		if err != nil {
+			return nil, err
+		}
+
+		isOutdated := make(map[event.ID]bool)
+		for i, e := range stored {
+			if e.Kind == event.KindEdit {
+				isOutdated[e.Ref] = history.IsLost(events[i])
+			}
+		}
+		return slices.DeleteFunc(events, func(e *event.Event) bool { return isOutdated[e.ID()] }), nil
+	}
 }
 
 func (w *worker) addToDigest(ctx context.Context, d *digest, chat *state.View, unread []*event.Event) error {

@@ -61,11 +61,84 @@ func TestDigestHasTheLatestEdits(t *testing.T) {
 
 func TestNotificationHasTheEditOfADup(t *testing.T) {
 	t.Parallel()
-	now := time.Now()
-	first := &event.Event{Origin: "aa.1", Seq: 1, Stamp: event.Stamp{TS: now.UnixMilli()}, Kind: event.KindMessage, Text: "old"}
-	dup := &event.Event{Origin: "bb.1", Seq: 1, Kind: event.KindDup, Ref: first.ID()}
-	edit := &event.Event{Origin: "bb.1", Seq: 2, Kind: event.KindEdit, Ref: dup.ID(), Text: "new"}
-	messages := notifyingMessages([]*event.Event{first, dup, edit}, now)
-	require.Len(t, messages, 1)
-	require.Equal(t, "new", messages[0].Text)
+	r := newTestRegion(t)
+	room := r.conversation(event.ConvRoom, "ann", "bob")
+	phone := r.subscribe("bob")
+	e := &event.Event{Conv: room, From: "ann", Key: "twice", Kind: event.KindMessage, Text: "old", Mentions: []string{"bob"}}
+	dup := r.do(room, &logpb.Command{PostEvent: logpb.FromEvent(e)})
+	r.edit(room, dup, "new", "bob")
+
+	e.Origin, e.Seq, e.Stamp = "bb.1", 1, event.Stamp{TS: time.Now().Add(-time.Minute).UnixMilli()}
+	r.replicate(room, &logpb.ReplicationBatch{Origin: e.Origin, Reconciliation: &logpb.Reconciliation{Done: true}})
+	r.replicate(room, &logpb.ReplicationBatch{Origin: e.Origin, Upto: 1, Items: []*logpb.ReplicationItem{{Event: logpb.FromEvent(e)}}})
+
+	r.start()
+	content := phone.Next().Content
+	require.Equal(t, "new", content["text"])
+	require.EqualValues(t, 1, content["count"])
+}
+
+// stream writes a message, and edits it more often than a page has events.
+func (r *testRegion) stream(conv event.Conv) {
+	r.t.Helper()
+	id := r.say(conv, "draft")
+	for i := range MaxCount + 1 {
+		r.edit(conv, id, strconv.Itoa(i))
+	}
+}
+
+// mentionBob returns once bob has been notified.
+func (r *testRegion) mentionBob(conv event.Conv, text string) event.ID {
+	r.t.Helper()
+	id := r.say(conv, text, "bob")
+	r.waitForNotice(conv, "bob", func(n *logpb.Notice) bool { return logpb.ToID(n.GetLatest()) == id })
+	return id
+}
+
+func TestDigestHasTheMessagesBeforeManyEdits(t *testing.T) {
+	t.Parallel()
+	r, server := newTestRegion(t), mailtest.New(t)
+	r.cfg.Push = nil
+	r.cfg.Mail = &Mail{URL: server.URL, From: "chat@example.net", After: time.Hour, Insecure: true}
+	room := r.conversation(event.ConvRoom, "ann", "bob")
+	r.startFirst()
+	r.change(&logpb.NotificationChange{User: "bob", Email: new("bob@example.net")})
+	r.edit(room, r.mentionBob(room, "tea?"), "coffee?", "bob")
+	r.mentionBob(room, "cake?")
+	r.stream(room)
+
+	r.ahead.Store(int64(time.Hour + time.Second))
+	text := server.Next().Text
+	require.Contains(t, text, "ann: coffee?")
+	require.Contains(t, text, "ann: cake?")
+}
+
+func TestNotificationCountsTheMessagesBeforeManyEdits(t *testing.T) {
+	t.Parallel()
+	r := newTestRegion(t)
+	room := r.conversation(event.ConvRoom, "ann", "bob")
+	phone := r.subscribe("bob")
+	r.startFirst()
+	for _, text := range []string{"tea?", "cake?"} {
+		r.mentionBob(room, text)
+		phone.Next()
+	}
+	r.stream(room)
+
+	r.say(room, "hello?", "bob")
+	require.EqualValues(t, 3, phone.Next().Content["count"])
+}
+
+func TestNotificationStaysWhileAMessageBeforeManyEditsIsUnread(t *testing.T) {
+	t.Parallel()
+	r := newTestRegion(t)
+	room := r.conversation(event.ConvRoom, "ann", "bob")
+	id := r.say(room, "tea?", "bob")
+	r.stream(room)
+
+	w := &worker{Notifier: New(r.cfg, r.Region), shard: r.ShardOf(room)}
+	notices := []*logpb.Notice{{User: "bob", Conv: room[:], Notified: logpb.FromIDs([]event.ID{id})}}
+	read, err := w.withoutUnread(t.Context(), notices, map[string]*logpb.NotificationSettings{"bob": {User: "bob"}})
+	require.NoError(t, err)
+	require.Empty(t, read)
 }

@@ -181,7 +181,7 @@ func (w *worker) findCallees(ctx context.Context, starts []*event.Event) ([]*que
 
 // calleesOf returns the callee of a call if this region notifies them, and the call still rings.
 func (w *worker) calleesOf(l commitlog.LeaderView, start *event.Event) (callees []string, err error) {
-	latest, _, err := pageReader(l, start.Conv)(nil)
+	latest, _, err := l.Page(start.Conv, state.Query{Limit: MaxCount})
 	isEnd := func(e *event.Event) bool { return e.StopsRinging(start.CallID()) }
 	if err != nil || slices.ContainsFunc(latest, isEnd) {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 )
@@ -117,12 +116,14 @@ func (w *worker) withoutUnread(
 			if err != nil {
 				return err
 			}
+			messages, err = unreadWithEdits(messages, upto, w.cfg.Now(), messageReader(l, conv))
+			if err != nil {
+				return err
+			}
 			messages, err = withLatest(messages, n, w.cfg.Now(), messageReader(l, conv))
 			if err != nil {
 				return err
 			}
-			isReadInRoom := func(e *event.Event) bool { return state.ThreadMarks(nil).HasRead(e, upto) }
-			messages = slices.DeleteFunc(messages, isReadInRoom)
 			threads, err := l.ThreadMarks(conv, n.GetUser(), messages)
 			if err != nil {
 				return err

@@ -11,23 +11,23 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// maxEvents bounds the events that are read of an origin to find messages that have just arrived.
-const maxEvents = 2000
+// maxMessages bounds the messages that are read of an origin to find those that have just arrived.
+const maxMessages = 2000
 
-// readPage returns the latest MaxCount events that upto covers, the oldest first, and whether there are more. A nil
-// upto covers all.
+// readPage returns the latest MaxCount messages that upto covers, the oldest first, and whether there are more. A nil
+// upto covers all. During an upgrade, other events may take the place of messages.
 type readPage func(upto event.Cursor) (events []*event.Event, more bool, err error)
 
 func pageReader(l commitlog.LeaderView, conv event.Conv) readPage {
 	return func(upto event.Cursor) ([]*event.Event, bool, error) {
-		return l.Page(conv, state.Query{Upto: upto, Limit: MaxCount})
+		return l.Page(conv, state.Query{Select: state.AllMessages, Upto: upto, Limit: MaxCount})
 	}
 }
 
-// latestMessages returns the messages that can notify a user among the latest MaxCount events of each origin, the
-// oldest first. Messages that arrive late may sort behind any number of events of other origins. If since is not zero,
-// it adds earlier messages back to that time, within maxEvents of each origin. It may leave out what read covers, and
-// what precedes both since and the latest MaxCount events.
+// latestMessages returns the messages that can notify a user among the latest MaxCount of each origin, the oldest first
+// and without their edits. Messages that arrive late may sort behind any number from other origins. If since is not
+// zero, it adds earlier messages back to that time, within maxMessages of each origin. It may leave out what read
+// covers, and what precedes both since and the latest MaxCount messages.
 func latestMessages(get readPage, head, read event.Cursor, now, since time.Time) ([]*event.Event, error) {
 	latest, more, err := get(nil)
 	if err != nil || !more || time.UnixMilli(latest[0].Stamp.TS).Before(since) {
@@ -63,24 +63,38 @@ func needsEarlier(events []*event.Event, since time.Time) bool {
 	if len(events) < MaxCount {
 		return true
 	}
-	return !since.IsZero() && len(events) < maxEvents && !time.UnixMilli(events[0].Stamp.TS).Before(since)
+	return !since.IsZero() && len(events) < maxMessages && !time.UnixMilli(events[0].Stamp.TS).Before(since)
 }
 
-// readMessage returns a message with its latest text, or followed by its latest edit. It returns nothing for an unknown
-// one.
-type readMessage func(event.ID) ([]*event.Event, error)
+// readMessages returns the known ones among some messages, each followed by its latest edit if it has one.
+type readMessages func([]event.ID) ([]*event.Event, error)
 
-func messageReader(l commitlog.LeaderView, conv event.Conv) readMessage {
-	return func(id event.ID) ([]*event.Event, error) { return l.MessagesWithEdits(conv, []event.ID{id}) }
+func messageReader(l commitlog.LeaderView, conv event.Conv) readMessages {
+	return func(ids []event.ID) ([]*event.Event, error) { return l.MessagesWithEdits(conv, ids) }
+}
+
+// unreadWithEdits returns the messages that a read mark in the room leaves unread, with their latest text and mentions.
+func unreadWithEdits(
+	messages []*event.Event, read event.Cursor, now time.Time, get readMessages,
+) ([]*event.Event, error) {
+	var ids []event.ID
+	for _, e := range messages {
+		if !state.ThreadMarks(nil).HasRead(e, read) {
+			ids = append(ids, e.ID())
+		}
+	}
+
+	events, err := get(ids)
+	return notifyingMessages(events, now), err
 }
 
 // withLatest adds the latest message of a notice to some messages, if it is older than these.
-func withLatest(messages []*event.Event, n *logpb.Notice, now time.Time, get readMessage) ([]*event.Event, error) {
+func withLatest(messages []*event.Event, n *logpb.Notice, now time.Time, get readMessages) ([]*event.Event, error) {
 	id := logpb.ToID(n.GetLatest())
 	if id.IsZero() || slices.ContainsFunc(messages, func(e *event.Event) bool { return e.ID() == id }) {
 		return messages, nil
 	}
-	events, err := get(id)
+	events, err := get([]event.ID{id})
 	if err != nil {
 		return nil, err
 	}
@@ -91,13 +105,9 @@ func withLatest(messages []*event.Event, n *logpb.Notice, now time.Time, get rea
 // Each has the text and the mentions of its latest edit among the events, which are in order.
 func notifyingMessages(events []*event.Event, now time.Time) (messages []*event.Event) {
 	edits := make(map[event.ID]*event.Event)
-	originals := make(map[event.ID]event.ID) // by dup
 	for _, e := range events {
-		if e.Kind == event.KindDup {
-			originals[e.ID()] = e.Ref
-		}
 		if e.Kind == event.KindEdit && !e.IsDeleted() {
-			edits[cmp.Or(originals[e.Ref], e.Ref)] = e
+			edits[e.Ref] = e
 		}
 	}
 	for _, e := range events {

@@ -43,8 +43,8 @@ type Query struct {
 // Page returns the events that a query selects, the oldest first, and whether there are more. It does not include
 // events below the conversation's history start.
 func (r Reader) Page(conv event.Conv, q Query) (events []*event.Event, more bool, err error) {
-	if q.Select > RoomEntries {
-		return nil, false, fmt.Errorf("selection %d: want at most %d", q.Select, RoomEntries)
+	if q.Select > AllMessages {
+		return nil, false, fmt.Errorf("selection %d: want at most %d", q.Select, AllMessages)
 	}
 
 	c, err := r.conversation(conv)
@@ -71,7 +71,7 @@ func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool
 		read = r.eachReaction
 	case !q.Thread.IsZero():
 		read = r.eachThreadEvent
-	case q.Select != AllEvents:
+	case q.Select == Entries, q.Select == RoomEntries:
 		read = r.eachEntry
 	}
 	err = read(c, q, func(e *event.Event) bool {

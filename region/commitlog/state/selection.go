@@ -23,9 +23,10 @@ const (
 	Entries
 	// RoomEntries are the Entries that don't stay in a thread.
 	RoomEntries
-	// allMessages are the messages and missed calls that aren't deleted.
-	allMessages
-	// roomMessages are those of allMessages that don't stay in a thread.
+	// AllMessages are the messages and missed calls that aren't deleted. A page of them may include other events until
+	// an upgrade has indexed those.
+	AllMessages
+	// roomMessages are those of AllMessages that don't stay in a thread.
 	roomMessages
 
 	selections = int(roomMessages) // how many there are, besides AllEvents
@@ -54,7 +55,7 @@ func (r Reader) exclusionsOf(e *event.Event) (exclusions, error) {
 	return exclusions{
 		Entries:      !isEntry,
 		RoomEntries:  !isEntry || e.InThread,
-		allMessages:  !isMessage,
+		AllMessages:  !isMessage,
 		roomMessages: !isMessage || e.InThread,
 	}, nil
 }

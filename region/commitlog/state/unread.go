@@ -50,7 +50,7 @@ func (r Reader) countUnread(
 	unread = &Unread{More: !read.Covers(c.historyStart)}
 	count := func(ids []event.ID) error { return countEvents(unread, it, c.id, ids, user, limit) }
 
-	counted, skipped, err := r.latestUnread(c, allMessages, read, c.heads, limit.events)
+	counted, skipped, err := r.latestUnread(c, AllMessages, read, c.heads, limit.events)
 	if err != nil {
 		return nil, err
 	}
