@@ -277,10 +277,20 @@ func (r Reader) isStillHidden(c *conversation, m *logpb.ReadMark) (bool, error) 
 	if len(left) == 0 || !left.Covers(c.historyStart) {
 		return false, nil
 	}
+	unhides := func(e *event.Event) bool { return e.Kind == event.KindMessage || e.IsCall() }
+
+	// The latest message counts even if it was deleted or has expired, so that the conversation doesn't vanish again.
+	if left.Get(c.lastListed.Origin) < c.lastListed.Seq {
+		last, err := r.Event(c.id, c.lastListed)
+		if err != nil || last == nil || unhides(last) {
+			return false, err
+		}
+	}
+
 	isHidden, examined := true, 0
-	err := r.eachEvent(c, Query{After: left}, func(e *event.Event) bool {
+	err := r.eachEvent(c, Query{Select: Entries, After: left}, func(e *event.Event) bool {
 		examined++
-		isHidden = e.Kind != event.KindMessage && !e.IsCall() && examined <= maxCounted
+		isHidden = !unhides(e) && examined <= maxCounted
 		return isHidden
 	})
 	return isHidden, err

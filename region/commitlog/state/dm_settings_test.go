@@ -118,3 +118,21 @@ func TestHiddenDMsDoNotUseUpTheCompleteViews(t *testing.T) {
 		require.Len(t, views[2].DirectMembers, 2)
 	}
 }
+
+func TestOnlyANewMessageBringsAHiddenConversationBack(t *testing.T) {
+	r := newAgedRoom(t, Version)
+	defer r.w.close()
+	r.conv = event.Direct("a0", "c0")
+	create := membership(r.conv, "a0", "a0", "c0")
+	create.Kind, create.Members[1].Home = event.ConvDM, "aa"
+	r.do(&logpb.Command{CreateConversation: create})
+	message := event.Event{Kind: event.KindMessage, Text: "hello"}
+	first := r.write(1, message)[0]
+	r.hideDM(r.conv, "c0")
+
+	r.write(maxCounted+1, event.Event{Kind: event.KindEdit, Ref: first, Text: "draft"})
+	require.True(t, r.isHiddenForC0(r.conv))
+
+	r.deleteAll(r.write(1, message))
+	require.False(t, r.isHiddenForC0(r.conv), "deleting the message doesn't hide it again")
+}
