@@ -192,15 +192,7 @@ func (t *txn) readPassedReplies(c *conversation, user string, upto event.Cursor)
 	if found, err := t.hasPrefix(threadMarkPrefix(c.id, user)); err != nil || !found {
 		return err
 	}
-	var roots []event.ID
-	examined := 0
-	err = t.eachEvent(c, Query{After: read, Upto: last}, func(e *event.Event) bool {
-		if e.InThread && !slices.Contains(roots, e.Root()) {
-			roots = append(roots, e.Root())
-		}
-		examined++
-		return examined < maxPassed
-	})
+	roots, err := t.threadsBetween(c, read, last)
 	if err != nil {
 		return err
 	}
@@ -219,6 +211,25 @@ func (t *txn) readPassedReplies(c *conversation, user string, upto event.Cursor)
 		}
 	}
 	return nil
+}
+
+// threadsBetween returns the threads of the latest events between two cursors, which include deleted replies. If there
+// are too many events, it adds those of the latest messages.
+func (t *txn) threadsBetween(c *conversation, after, upto event.Cursor) (roots []event.ID, err error) {
+	for _, among := range []Selection{AllEvents, AllMessages} {
+		examined := 0
+		err = t.eachEvent(c, Query{Select: among, After: after, Upto: upto}, func(e *event.Event) bool {
+			if e.InThread && !slices.Contains(roots, e.Root()) {
+				roots = append(roots, e.Root())
+			}
+			examined++
+			return examined < maxPassed
+		})
+		if err != nil || examined < maxPassed || t.version < VersionCurrentState {
+			break
+		}
+	}
+	return roots, err
 }
 
 // applyThreadMark merges a mark. If that changes the stored mark, the result is sent to the regions with a replica that

@@ -399,3 +399,18 @@ func BenchmarkUnreadThreads(b *testing.B) {
 		require.Empty(b, views)
 	}
 }
+
+func TestReadMarkPassesTheRepliesBeforeManyEdits(t *testing.T) {
+	r := newAgedRoom(t, Version)
+	defer r.w.close()
+	reply := event.Event{Kind: event.KindMessage, Ref: r.mention, InThread: true, Text: "reply", Mentions: []string{"a1"}}
+	r.write(1, reply)
+	reply.Ref = r.write(1, event.Event{Kind: event.KindMessage, Text: "another thread"})[0]
+	r.write(maxPassed, event.Event{Kind: event.KindEdit, Ref: reply.Ref, Text: "draft"})
+	last := r.write(1, reply)
+
+	r.do(&logpb.Command{ReadMark: &logpb.ReadMark{Conv: r.conv[:], User: "a1", Upto: logpb.FromIDs(last)}})
+	unread, err := r.Threads(&logpb.ThreadsQuery{User: "a1", OnlyUnread: true, Limit: 10})
+	require.NoError(t, err)
+	require.Empty(t, unread)
+}
