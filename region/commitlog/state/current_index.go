@@ -38,7 +38,8 @@ func standingKey(e *event.Event) []byte {
 	return binary.BigEndian.AppendUint64(append(appendPlace(prefix, e.Place()), 0), e.Seq)
 }
 
-// hasStandingIndex reports whether tableStanding is complete. Until then, readers use the index of threads.
+// hasStandingIndex reports whether tableStanding and tableMember are complete. Until then, readers use the index of
+// threads and tableMembership.
 func (r Reader) hasStandingIndex() (bool, error) {
 	meta, err := r.Meta()
 	return meta.GetVersion() >= VersionCurrentState && len(meta.GetUnindexed()) == 0, err

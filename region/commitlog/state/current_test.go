@@ -223,6 +223,8 @@ func (s *testRegion) checkCurrentIndexes(conv event.Conv) {
 		return
 	}
 
+	s.checkMemberIndex(conv)
+
 	var want, have []string
 	require.NoError(t, s.eachEvent(c, Query{}, func(e *event.Event) bool {
 		if key := standingKey(e); key != nil {

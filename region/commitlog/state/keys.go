@@ -74,6 +74,7 @@ const (
 	// confirmation.
 	tableConfirmed = '=' // conversation, rank, author, 0, grant, 0, user -> what the region knew
 
+	tableMember   = ';' // like tableMembership, without the users who have left
 	tableExcluded = '1' // conversation, origin, 0, number of a word, its level -> a word for each Selection
 	tableStanding = ':' // conversation, origin, 0, seq, 'm' (reply) or 'r' (reaction), stamp, origin, 0, seq -> nothing
 

@@ -406,5 +406,5 @@ func (t *txn) putMembership(c *conversation, membership *logpb.Membership) error
 	}
 	t.cacheMembership(c, membership)
 	t.markDirty(c)
-	return t.put(membershipKey(c.id, user), membership)
+	return cmp.Or(t.put(membershipKey(c.id, user), membership), t.indexMember(c.id, membership))
 }

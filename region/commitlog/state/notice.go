@@ -78,7 +78,7 @@ func (r Reader) LocalMembers(conv event.Conv) (members []*logpb.Membership, err 
 		return nil, err
 	}
 	var users []string
-	err = r.eachMembership(conv, "", func(m *logpb.Membership) bool {
+	err = r.eachMember(conv, "", func(m *logpb.Membership) bool {
 		if needsReplicaIn(m, r.region) {
 			members, users = append(members, m), append(users, m.GetMember().GetUser())
 		}

@@ -188,8 +188,12 @@ func (r Reader) membership(conv event.Conv, user string) (*logpb.Membership, err
 // eachMembership calls f with the memberships of conv, sorted by user, until f returns more = false. It starts with the
 // user firstUser, or with the first if that is empty. It includes users who have left.
 func (r Reader) eachMembership(conv event.Conv, firstUser string, f func(*logpb.Membership) (more bool)) error {
-	prefix := membershipKey(conv, "")
-	return r.scan(membershipKey(conv, firstUser), keyAfter(prefix), func(key, value []byte) (bool, error) {
+	return r.scanMemberships(membershipKey(conv, ""), firstUser, f)
+}
+
+// scanMemberships is eachMembership for a conversation's prefix in tableMembership or tableMember.
+func (r Reader) scanMemberships(prefix []byte, firstUser string, f func(*logpb.Membership) (more bool)) error {
+	return r.scan(slices.Concat(prefix, []byte(firstUser)), keyAfter(prefix), func(key, value []byte) (bool, error) {
 		membership := &logpb.Membership{}
 		if err := membership.UnmarshalVT(value); err != nil {
 			return false, fmt.Errorf("member %q: %w", key[len(prefix):], err)

@@ -24,7 +24,7 @@ var roomTables = []byte{
 	tableMembership, tableRole, tableReadMark, tablePin, tableRemovedPin, tableThread, tableEdit, tableDeletion,
 	tablePendingDeletion, tableAdmission, tableLapse, tableInvitation, tableBackfill, tableBan, tableConfirmed,
 	tableThreadMark, tableThreadReader, tableActivity, tableHiddenRoom, tableDecision, tableDuplicate,
-	tableUnreadThread, tableExcluded, tableStanding,
+	tableUnreadThread, tableExcluded, tableStanding, tableMember,
 }
 
 func deletedRoomKey(id event.Conv) []byte { return append([]byte{tableDeletedRoom}, id[:]...) }

@@ -164,8 +164,6 @@ func TestStartUpReadsNoMoreKeysAfterALongPast(t *testing.T) {
 		"hidden DMs/watch":    2 * added,
 		"hidden DMs/threads":  added,
 		"hidden DMs/activity": 5 * added,
-		// Members and former members are in one table.
-		"former members/members": added,
 		// A summary looks for participants among the latest replies.
 		"replies in one thread/threads": 2 * maxSummarized,
 	}

@@ -11,7 +11,8 @@ import (
 
 // Before versionGrants, a revocation or a leave ended fewer kinds of access: see grants.go. After the upgrade,
 // indexEarlier sweeps the notification settings and then the bots in rooms, a page at a time, and ends what is left
-// over. Last, it adds the rooms to the directory and the events to their indexes, and lists the unread threads.
+// over. Last, it adds the rooms to the directory and the events to their indexes, and lists the unread threads and
+// the current members.
 
 // startSweep runs before each entry. If earlier data is still being indexed, the sweep starts after that indexing.
 func (t *txn) startSweep() {

@@ -127,6 +127,9 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		next = []byte{tableThreadMark}
 	case tableThreadMark:
 		r, err = t.sweep(from, t.sweepThreadMark)
+		next = []byte{tableMembership}
+	case tableMembership:
+		r, err = t.sweep(from, t.sweepMembership)
 	}
 	if err != nil || next == nil || len(t.s.meta.GetUnindexed()) > 0 {
 		return r, err

@@ -364,8 +364,8 @@ func (r Reader) Members(conv event.Conv, afterUser string, limit int) (members [
 	if err != nil || c == nil {
 		return nil, false, err
 	}
-	err = r.eachMembership(conv, afterUser, func(membership *logpb.Membership) bool {
-		if membership.GetLeft() || strings.Compare(membership.GetMember().GetUser(), afterUser) <= 0 {
+	err = r.eachMember(conv, afterUser, func(membership *logpb.Membership) bool {
+		if strings.Compare(membership.GetMember().GetUser(), afterUser) <= 0 {
 			return true
 		}
 		more = len(members) == limit
