@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -92,7 +93,7 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 	if err != nil || meta.GetVersion() < versionActivity {
 		return nil, err
 	}
-	views, err := r.Conversations(q.GetUser(), 0)
+	joined, err := r.currentConversations(q.GetUser())
 	if err != nil {
 		return nil, err
 	}
@@ -107,15 +108,15 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 		merge.after = afterAllActivity
 	}
 	page = &logpb.ActivityPage{Incomplete: bytes.HasPrefix(meta.GetUnindexed(), []byte{tableActivity})}
-	convs := make(map[event.Conv]*activityConversation, len(views))
-	for _, v := range views {
-		isNamed := func(conv []byte) bool { return bytes.Equal(conv, v.ID[:]) }
+	convs := make(map[event.Conv]*activityConversation, len(joined))
+	for _, id := range joined {
+		isNamed := func(conv []byte) bool { return bytes.Equal(conv, id[:]) }
 		if len(q.GetConvs()) > 0 && !slices.ContainsFunc(q.GetConvs(), isNamed) {
 			continue
 		}
-		in, err := r.activityConversation(v.ID, q)
+		in, err := r.activityConversation(id, q)
 		if in != nil && err == nil {
-			convs[v.ID], page.Incomplete = in, page.GetIncomplete() || v.NeedsBackfill
+			convs[id], page.Incomplete = in, page.GetIncomplete() || in.c.needsBackfill
 			err = merge.addLists(in, listsUnreadThreads(meta))
 		}
 		if err != nil {
@@ -161,19 +162,13 @@ func (m *activityMerge) addThreads(r Reader, convs map[event.Conv]*activityConve
 	if !m.includes(activityReply) {
 		return nil
 	}
-	threads, err := r.followedThreads(&logpb.ThreadsQuery{
-		User:       m.query.GetUser(),
-		OnlyConvs:  m.query.GetConvs(),
-		OnlyUnread: m.query.GetUnread(),
-	})
+	ids := slices.SortedFunc(maps.Keys(convs), compareConvs)
+	threads, err := r.followedThreadsIn(ids, m.query.GetUser(), m.query.GetUnread())
 	if err != nil {
 		return err
 	}
 	for _, x := range threads {
 		in := convs[x.conv.id]
-		if in == nil {
-			continue
-		}
 		e, err := in.latestReply(logpb.ToID(x.mark.GetRoot()))
 		if err != nil {
 			return err

@@ -163,7 +163,7 @@ func TestStartUpReadsNoMoreKeysAfterALongPast(t *testing.T) {
 		"hidden DMs/blocks":   2 * added,
 		"hidden DMs/watch":    2 * added,
 		"hidden DMs/threads":  added,
-		"hidden DMs/activity": 5 * added,
+		"hidden DMs/activity": 3 * added,
 		// A summary looks for participants among the latest replies.
 		"replies in one thread/threads": 2 * maxSummarized,
 	}

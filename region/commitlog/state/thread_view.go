@@ -266,37 +266,54 @@ func (x *followedThread) sortAt(stamp event.Stamp) {
 }
 
 // followedThreads returns the candidates for a list, with only their conversations and marks.
-func (r Reader) followedThreads(q *logpb.ThreadsQuery) (found []followedThread, err error) {
+func (r Reader) followedThreads(q *logpb.ThreadsQuery) ([]followedThread, error) {
+	convs, err := r.currentConversations(q.GetUser())
+	if err != nil {
+		return nil, err
+	}
+
+	if only := q.GetOnlyConvs(); len(only) > 0 {
+		convs = slices.DeleteFunc(convs, func(conv event.Conv) bool {
+			return !slices.ContainsFunc(only, func(id []byte) bool { return slices.Equal(id, conv[:]) })
+		})
+	}
+	return r.followedThreadsIn(convs, q.GetUser(), q.GetOnlyUnread())
+}
+
+// followedThreadsIn is followedThreads for some of a user's current conversations.
+func (r Reader) followedThreadsIn(convs []event.Conv, user string, isUnreadOnly bool) ([]followedThread, error) {
 	meta, err := r.Meta()
 	if err != nil {
 		return nil, err
 	}
 	marksOf := r.threadMarksOf
-	if q.GetOnlyUnread() && listsUnreadThreads(meta) {
+	if isUnreadOnly && listsUnreadThreads(meta) {
 		marksOf = r.unreadThreadMarksOf
 	}
 
-	prefix := joinedPrefix(q.GetUser())
-	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
-		conv := event.Conv(key[len(prefix):])
-		isConv := func(id []byte) bool { return slices.Equal(id, conv[:]) }
-		if len(q.GetOnlyConvs()) > 0 && !slices.ContainsFunc(q.GetOnlyConvs(), isConv) {
-			return true, nil
+	var found []followedThread
+	for _, conv := range convs {
+		marks, err := marksOf(conv, user)
+		if err != nil {
+			return nil, err
 		}
-		marks, err := marksOf(conv, q.GetUser())
-		if err != nil || len(marks) == 0 {
-			return true, err
+		if len(marks) == 0 {
+			continue
 		}
+
 		c, err := r.conversation(conv)
+		if err != nil {
+			return nil, err
+		}
 		for _, m := range marks {
-			if m.GetFollowing() && c != nil && !c.settings.IsHidden() {
+			if m.GetFollowing() && c != nil {
 				found = append(found, followedThread{conv: c, mark: m})
 			}
 		}
-		return true, err
-	})
+	}
+
 	slices.SortStableFunc(found, func(a, b followedThread) int { return compareUse(b.mark, a.mark) })
-	return found[:min(len(found), maxListedThreads)], err
+	return found[:min(len(found), maxListedThreads)], nil
 }
 
 // eachReply calls f with the replies that a query selects, the latest first, until f returns false. It examines at most
