@@ -27,7 +27,7 @@ func currentPage(log []*event.Event, h wire.History) *wire.Page {
 	}
 
 	selected := slices.DeleteFunc(slices.Clone(log), func(e *event.Event) bool {
-		return e.ID() != h.Before && (isChange(e) || isDeleted(e))
+		return e.ID() != h.Before && (comesWithMessage(e) || isDeleted(e))
 	})
 	if !h.Reactions.IsZero() {
 		selected = standing(event.KindReaction, h.Reactions)
@@ -38,6 +38,7 @@ func currentPage(log []*event.Event, h wire.History) *wire.Page {
 	for _, e := range page.Events {
 		edits, reactions := standing(event.KindEdit, e.ID()), standing(event.KindReaction, e.ID())
 		page.Events = slices.Concat(page.Events, edits[max(len(edits)-1, 0):], reactions[max(len(reactions)-100, 0):])
+		page.Events = append(page.Events, changes[key{event.KindDup, e.ID()}]...)
 		if len(reactions) > 100 {
 			page.MoreReactions = append(page.MoreReactions, e.ID())
 		}
@@ -160,4 +161,28 @@ func TestEditFromAnEarlierPageSurvivesScrollingDown(t *testing.T) {
 
 	require.False(t, c.window.isCut)
 	require.Equal(t, ids(log), ids(c.events))
+}
+
+func TestLiveEditMayNameADupFromAPage(t *testing.T) {
+	for name, limit := range map[string]int{"at the end": maxOpen, "far back": 8} {
+		log := append(written("eu-west", 1, 20, 1), changed(event.KindDup, 1, 21, 21)...)
+		c := newConversation(room.ID)
+		c.addEarlierPage(currentPage(log, wire.History{Limit: 20}).Events, false)
+		c.trimAround(limit)
+
+		c.addDelivered(changed(event.KindEdit, 21, 22, 22)[0], "alice")
+		require.Equal(t, "eu-west says 22.", c.rows()[0].text, name)
+	}
+}
+
+func TestEncryptedEditMayNameADupFromAPage(t *testing.T) {
+	performEncrypted(t, func(t *testing.T, p *play, _ *fakeKeys) {
+		first := sealedBy("bob", event.KindMessage, 1, "Pay 1111", event.ID{})
+		dup := sealedBy("bob", event.KindDup, 2, "", first.ID())
+		p.look(func(m *model) { m.currentConversation().addEarlierPage([]*event.Event{first, dup}, false) })
+
+		p.deliver(sealedBy("bob", event.KindEdit, 3, "Pay 2222", dup.ID()))
+		require.Contains(t, p.screen(), "Pay 2222 (edited)")
+		require.NotContains(t, p.screen(), "1111")
+	})
 }

@@ -12,8 +12,8 @@ type eventWindow struct {
 	isCut bool
 	// upto covers the loaded events and those before them. All other events sort after the last loaded one.
 	upto event.Cursor
-	// changes has the latest edits, deletions and reactions after the loaded events, up to limit. So loaded events
-	// have their present text.
+	// changes has the latest edits, deletions, reactions and dups after the loaded events, up to limit. So loaded
+	// events have their present text.
 	changes []*event.Event
 	limit   int
 }
@@ -55,7 +55,7 @@ func comesWithMessage(e *event.Event) bool { return isChange(e) || e.Kind == eve
 
 // addChange adds a change that sorts after the loaded events.
 func (s *eventWindow) addChange(e *event.Event) {
-	if !isChange(e) {
+	if !comesWithMessage(e) {
 		return
 	}
 	i, held := slices.BinarySearchFunc(s.changes, e, event.Order)
