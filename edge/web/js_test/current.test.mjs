@@ -21,6 +21,7 @@ class Room {
   head = new Map();
   pages = [];
   isUpgraded = true;
+  isLinked = false;
   maxLimit = Infinity;
 
   /** Adds an event, delivers it if the tab is open, and returns its ID. */
@@ -41,7 +42,7 @@ class Room {
     this.tab = await Tab.start({ conversations: [conversation({ kind: 'room', head, read: head, ...fields })] });
     this.client = this.tab.client;
     this.c = this.tab.conv;
-    this.client.select(CONV);
+    this.client.select(CONV, false, false, this.isLinked);
     await this.serve();
   }
 
@@ -145,8 +146,48 @@ test('a linked message has its latest text and reactions, and follows live chang
   assert.ok(room.item(ref).deleted);
 });
 
-test('a later edit in a page doesn’t mark the messages before it as read', async () => {
+/** Opens a room with 551 unread messages, and looks at the first ten. */
+async function openBacklog(room) {
+  room.fill(150);
+  const ref = room.post({ text: 'Pay to account 1111' });
+  room.post({ origin: EU, ref, in_thread: true });
+  room.fill(250, { origin: EU });
+  room.post({ kind: 'edit', ref, text: 'Pay to account 2222' });
+  room.fill(300);
+  await room.open({ read: `${US}:150`, unread: { messages: 551 } });
+  if (room.item(ref)) room.client.seen(room.c, room.item(`${EU}/10`).event, room.item(ref).event);
+  await room.serve();
+  return ref;
+}
+
+test('hundreds of unread messages open at the first one, in two requests and 100 KB', async () => {
   const room = new Room();
+  const ref = await openBacklog(room);
+  assert.deepEqual([room.item(ref).text, room.pages.length], ['Pay to account 2222', 2]);
+  assert.ok(JSON.stringify(room.pages).length < 100_000);
+  assert.deepEqual([room.c.read, room.c.counter.total.messages], [new Map([[US, 151], [EU, 10]]), 541]);
+
+  room.c.reading.skipBacklog();
+  room.client.latest(room.c);
+  await room.serve();
+  room.client.seen(room.c);
+  assert.deepEqual([room.c.read, room.c.isUnread, room.pages.length], [room.head, false, 3]);
+});
+
+for (const [name, prepare] of Object.entries({
+  'one of them is late': (room) => room.post({ origin: EU }),
+  'the region isn’t upgraded': (room) => Object.assign(room, { isUpgraded: false }),
+})) {
+  test(`hundreds of unread messages are paged from the end if ${name}`, async () => {
+    const room = new Room();
+    prepare(room);
+    await openBacklog(room);
+    assert.deepEqual([room.items.at(-1).id, room.c.log.backlog], [idOf(room.events.at(-1)), null]);
+  });
+}
+
+test('a later edit in a page doesn’t mark the messages before it as read', async () => {
+  const room = Object.assign(new Room(), { isLinked: true });
   const ids = room.fill(700);
   room.post({ kind: 'edit', ref: ids[0] });
   await room.open({ read: '', unread: { messages: 700 } });

@@ -8,11 +8,11 @@ const remote = (seq, ts, more) => event(EU, seq, ts, more);
 const locals = (first, last) => Array.from({ length: last - first + 1 }, (_, i) => local(first + i));
 
 /** Opens a conversation whose latest page has some events. about is what the server says of it. */
-async function open(events, about = {}, { more = false, store } = {}) {
+async function open(events, about = {}, { more = false, store, isLinked } = {}) {
   const frame = conversation({ head: `${US}:9`, read: `${US}:9`, ...about });
   const t = await Tab.start({ conversations: [frame] }, { store });
   if (frame.unread?.more) await t.socket.answer('info', frame);
-  t.client.select(CONV);
+  t.client.select(CONV, false, false, isLinked);
   await settle();
   await t.socket.answer('info', frame);
   await t.socket.answer('history', { t: 'page', conv: CONV, events, more });
@@ -93,7 +93,7 @@ test('late messages above the loaded ones are looked up, and can be dismissed', 
 
 test('a mention above a long backlog stays in the count', async () => {
   const about = { head: `${US}:300`, read: `${US}:1`, unread: { messages: 100, more: true } };
-  const t = await open(locals(51, 300), about, { more: true });
+  const t = await open(locals(51, 300), about, { more: true, isLinked: true });
   await look(t, local(299), local(300));
   const events = [local(2, { text: '@alice', mentions: ['alice'] }), ...locals(3, 50)];
   t.conv.reading.onLookedUp({ after: t.conv.read, upto: t.conv.log.start }, { events, more: false }, 'alice');

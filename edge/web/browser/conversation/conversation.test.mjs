@@ -208,6 +208,7 @@ test('a conversation opens at the first unread message, and later at the last sc
   assert.ok(await top('message 41') < 120, 'at the top of the view');
   await page.locator('.jump').getByText(/^2\d\d new messages$/).waitFor();
   await alice.conv('Places').and(page.locator('.unread')).waitFor(); // what is below the view is unread
+  assert.equal(world.pages.filter(({ conv }) => conv === id).length, 1);
   await page.locator('.scroller').evaluate((scroller) => { scroller.scrollTop += 2000; });
   const first = await page.waitForFunction(() => [...document.querySelectorAll('[data-id]')] // drawn in the next frame
     .find((row) => row.getBoundingClientRect().top > 60)?.querySelector('.bubble > p').textContent);

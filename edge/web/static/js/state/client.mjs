@@ -239,6 +239,7 @@ export class Client {
     if (c) {
       c.newAfter = c.isUnread ? c.read : null;
       c.newFrom = this.notify.unreadFrom(c);
+      c.seeksUnread = c.isUnread && !isLinked && !c.newFrom;
       if (!c.log.loaded) this.pages.load(c);
       if (!staysMarked) this.notify.markUnread(c, false);
       this.directory.refresh(c);

@@ -52,6 +52,7 @@ export class Conversation {
     this.lastMessageAt = new Map(); // user -> local time at which their latest message arrived
     this.seen = new Map(); // cursor of the other's read mark, in a direct one
     this.newAfter = null; // cursor up to where the user had read when new messages began, or null
+    this.seeksUnread = false; // it is being opened, and the next page is to have the first unread message
     this.newFrom = null; // the message from which the user has marked it as unread, or null
     this.update(frame);
   }
@@ -246,8 +247,16 @@ export class Conversation {
   // readTo notes that the user has read up to a cursor, at least.
   readTo(cursor, me) {
     this.read = Cursor.max(this.read, cursor);
+    if (this.isInBacklog && Cursor.covers(Cursor.max(this.log.reach, this.counter.counted), this.read)) {
+      this.counter.countDown(this.log.all, this.read, me);
+    }
     this.counter.readTo(this.read);
     if (!this.counter.isExact) this.recount(me);
+  }
+
+  /** Whether it was opened at its first unread message, and the latest ones aren't loaded yet. */
+  get isInBacklog() {
+    return this.log.ahead && this.log.backlog !== null;
   }
 
   // recount counts what is held, if that is all that is unread.

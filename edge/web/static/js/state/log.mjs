@@ -51,6 +51,7 @@ export class Log {
     this.end = null; // cursor of all events up to the last one held, if there are newer ones; a minimum if sparse
     this.changes = []; // those of the newer ones that may change what is held
     this.isSparse = false;
+    this.backlog = null; // if it was opened at the read mark: cursor of the unread events then, none of which is late
   }
 
   // deliver takes an event of the live stream. False means that one before it never came:
@@ -204,6 +205,14 @@ export class Log {
   replace(events, more, end) {
     Object.assign(this, { events, more, end, asked: true, loaded: true, ahead: true, late: [], changes: [] });
     this.isSparse = false;
+    this.backlog = null;
+  }
+
+  /** Replaces what is held by a current page from the middle of the history, and the events that have crossed it. */
+  around({ events, more, newer }, crossed) {
+    const hasEvents = events.length > 0;
+    this.replace([], more && hasEvents, new Map());
+    this.next(events, Boolean(newer) && hasEvents, crossed, true);
   }
 
   // next takes the page after the last event held, and the events that have crossed it.
@@ -227,6 +236,11 @@ export class Log {
       start.set(origin, Math.min(seq - 1, this.cursor.get(origin) ?? 0));
     }
     return start;
+  }
+
+  /** The cursor of the events held and those before them. */
+  get reach() {
+    return Cursor.max(this.start, new Map(this.events.map(({ origin, seq }) => [origin, seq])));
   }
 
   // trim forgets the oldest events beyond a size; history has them.

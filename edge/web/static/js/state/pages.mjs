@@ -19,7 +19,7 @@ export class Pages {
     this.client = client;
   }
 
-  // load asks for the newest page of c, or for the next older one.
+  // load asks for the newest page of c, or for the next older one, or for the one with the first unread message.
   async load(c) {
     const { client } = this;
     const { log } = c;
@@ -29,6 +29,12 @@ export class Pages {
     client.on.changed();
     const { messages, more: isMinimum } = c.counter.total;
     const unread = isMinimum ? Cursor.count(c.read, Cursor.max(c.head, log.cursor)) : messages;
+    if (c.seeksUnread && unread + PAGE / 2 > FURTHER) {
+      await this.#loadBacklog(c);
+      return;
+    }
+
+    c.seeksUnread = false;
     const first = client.isLinked ? PAGE : Math.min(FURTHER, Math.max(PAGE, unread + PAGE / 2));
     const frame = { t: 'history', conv: c.id, limit: log.loaded ? FURTHER : first };
     if (log.loaded) frame.before = idOf(log.events[0]);
@@ -55,6 +61,43 @@ export class Pages {
       if (error.code !== 'lost') c.error = explain(error, { t: 'history' }); // of a lost one, welcome takes it up again
     }
     this.#loaded(c);
+  }
+
+  /** Loads the messages around the read mark. If it can't, c is paged back from its end, which reports any error. */
+  async #loadBacklog(c) {
+    const { log, read } = c;
+    const head = new Map(log.cursor);
+    const take = (page, crossed) => {
+      if (!page.current || !c.seeksUnread || c.log !== log) return;
+      log.around(read.size > 0 ? page : { ...page, more: false, newer: page.more }, crossed);
+      log.backlog = head;
+      for (const [origin, seq] of log.start) c.reading.seen.add(origin, 1, Math.min(seq, head.get(origin) ?? 0));
+      this.#onPage(c, page, crossed);
+    };
+
+    try {
+      const place = await this.#placeOfMark(c, read);
+      const frame = { t: 'history', conv: c.id, ...CURRENT, ...place, limit: FURTHER };
+      if (place) await log.during(this.client.request(frame), take);
+    } catch {
+      // The next page is an ordinary one.
+    }
+    if (c.log === log) c.seeksUnread = false;
+    this.#loaded(c);
+  }
+
+  /**
+   * Returns the fields that request the page at a read mark, or null if there are late events. It asks for each
+   * origin's last read event: an unread one that sorts earlier would displace one of them from the page.
+   */
+  async #placeOfMark(c, read) {
+    if (read.size === 0) return { after: '' };
+
+    const earlier = [...read].filter(([, seq]) => seq > 1).map(([origin, seq]) => [origin, seq - 1]);
+    const after = Cursor.format(new Map(earlier));
+    const { events } = await this.client.request({ t: 'history', conv: c.id, after, limit: read.size });
+    const isInOrder = events.length === read.size && events.every((event) => Cursor.has(read, event));
+    return isInOrder ? { around: idOf(events.at(-1)) } : null;
   }
 
   // next asks for the page after the last event held, where the user comes back from far.
@@ -126,9 +169,7 @@ export class Pages {
       if (!page.current) return false;
       if (c.log !== log) return this.#currentAround(c, id); // changes were missed meanwhile
 
-      const hasEvents = page.events.length > 0;
-      log.replace([], page.more && hasEvents, new Map());
-      log.next(page.events, Boolean(page.newer) && hasEvents, crossed, true);
+      log.around(page, crossed);
       this.#onPage(c, page, crossed);
       return true;
     });

@@ -119,6 +119,15 @@ export class Reading {
     return this.#mark();
   }
 
+  /** Counts the rest of a backlog as skipped on the way down, except for what the user has missed above the screen. */
+  skipBacklog() {
+    const { missed } = this;
+    for (const [origin, seq] of this.#c.log.backlog ?? []) {
+      const last = missed.findLast((event) => event.origin === origin);
+      this.seen.add(origin, (last?.seq ?? 0) + 1, seq);
+    }
+  }
+
   /**
    * Returns what to look up in the history, if there are unknown events: those after one cursor, up to another.
    * @returns {{after: Position, upto: Position} | null}

@@ -81,6 +81,18 @@ export class Unread {
     if (this.hails.size < MOST) this.hails.set(idOf(event), { origin, seq }); // a badge shows fewer
   }
 
+  /** Subtracts the messages that were read since the count. events include all of them. */
+  countDown(events, read, me) {
+    if (!this.isExact || this.more) return;
+
+    const deleted = new Set(events.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
+    const isCounted = (e) => Cursor.has(this.upto, e) && !Cursor.has(this.counted, e) && !deleted.has(idOf(e));
+    const passed = events.filter((event) => isMessage(event, me) && Cursor.has(read, event) && isCounted(event));
+    this.messages = Math.max(0, this.messages - passed.length);
+    this.mentions = Math.max(0, this.mentions - passed.filter((event) => calls(event, me)).length);
+    this.counted = read;
+  }
+
   // readTo records that the user has read up to a cursor.
   readTo(read) {
     this.#forget(read);

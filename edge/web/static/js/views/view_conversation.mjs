@@ -136,6 +136,7 @@ export class ConversationView {
     else this.thread.show(c, thread, thread && message);
     const first = this.thread.isOpen ? null : message ?? c?.newFrom;
     this.wanted = first ? { message: first } : this.places.get(c?.id) ?? (c?.newAfter ? { new: true } : null);
+    if (c && !this.wanted?.new) c.seeksUnread = false;
     this.stick = true;
     this.announcer.clear();
     this.virtualList.clear();
@@ -164,8 +165,13 @@ export class ConversationView {
       this.client.pages.load(c); // all that is here is new
       return;
     }
-    this.wanted = null;
     const at = this.virtualList.items.findIndex(({ type, id }) => (wanted.new ? type === 'new' : id === wanted.id));
+    if (wanted.new && at < 0 && c.isInBacklog && held < FIRST_NEW && !c.error) {
+      this.client.pages.next(c); // only notices and the user's own messages follow the mark so far
+      return;
+    }
+    this.wanted = null;
+    c.seeksUnread = false;
     if (at < 0) return;
     this.stick = false;
     this.virtualList.show(this.virtualList.items, at);
@@ -178,6 +184,7 @@ export class ConversationView {
 
   toEnd() {
     const c = this.conversation;
+    if (c?.isInBacklog) c.reading.skipBacklog();
     if (c?.log.ahead) this.client.latest(c);
     this.stick = true;
     this.update();
@@ -351,10 +358,14 @@ export class ConversationView {
     this.jump.hidden = this.stick;
     if (this.stick) return;
     const missed = new Set(c.reading.missed.map(idOf));
-    const news = this.items.filter(({ type, id, event }) => (
+    const loaded = this.items.filter(({ type, id, event }) => (
       type === 'message' && event.from !== this.client.me && !event.unsent
       && !c.reading.has(event) && !missed.has(id))).length;
-    setText(this.jump.lastChild, news > 0 ? count(news, 'new message') : 'Jump to latest');
+    const { messages, more } = c.counter.total;
+    const isCounted = c.isInBacklog && c.counter.isExact && !more;
+    const news = isCounted ? messages - missed.size : loaded;
+    const label = c.isInBacklog && !isCounted ? `${news}+ new messages` : count(news, 'new message');
+    setText(this.jump.lastChild, news > 0 ? label : 'Jump to latest');
   }
 
   // ---- scrolling
