@@ -214,6 +214,25 @@ test('a thread whose replies the room lacks has the server’s summary, and load
   assert.deepEqual(thread.log.events.map(idOf), [ref, ...replies]);
 });
 
+test('a link to one of 5,000 replies takes one page, which follows live changes and continues', async () => {
+  const room = new Room();
+  const ref = room.post();
+  const reply = { ref, in_thread: true };
+  const replies = room.fill(5000, reply);
+  await room.open();
+  const thread = new Thread(room.client, room.c, ref, replies[4800]);
+  room.client.thread = thread;
+  await room.serve(() => room.post({ kind: 'edit', ref: replies[4800], thread: ref, text: 'edited' }));
+  assert.deepEqual([itemsOf(thread.log.all)[50].text, room.pages.length], ['edited', 2]);
+  assert.ok(JSON.stringify(room.pages).length < 100_000);
+
+  while (thread.log.ahead) {
+    thread.next();
+    await room.serve(() => replies.push(room.post(reply)));
+  }
+  assert.deepEqual(itemsOf(thread.log.all).map(({ id }) => id), replies.slice(4750));
+});
+
 test('a short thread that was opened is stored with its room', async () => {
   const room = new Room();
   const ref = room.post();

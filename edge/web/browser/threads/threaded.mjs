@@ -61,7 +61,7 @@ export class Threaded extends Scripted {
     return { conv, ...summaryOf(events, root), following, read, unread: following ? unread.length : 0 };
   }
 
-  #answer(user, { t, conv, root, thread, follow, upto, before, limit }) {
+  #answer(user, { t, conv, root, thread, follow, upto, before, since, around, limit }) {
     if (t === 'threads') {
       const followed = [...this.#marks.values()].filter((mark) => mark.user === user && mark.following);
       const threads = followed.map((mark) => this.#describe(user, mark.conv, mark.root));
@@ -76,7 +76,8 @@ export class Threaded extends Scripted {
       return { t, ...this.#describe(user, conv, root) };
     }
     if (t !== 'history' || !thread) return null;
-    const page = currentPage(this.conversations.get(conv).events, { conv, thread, before, limit });
+    const page = currentPage(this.conversations.get(conv).events, { conv, thread, before, since, around, limit });
+    this.pages.push(page);
     return { ...page, threads: [this.#describe(user, conv, thread)] };
   }
 

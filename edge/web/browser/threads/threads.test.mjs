@@ -177,6 +177,20 @@ test('a search result, a pin and a link lead to a reply in its thread', async (t
   await eventually(async () => assert.ok(await isInView(alice.message('Which day?'))));
 });
 
+test('a link into a long thread loads one page, from which the later replies are reached', async (t) => {
+  const { world, id, root, page, panel, prepared } = await start(t, { prepare: ({ replies }) => replies(500) });
+  const row = (n) => panel.getByText(`reply ${n}`, { exact: true });
+  await page.goto(new URL(`#conv=${id}&thread=${root}&message=${idOf(prepared[200])}`, page.url()).href);
+  await eventually(async () => assert.ok(await isInView(row(200))));
+  assert.equal(world.pages.length, 2); // with the room's
+
+  await button(panel, 'Show later replies').click();
+  await row(349).waitFor();
+  assert.ok(await isInView(row(249)));
+  await button(panel, 'Jump to latest').click();
+  await eventually(async () => assert.ok(await isInView(row(499))));
+});
+
 test('a room pages past a thread that fills raw pages, and asks before it loads thousands more', async (t) => {
   const prepare = ({ world, replies }) => {
     world.hasCurrentPages = false;

@@ -239,7 +239,7 @@ export class Encrypted {
    */
   targetOf(conv, ref) {
     if (!ref || !isEncrypted(conv)) return undefined;
-    const held = [...this.#client.get(conv).log.all, ...this.#client.thread?.log.events ?? []];
+    const held = [...this.#client.get(conv).log.all, ...this.#client.thread?.log.all ?? []];
     const event = held.find((other) => idOf(other) === ref);
     return event && { from: event.from, key: event.key, files: event.files };
   }

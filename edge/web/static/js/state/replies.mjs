@@ -38,8 +38,9 @@ export function hasGaps({ log }, root) {
 
 // Thread loads the thread of one message, takes what arrives for it, and moves its mark over what the user sees.
 export class Thread {
-  constructor(client, c, id) {
+  constructor(client, c, id, linked = null) {
     Object.assign(this, { client, c, id });
+    this.linked = linked; // id of the reply to begin at, until it is loaded
     this.seen = new Set(); // ids of the replies that were on screen
     this.restart();
   }
@@ -65,38 +66,66 @@ export class Thread {
   /** Requests what is missing for the first view of the thread. */
   resume() {
     const { client, c, id, log } = this;
-    if (!log.loaded || (log.more && log.events.length < PAGE)) this.load();
+    const isWhole = log.loaded && !log.more;
+    if (isWhole || (log.loaded && log.events.some((event) => idOf(event) === this.linked))) this.linked = null;
+    if (this.linked || !log.loaded || (log.more && !log.ahead && log.events.length < PAGE)) this.load();
     else if (!this.mark.isCurrent) client.threads.load(c, id);
   }
 
-  // load asks for the latest page, or the one before.
+  // load asks for the latest page, the one before, or the one around the linked reply.
   async load() {
+    const { log, linked } = this;
+    if (linked) await this.#request({ around: linked });
+    else if (!log.loaded) await this.#request({});
+    else if (log.more) await this.#request({ before: idOf(log.events[0]) });
+  }
+
+  /** Asks for the page after the loaded replies. */
+  async next() {
+    if (this.log.ahead) await this.#request({ since: idOf(this.log.events.at(-1)) });
+  }
+
+  /** @param {{around?: string, before?: string, since?: string}} place */
+  async #request(place) {
     const { client, c, id, log } = this;
-    if (this.loading === log || (log.loaded && !log.more) || client.connection.state !== 'online') return;
+    if (this.loading === log || client.connection.state !== 'online') return;
     this.loading = log;
     this.error = '';
-    const before = log.loaded ? idOf(log.events[0]) : undefined;
     const thread = client.threads.nameOf(c, id);
     log.ask();
     try {
-      const page = await client.request({ t: 'history', conv: c.id, thread, current: true, limit: PAGE, before });
-      const { events, more, threads, current } = page;
-      if (log.isSparse && !current) { // raw events can't continue it
-        if (this.log === log) this.log = new Log('');
-        this.resume();
-        return;
-      }
-      log.page(events, more, current);
-      noteMoreReactions(page);
-      this.id = threads?.[0]?.root ?? id; // a link may name any event of the thread
-      if (current && !before && !more && this.log === log) this.#share(events);
-      client.threads.onPage(c, events, threads);
+      const request = client.request({ t: 'history', conv: c.id, thread, current: true, limit: PAGE, ...place });
+      await log.during(request, (page, crossed) => this.log === log && this.#take(page, place, crossed));
     } catch (error) {
       log.unanswered();
-      if (error.code !== 'lost') this.error = error.message; // of a lost one, welcome takes it up again
+      if (place.around && ['not_found', 'bad_request'].includes(error.code)) { // the thread opens without that reply
+        this.linked = null;
+        this.restart();
+      } else if (error.code !== 'lost') this.error = error.message; // of a lost one, welcome takes it up again
     }
     if (this.loading === log) this.loading = null;
     client.on.changed();
+  }
+
+  /** Takes the page at a place, and the events that have crossed it. */
+  #take(page, { around, before, since }, crossed) {
+    const { client, c, log } = this;
+    const { events, more, newer, threads, current } = page;
+    this.linked = null;
+    if (log.isSparse && !current) { // raw events can't continue it
+      this.log = new Log('');
+      this.resume();
+      return;
+    }
+
+    if (since) log.next(events, more, crossed, true);
+    else if (around && current) log.around(page, log.events);
+    else if (before || !log.loaded) log.page(events, more, current); // a raw page ignores `around`
+    noteMoreReactions(page);
+
+    this.id = threads?.[0]?.root ?? this.id; // a link may name any event of the thread
+    if (current && !before && !since && !more && !newer) this.#share(events);
+    client.threads.onPage(c, events, threads);
   }
 
   /** Gives the conversation all events of a short thread, so that it opens without a request from now on. */
@@ -110,7 +139,7 @@ export class Thread {
 
   // add adds a new event of the conversation, if it belongs to the thread.
   add(event) {
-    if (event.thread === this.id || event.ref === this.id || this.log.events.some((e) => idOf(e) === event.ref)) this.log.put(event);
+    if (event.thread === this.id || event.ref === this.id || this.log.all.some((e) => idOf(e) === event.ref)) this.log.put(event);
   }
 
   get mark() {
@@ -160,7 +189,7 @@ export class Thread {
     if (!this.log.loaded || this.hasUnloaded(items)) return;
     const unread = new Set(this.#unread(items));
     // All unread replies are loaded, so the count can follow the mark without the server.
-    if (this.mark.counted.replies > 0) this.mark.recount([...unread], c.log.cursor, client.me);
+    if (this.mark.counted.replies > 0 && !this.log.ahead) this.mark.recount([...unread], c.log.cursor, client.me);
     const heldBack = new Set();
     const upto = new Map();
     for (const item of items) {

@@ -357,7 +357,7 @@ export class Threads {
   #recount(c, root) {
     const { me, thread } = this.#client;
     const mark = this.markOf(c, root);
-    const isOpen = thread?.c === c && thread.id === root && thread.log.loaded;
+    const isOpen = thread?.c === c && thread.id === root && thread.log.loaded && !thread.log.ahead;
     if (mark.following && !isOpen && hasGaps(c, root)) return false;
     /** @type {ChatEvent[]} */
     const events = mark.following ? (isOpen ? thread.log.events : eventsOf(c, root)) : [];

@@ -29,9 +29,10 @@ export class ThreadView {
     this.firstNew = null; // id of the reply below the line "New replies"
     this.list = h('ol', {});
     this.more = h('button', { class: 'link', type: 'button', onclick: () => this.thread.load() });
+    this.later = h('button', { class: 'link', type: 'button', onclick: () => this.thread.next() });
     this.state = h('p', { class: 'edge', role: 'status' });
     this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Replies', tabindex: 0, onscroll: () => this.#scrolled() },
-      this.more, this.state, this.list);
+      this.more, this.state, this.list, this.later);
     this.missed = new MissedView({
       jump: () => this.#jumpTo(this.thread.unseen(this.items)[0]?.id),
       dismiss: () => {
@@ -105,7 +106,7 @@ export class ThreadView {
     const { activeElement } = document;
     const hadFocus = this.el.contains(activeElement);
     if (id && !hadFocus) this.back = activeElement;
-    this.thread = id && new Thread(client, c, id);
+    this.thread = id && new Thread(client, c, id, message);
     client.thread = this.thread;
     Object.assign(this, { stick: true, wanted: { message }, firstNew: null, items: [] });
     this.alsoSend.checked = false;
@@ -134,9 +135,10 @@ export class ThreadView {
     const { c, id, log } = thread;
     const nameOf = (user) => client.profiles.name(user, c.id);
     const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id)
-      .map((item) => unsentEvent(item, client.me));
+      .filter(({ kind }) => !log.ahead || kind !== 'message').map((item) => unsentEvent(item, client.me));
     const events = log.events.filter((event) => !c.hasExpired(event));
-    this.items = itemsOf([...client.direct?.earlyIn(c)?.among(events, log, id) ?? events, ...unsent], nameOf);
+    const shown = client.direct?.earlyIn(c)?.among(events, log, id) ?? events;
+    this.items = itemsOf([...shown, ...log.changes, ...unsent], nameOf);
     for (const item of this.items) if (item.replyTo === id) item.replyTo = undefined; // the list itself says so
     // Where all replies went to the room, as those of earlier clients do, none needs a label.
     const sharedLabel = this.items.some(({ event }) => event.in_thread) && `Also sent ${destinationOf(c)}`;
@@ -173,6 +175,8 @@ export class ThreadView {
     else setText(this.state, log.loaded ? '' : 'Loading…');
     this.more.hidden = !isOnline || isWhole || (!log.loaded && !error);
     setText(this.more, error ? 'Retry' : 'Show earlier replies');
+    this.later.hidden = !isOnline || !log.ahead;
+    setText(this.later, error ? 'Retry' : 'Show later replies');
   }
 
   /** Returns the rows: the messages, the number of replies below the first one, and a line above the new ones. */
@@ -188,7 +192,7 @@ export class ThreadView {
     const replies = this.items.filter(({ type, id, deleted }) => type === 'message' && id !== root && !deleted).length;
     const first = rows.findIndex(({ id }) => id === root);
     const total = replies > 0 ? count(replies, 'reply', 'replies') : 'No replies yet';
-    if (first >= 0) addLine(first + 1, 'reply-count', total);
+    if (first >= 0) addLine(first + 1, 'reply-count', log.ahead ? `${replies}+ replies` : total);
     const news = this.firstNew ? rows.findIndex(({ id }) => id === this.firstNew) : -1;
     if (news >= 0) addLine(news, 'new', 'New replies');
     return rows;
@@ -198,7 +202,8 @@ export class ThreadView {
   #arrive() {
     const { client, thread, wanted } = this;
     const { log } = thread;
-    const isMissing = thread.hasUnloaded(this.items) || (wanted?.message && !this.#row(wanted.message));
+    const lacksLinked = thread.linked || (wanted?.message && !log.isSparse && !this.#row(wanted.message));
+    const isMissing = lacksLinked || (!log.ahead && thread.hasUnloaded(this.items));
     const canLoad = log.more && log.events.length < MAX_LOADED && !thread.error && client.connection.state === 'online';
     if (isMissing && canLoad) {
       if (wanted) this.firstNew = null;
@@ -228,8 +233,9 @@ export class ThreadView {
     const reading = { missed, hasUnknown: thread.hasUnloaded(this.items) };
     this.missed.update({ member: thread.c.member, reading }, client.me);
     const below = unseen.filter(({ id }) => isBelow(id)).length;
+    const isCounted = below > 0 && !thread.log.ahead;
     this.jump.hidden = this.stick;
-    setText(this.jump.lastChild, below > 0 ? count(below, 'new reply', 'new replies') : 'Jump to latest');
+    setText(this.jump.lastChild, isCounted ? count(below, 'new reply', 'new replies') : 'Jump to latest');
   }
 
   get #isLooking() {
@@ -237,6 +243,7 @@ export class ThreadView {
   }
 
   toEnd() {
+    if (this.thread?.log.ahead) this.thread.restart();
     this.stick = true;
     this.update();
   }
@@ -249,7 +256,7 @@ export class ThreadView {
 
   get #atEnd() {
     const { scrollTop, scrollHeight, clientHeight } = this.scroller;
-    return scrollHeight - scrollTop - clientHeight < AT_END;
+    return !this.thread?.log.ahead && scrollHeight - scrollTop - clientHeight < AT_END;
   }
 
   #stay() {
