@@ -271,6 +271,27 @@ test('a quoted reply that pages leave out is requested', async () => {
   assert.deepEqual([quotes()[0].text, quotes()[1].deleted], ['hidden', true]);
 });
 
+for (const [name, later] of Object.entries({ 'at the end': 0, 'far back': 300 })) {
+  test(`live events may name a dup of a message ${name}`, async () => {
+    const room = new Room();
+    const id = room.post();
+    room.post({ ref: id, in_thread: true });
+    room.fill(later);
+    const ref = room.post({ origin: EU, kind: 'dup', ref: id, text: undefined });
+    await room.open({ last: room.events[0] });
+    await room.page('around', id);
+
+    room.post({ origin: EU, kind: 'edit', ref, text: 'edited' });
+    room.post({ origin: EU, ref, in_thread: true });
+    assert.deepEqual([room.item(id).text, room.item(id).replies], ['edited', 2]);
+    assert.equal(room.c.last.text === 'edited', later === 0);
+
+    room.post({ origin: EU, kind: 'delete', ref, text: undefined });
+    assert.ok(room.item(id).deleted);
+    assert.notEqual(room.c.last.text, 'edited');
+  });
+}
+
 test('further reactions are loaded on request', async () => {
   const room = new Room();
   const ref = room.post();

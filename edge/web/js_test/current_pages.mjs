@@ -35,7 +35,7 @@ function candidatesFor(all, { thread, reactions, room_only: isRoomOnly }) {
 
   const deleted = deletedIn(all);
   const roots = new Set(standingIn(all).filter(({ kind }) => kind === 'message').map(rootOf));
-  return all.filter(({ kind }) => !['edit', 'reaction', 'delete'].includes(kind))
+  return all.filter(({ kind }) => !['edit', 'reaction', 'delete', 'dup'].includes(kind))
     .filter((event) => (thread ? [idOf(event), rootOf(event)].includes(thread) : !(isRoomOnly && event.in_thread)))
     .filter((event) => !deleted.has(idOf(event)) || roots.has(idOf(event)))
     .map((event) => (deleted.has(idOf(event)) ? { ...event, text: undefined, files: undefined } : event));
@@ -69,6 +69,7 @@ export function currentPage(all, request) {
     const reactions = changes.filter(({ kind }) => kind === 'reaction');
     const summary = summaryOf(all, id);
     page.events.push({ ...entry, replies: summary.replies || undefined }, ...edit, ...reactions.slice(-MAX_REACTIONS));
+    page.events.push(...changes.filter(({ kind }) => kind === 'dup'));
     if (summary.replies > 0) page.threads.push(summary);
     if (reactions.length > MAX_REACTIONS) page.more_reactions.push(id);
   }

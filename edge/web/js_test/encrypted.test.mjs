@@ -87,6 +87,26 @@ test('the latest signed edit stands in any order, and the archive gets only ciph
   assert.deepEqual([itemsOf(record.events)[0].text, record.last.text], ['secret 3', 'secret 3']);
 });
 
+test('changes that were signed for a dup apply to its message, from a current page and live', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const tab = await start();
+  const first = await bob.send(id, '1111');
+  const dup = server.post('bob', { conv: id, kind: 'dup', key: first.key, ref: idOf(first) });
+  const change = (kind, text) => bob.send(id, text, { kind, ref: idOf(dup), target: first });
+  const changes = [await change('edit', '2222'), await change('reaction', '👍')];
+  const events = [first, dup, ...changes.map((e) => ({ ...e, ref: idOf(first) }))];
+
+  tab.client.restart(tab.c, new Map([[first.origin, events.at(-1).seq]]));
+  tab.client.pages.load(tab.c);
+  await tab.deliver({ t: 'page', re: (await tab.sent('history')).id, conv: id, current: true, events, more: false });
+  await tab.opened();
+  assert.deepEqual([tab.shown(), itemsOf(tab.c.log.events)[0].reactions.size], [['2222'], 1]);
+
+  await tab.deliver(await change('edit', '3333'));
+  await tab.opened();
+  assert.deepEqual([tab.shown(), tab.c.last.text], [['3333'], '3333']);
+});
+
 test('the server can’t apply an edit or a reaction to another message by exchanging IDs', async (t) => {
   const { bob, id, start } = await room(t);
   const tab = await start({ isLate: true });

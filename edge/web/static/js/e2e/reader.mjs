@@ -147,6 +147,7 @@ export class Reader {
       this.remember(received, opened);
       show(event, opened);
       if (!opened.edited) event.ref = opened.ref;
+      if (event.signedTarget) this.#client.get(event.conv)?.log.redirect(event);
       if (event.kind === 'edit') this.#client.get(event.conv)?.updateLast(event);
     } else if (!result.ok) {
       const isNew = result.code === 'no_device' && this.#e2e.status === 'none';

@@ -60,9 +60,19 @@ export class Log {
     const have = this.cursor.get(event.origin) ?? 0;
     if (event.seq > have + 1) return false;
     this.cursor.set(event.origin, Math.max(have, event.seq));
+    this.redirect(event);
     this.put(event);
     if (this.isSparse && event.kind === 'edit') this.#forgetEditsBefore(event);
     return true;
+  }
+
+  /** Makes an event that names a held dup name the copy that remains, as it would in a page. */
+  redirect(event) {
+    if (!event.ref) return;
+    for (const dup of this.all.filter(({ kind }) => kind === 'dup').reverse()) {
+      if (event.ref === idOf(dup)) event.ref = dup.ref;
+      if (event.thread === idOf(dup)) event.thread = dup.ref;
+    }
   }
 
   /** Keeps a streamed message small. An encrypted edit replaces nothing, because it may turn out to be forged. */
