@@ -182,7 +182,7 @@ func (c *conversation) addEarlierPage(events []*event.Event, more bool) {
 	c.version++
 }
 
-// addPaged adds the events of a backward page.
+// addPaged adds the events of a page.
 func (c *conversation) addPaged(events []*event.Event) {
 	for _, e := range events {
 		delivered := c.delivered
@@ -240,7 +240,7 @@ func (c *conversation) unread(me string) int {
 		n, _ = c.unreadSinceInfo(c.events)
 	} else { // all events that are not loaded count
 		n = int(min(c.read.Count(c.head), 1<<20))
-		for _, e := range c.events {
+		for _, e := range slices.Concat(c.events, c.window.changes) {
 			if e.Seq > c.read.Get(e.Origin) && (e.From == me || !e.CountsAsUnread()) {
 				n--
 			}
@@ -270,14 +270,14 @@ func (c *conversation) unreadSinceInfo(events []*event.Event) (n int, upto event
 	return n, upto
 }
 
-// keepCounting moves the unread messages among the oldest events into the server's count, before they are removed.
-func (c *conversation) keepCounting(oldest []*event.Event) {
+// keepCounting moves the unread messages among some events into the server's count, before they are removed.
+func (c *conversation) keepCounting(events []*event.Event) {
 	if !c.hasServerCount() {
 		return
 	}
 
 	about, unread := *c.info, *c.info.Unread
-	unread.Messages, unread.Upto = c.unreadSinceInfo(oldest)
+	unread.Messages, unread.Upto = c.unreadSinceInfo(events)
 	about.Unread = &unread
 	c.info = &about
 }

@@ -33,8 +33,14 @@ func currentPage(log []*event.Event, h wire.History) *wire.Page {
 		selected = standing(event.KindReaction, h.Reactions)
 	}
 
-	page := rawPage(selected, h)
-	page.Current = true
+	end := len(selected)
+	if i := slices.IndexFunc(log, func(e *event.Event) bool { return e.ID() == h.Around }); i >= 0 {
+		at, _ := slices.BinarySearchFunc(selected, log[i], event.Order)
+		end = min(end, at+h.Limit/2)
+	}
+
+	page := rawPage(selected[:end], h)
+	page.Current, page.Newer = true, end < len(selected)
 	for _, e := range page.Events {
 		edits, reactions := standing(event.KindEdit, e.ID()), standing(event.KindReaction, e.ID())
 		page.Events = slices.Concat(page.Events, edits[max(len(edits)-1, 0):], reactions[max(len(reactions)-100, 0):])
@@ -73,7 +79,7 @@ func TestChangesDoNotSlowOpeningARoom(t *testing.T) {
 			p.store(append(written("eu-west", 1, 1, 1), past...)...)
 			p.joinAt(nil, cursor(0, 2001))
 			require.Contains(t, p.screen(), want)
-			require.Equal(t, 2, p.asked)
+			require.Equal(t, 1, p.asked)
 			require.Equal(t, cursor(0, 2001), p.mark())
 		})
 	}

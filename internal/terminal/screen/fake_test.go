@@ -27,6 +27,7 @@ type fake struct {
 	typing  int
 	marks   []event.Cursor
 	asked   int // pages
+	bytes   int // of those pages
 	retried int // times that the client was to connect at once
 	watched []string
 	named   []string // in the latest request to add or remove members
@@ -61,10 +62,12 @@ func (f *fake) History(_ context.Context, h wire.History) (*wire.Page, error) {
 	defer f.mu.Unlock()
 	f.asked++
 	log := f.logs[h.Conv]
+	page := rawPage(log, h)
 	if h.Current && !f.isOld {
-		return currentPage(log, h), nil
+		page = currentPage(log, h)
 	}
-	return rawPage(log, h), nil
+	f.bytes += len(wire.AppendServer(nil, page))
+	return page, nil
 }
 
 func rawPage(log []*event.Event, h wire.History) *wire.Page {

@@ -75,7 +75,7 @@ func (c *conversation) mayHaveMore(above []*unreadEvent) bool {
 // jumpToUnseen starts scrolling to the first unseen message, and draws the divider there.
 func (m *model) jumpToUnseen() {
 	c := m.currentConversation()
-	if c == nil || len(c.reading.unseen()) == 0 {
+	if c == nil || (len(c.reading.unseen()) == 0 && !c.isInBacklog()) {
 		m.showNote("No unread messages in this conversation.")
 		return
 	}
@@ -88,7 +88,11 @@ func (m *model) seekUnseen(c *conversation) {
 	unseen := c.reading.unseen()
 	switch {
 	case c.hasLeft:
-	case !c.hasNewestPage || (c.hasMoreToList() && m.online && !c.reading.hasFailed):
+	case c.isInBacklog() && (len(unseen) == 0 || unseen[0].seq > c.window.upto.Get(unseen[0].Origin)):
+		c.scroll.setTop(m.lines(c), m.conversationHeight(), len(m.lines(c)), false) // which loads the next page
+		c.scroll.seek = true
+		return
+	case !c.hasNewestPage || (c.hasMoreToList() && m.online && !c.reading.hasFailed && !c.isInBacklog()):
 		return
 	case len(unseen) == 0:
 	case !c.isLoadedFrom(unseen[0].Place):
@@ -135,6 +139,7 @@ func (m *model) jumpToLatest(c *conversation) {
 		for _, u := range c.reading.unseen() {
 			u.isUnseen = u.Before(first) || c.reading.isLate(u)
 		}
+		m.skipBacklog(c)
 	}
 	c.scroll = scroll{follow: true}
 }

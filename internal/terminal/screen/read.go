@@ -19,7 +19,7 @@ const settleTime = 300 * time.Millisecond
 // isWatching reports whether the user can see a conversation.
 func (m *model) isWatching(c *conversation) bool {
 	return c == m.currentConversation() && c.hasNewestPage && !c.scroll.seek && !m.hasLostFocus && m.panel == nil &&
-		m.width >= leastWidth && m.height >= leastHeight
+		m.width >= leastWidth && m.height >= leastHeight && !m.awaitsBacklog(c)
 }
 
 // noteArrival makes a message that arrives before the user's eyes wait for settleTime.
@@ -36,7 +36,7 @@ func (m *model) markInView() tea.Cmd {
 		return nil
 	}
 	c.leaveView()
-	if c.scroll.seek {
+	if c.scroll.seek && !m.awaitsBacklog(c) {
 		m.seekUnseen(c)
 	}
 	if !m.isWatching(c) || c.read.Covers(c.reading.listed) {
@@ -97,6 +97,10 @@ func (m *model) fetchUnread() tea.Cmd {
 	if c == nil || c.hasLeft || !c.hasNewestPage || !m.online || !c.hasMoreToList() || c.reading.isListing {
 		return nil
 	}
+	if c.scroll.awaitsBacklog || c.isInBacklog() { // its pages list them
+		return nil
+	}
+
 	c.reading.isListing = true
 	f := wire.History{Conv: c.conv, After: c.reading.listed, Onward: true, Limit: wire.MaxPage, Current: true}
 	head := c.head

@@ -142,6 +142,8 @@ func (c *conversation) readUpTo(cursor event.Cursor) {
 	if c.read.Covers(cursor) {
 		return
 	}
+	c.countDown(cursor)
+
 	r := &c.reading
 	c.read, r.listed = c.read.Max(cursor), r.listed.Max(cursor)
 	c.version++
@@ -164,7 +166,7 @@ func (c *conversation) readUpTo(cursor event.Cursor) {
 // origin if it is late.
 func (c *conversation) nextMark() event.Cursor {
 	r, mark := &c.reading, c.read
-	if c.hasMoreToList() && !c.hasLeft { // passing unlisted messages would make them look late
+	if c.hasMoreToList() && !c.hasLeft && !c.isInBacklog() { // passing unlisted messages would make them look late
 		return mark
 	}
 	var held []string
@@ -173,6 +175,8 @@ func (c *conversation) nextMark() event.Cursor {
 		switch u := &r.unread[i]; {
 		case u.isUnseen && !r.isLate(u):
 			return mark
+		case c.isInBacklog() && u.seq > c.window.upto.Get(u.Origin): // unlisted messages may precede it
+			return mark
 		case slices.Contains(held, u.Origin):
 		case u.isUnseen:
 			held = append(held, u.Origin)
@@ -180,6 +184,9 @@ func (c *conversation) nextMark() event.Cursor {
 		default:
 			mark = mark.With(u.Origin, u.seq)
 		}
+	}
+	if c.isInBacklog() {
+		return mark
 	}
 	return end
 }

@@ -47,6 +47,9 @@ func (m *model) fetchNearby() tea.Cmd {
 	if c.window.isCut && c.scroll.follow {
 		c.clear()
 	}
+	if c.scroll.awaitsBacklog {
+		return m.fetchBacklog(c)
+	}
 	if !c.hasNewestPage {
 		return m.fetchEarlier(c)
 	}
@@ -73,12 +76,18 @@ func (m *model) fetchEarlier(c *conversation) tea.Cmd {
 	})
 }
 
-// fetchLater fetches the page after the loaded events. It has raw events, because they may change loaded messages.
+// fetchLater fetches the page after the loaded events. Outside a backlog it has raw events, because they may change
+// loaded messages.
 func (m *model) fetchLater(c *conversation) tea.Cmd {
-	after := c.window.upto
-	return m.history(c, wire.History{After: after, Onward: true}, func(page *wire.Page) {
-		if c.window.isCut && c.window.upto.Equal(after) {
+	after, head := c.window.upto, c.delivered
+	return m.history(c, wire.History{After: after, Onward: true, Current: c.isInBacklog()}, func(page *wire.Page) {
+		switch {
+		case !c.window.isCut || !c.window.upto.Equal(after):
+		case !page.Current:
+			c.window.backlog = nil
 			c.addLaterPage(page.Events, page.More)
+		case c.isInBacklog():
+			c.addBacklogPage(page, head)
 		}
 	})
 }

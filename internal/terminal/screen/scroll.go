@@ -9,6 +9,8 @@ type scroll struct {
 	seek   bool // the position moves to the first unseen message, once that is loaded
 	id     event.ID
 	offset int // lines below the first line of id, or above it
+
+	awaitsBacklog bool // the conversation is to open with the page around the read mark
 }
 
 // top returns the index of the first visible line.

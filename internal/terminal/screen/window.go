@@ -16,6 +16,9 @@ type eventWindow struct {
 	// events have their present text.
 	changes []*event.Event
 	limit   int
+	// backlog covers the backlog in which the loaded events end. It is nil without one, or once a change may be
+	// missing, which only raw pages bring back.
+	backlog event.Cursor
 }
 
 // trimAround removes events beyond limit, at the end that is further from the visible ones. It removes an eighth
@@ -64,6 +67,7 @@ func (s *eventWindow) addChange(e *event.Event) {
 	}
 	if len(s.changes) > s.limit {
 		s.changes = s.changes[1:]
+		s.backlog = nil
 	}
 }
 
@@ -81,6 +85,7 @@ func (c *conversation) skipBeyondWindow(e *event.Event) bool {
 		return false
 	}
 	s.addChange(e)
+	c.keepCounting([]*event.Event{e})
 	return true
 }
 
@@ -97,13 +102,13 @@ func (c *conversation) addLaterPage(events []*event.Event, more bool) {
 	old := c.window
 	c.window = eventWindow{}
 	if more || !upto.Covers(c.delivered) {
-		c.window = eventWindow{isCut: true, upto: upto, limit: old.limit}
+		c.window = eventWindow{isCut: true, upto: upto, limit: old.limit, backlog: old.backlog}
 	}
 
 	// No later page repeats a change that came with an earlier message, if upto covers it.
 	for _, e := range old.changes {
 		if !c.known[e.ID()] {
-			c.addEvent(e)
+			c.addPaged([]*event.Event{e})
 		}
 	}
 }
