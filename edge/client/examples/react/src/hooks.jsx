@@ -105,11 +105,14 @@ export function useMessages(client, conv, head) {
 /** Applies edits and deletions to sorted events, and returns the messages that are left. */
 function messagesOf(events) {
   const messages = new Map();
+  const originals = new Map(); // by the ID of a dup, which an edit or a deletion may name
   for (const event of events) {
-    const { kind, ref, text } = event;
+    const { kind, text } = event;
+    const ref = originals.get(event.ref) ?? event.ref;
     if (kind === 'message' && text && !event.in_thread) messages.set(idOf(event), { ...event, id: idOf(event) });
     else if (kind === 'edit' && messages.has(ref)) messages.get(ref).text = text;
     else if (kind === 'delete') messages.delete(ref);
+    else if (kind === 'dup') originals.set(idOf(event), ref);
   }
   return [...messages.values()];
 }
