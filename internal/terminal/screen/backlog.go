@@ -132,6 +132,10 @@ func (c *conversation) countDown(mark event.Cursor) {
 
 	c.keepCounting(c.events) // which makes c.info a copy
 	c.info.Read = c.read.Max(mark)
+	if c.info.Unread.More {
+		return // the server has counted only the latest messages
+	}
+
 	for _, e := range c.events {
 		isPassed := e.Seq > c.read.Get(e.Origin) && e.Seq <= mark.Get(e.Origin)
 		if isPassed && e.From != c.me && e.CountsAsUnread() && e.HasContent() {

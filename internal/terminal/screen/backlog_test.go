@@ -59,3 +59,16 @@ func TestEndDoesNotSkipAMessageThatArrivesLateInABacklog(t *testing.T) {
 		require.Equal(t, cursor(150, 600), p.mark())
 	})
 }
+
+func TestReadingABacklogDoesNotUseUpACappedCount(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.store(written("eu-west", 1, 700, 1)...)
+		about := *room
+		about.Read, about.Head, about.Unread = cursor(0, 50), cursor(0, 700), &wire.Unread{Messages: 200, More: true}
+		p.join(&about)
+		p.keys("pgdown")
+
+		require.Greater(t, p.mark().Get("eu-west.a"), uint64(50))
+		p.look(func(m *model) { require.Equal(t, 200, m.conversations[room.ID].info.Unread.Messages) })
+	})
+}
