@@ -393,3 +393,31 @@ test('what is shown equals the fold of all events, however the user moves and wh
     }
   }
 });
+
+test('hundreds of unread messages are paged from the end if the last read event is a dup', async () => {
+  const room = new Room();
+  room.post({ kind: 'dup', ref: room.fill(300)[0] });
+  room.fill(550);
+  await room.open({ read: `${US}:301`, unread: { messages: 550 } });
+  assert.equal(room.items.at(-1).id, idOf(room.events.at(-1)));
+});
+
+for (const [read, after] of [[201, 202], [100, 100]]) {
+  test(`a link to reply 202 moves a thread’s mark from ${read} to ${after}`, async () => {
+    const room = new Room();
+    const ref = room.post();
+    room.fill(500, { ref, in_thread: true });
+    await room.open();
+    const thread = new Thread(room.client, room.c, ref, `${US}/202`);
+    room.client.thread = thread;
+    await room.serve();
+    const counted = { ...thread.mark.counted, replies: 100, more: true };
+    Object.assign(thread.mark, { following: true, read: new Map([[US, read]]), counted });
+    room.client.threads.isSupported = true;
+
+    const items = itemsOf(thread.log.all);
+    thread.look(items, items.filter((item) => item.event.seq <= 202).map(({ id }) => id));
+    assert.ok(thread.hasUnloaded(items));
+    assert.equal(thread.mark.read.get(US), after);
+  });
+}

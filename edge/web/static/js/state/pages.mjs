@@ -97,7 +97,8 @@ export class Pages {
     const after = Cursor.format(new Map(earlier));
     const { events } = await this.client.request({ t: 'history', conv: c.id, after, limit: read.size });
     const isInOrder = events.length === read.size && events.every((event) => Cursor.has(read, event));
-    return isInOrder ? { around: idOf(events.at(-1)) } : null;
+    const isUsable = isInOrder && events.at(-1).kind !== 'dup'; // the server would return the page around its original
+    return isUsable ? { around: idOf(events.at(-1)) } : null;
   }
 
   // next asks for the page after the last event held, where the user comes back from far.

@@ -177,6 +177,22 @@ export class Thread {
   }
 
   /**
+   * Returns the origins that may have unread replies above the loaded ones, because none of those is known to be read.
+   * @param {Item[]} items
+   */
+  #originsUnreadAbove(items) {
+    const { client: { threads, me }, c, id: root } = this;
+    const origins = new Set(items.map(({ event }) => event.origin));
+    if (!threads.isKnown(c, root)) return origins;
+
+    for (const { type, id, event, deleted } of items) {
+      const isOthersReply = type === 'message' && id !== root && !deleted && event.in_thread && event.from !== me;
+      if (isOthersReply && !threads.isUnread(c, event)) origins.delete(event.origin);
+    }
+    return origins;
+  }
+
+  /**
    * Records which replies are on screen. An unread one that hasn't been holds back the mark of its origin.
    * @param {Item[]} items
    * @param {string[]} visible
@@ -186,11 +202,12 @@ export class Thread {
     const known = seen.size;
     for (const id of visible) seen.add(id);
     if (seen.size > known) client.on.changed();
-    if (!this.log.loaded || this.hasUnloaded(items)) return;
+    const hasUnloaded = this.hasUnloaded(items);
+    if (!this.log.loaded || (hasUnloaded && !this.log.ahead)) return;
     const unread = new Set(this.#unread(items));
     // All unread replies are loaded, so the count can follow the mark without the server.
     if (this.mark.counted.replies > 0 && !this.log.ahead) this.mark.recount([...unread], c.log.cursor, client.me);
-    const heldBack = new Set();
+    const heldBack = hasUnloaded ? this.#originsUnreadAbove(items) : new Set();
     const upto = new Map();
     for (const item of items) {
       const { origin, seq, from } = item.event;
