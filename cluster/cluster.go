@@ -81,7 +81,7 @@ type Cluster struct {
 	side           side
 	sharedVersion  atomic.Uint32 // the version of entries that all voters can read
 	clocks         *clocks
-	segments       transport.Segments // counts TCP segments on connections that this node opens to others
+	loss           transport.LossMeter // watches the connections that this node opens to others
 
 	table    atomic.Pointer[logpb.Placement] // see Placement
 	learning sync.Mutex                      // serializes changes of table and its file
@@ -335,7 +335,7 @@ func (c *Cluster) connect(name string) (*conn, error) {
 	if existing := c.conns[key]; existing != nil {
 		return existing, nil
 	}
-	network := c.segments.Count(transport.Expect(c.cfg.Network, c.cfg.Log.Region, name))
+	network := c.loss.Watching(transport.Expect(c.cfg.Network, c.cfg.Log.Region, name), name)
 	grpcConn, err := rpc.DialWithSilence(network, address, c.cfg.Log.ElectionTime()/2)
 	if err != nil {
 		return nil, fmt.Errorf("node %s: %w", name, err)
@@ -359,8 +359,9 @@ func (p raftPeers) Transport(shard int, bootstrappedAt func() int64) commitlog.T
 		network:        p.cluster.cfg.Network,
 		find:           p.cluster.address,
 		checkDisk:      p.cluster.CheckDiskResponds,
+		loss:           &p.cluster.loss,
+		window:         p.cluster.windowTo,
 	}
-	l.segments, l.window = &p.cluster.segments, p.cluster.windowTo
 	p.cluster.port.mu.Lock()
 	p.cluster.port.rafts[l.shard] = l
 	p.cluster.port.mu.Unlock()

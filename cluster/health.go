@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/commitlog"
 )
 
@@ -65,9 +66,8 @@ func (c *Cluster) Damage() error {
 	return nil
 }
 
-// TakeSegments returns how many TCP segments this node has sent to others in its region since the last call, and how
-// many of them were retransmissions.
-func (c *Cluster) TakeSegments() (sent, retransmitted uint64) { return c.segments.Take() }
+// PacketLoss returns the meter of the packets that this node sends to the other nodes of its region.
+func (c *Cluster) PacketLoss() *transport.LossMeter { return &c.loss }
 
 // MajorityTime is like Time, but is also correct on a node whose clock has been wrong since it started.
 func (c *Cluster) MajorityTime() time.Time {

@@ -189,7 +189,7 @@ type raftLayer struct {
 	bootstrappedAt func() int64 // time of the bootstrap as in commitlog.LogID, or 0
 	checkDisk      func() error // see Cluster.CheckDiskResponds; may be nil
 	network        transport.Network
-	segments       *transport.Segments
+	loss           *transport.LossMeter
 	find           func(name string) (address string, err error)
 	window         func(name string) *sendWindow
 }
@@ -211,7 +211,7 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	conn, err := l.segments.Count(transport.Expect(l.network, l.region, string(to))).Dial(ctx, address)
+	conn, err := l.loss.Watching(transport.Expect(l.network, l.region, string(to)), string(to)).Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}

@@ -2,10 +2,10 @@ package latency
 
 import (
 	"context"
-	"math/bits"
 	"time"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/commitlog"
 )
@@ -15,9 +15,6 @@ const (
 	watchInterval = time.Second
 	// hungAfter is how late a check must be before the node counts as hung.
 	hungAfter = 2 * time.Second
-	// A check finds packet loss if at least minRetransmitted segments, and lossPercent of all, were retransmitted.
-	// That is an incident if lossyChecks of the latest four checks have found it.
-	minRetransmitted, lossPercent, lossyChecks = 2, 2, 3
 )
 
 // patience is how long a condition must hold before it becomes an incident. A single slow answer is not an incident.
@@ -34,10 +31,10 @@ type Health interface {
 	ClockError() error
 	DiskError() error
 	DiskSpeed() commitlog.DiskSpeed
-	// TakeSegments returns how many TCP segments were sent to other nodes since the last call, and how many of them
-	// were retransmissions.
-	TakeSegments() (sent, retransmitted uint64)
 }
+
+// LossSampler is transport.LossMeter.Sample.
+type LossSampler func() []transport.Loss
 
 // watcher turns a node's health into incidents. It records only what this node sees: a node that does not respond is
 // "down". Reports compare that with what the node itself has recorded.
@@ -45,7 +42,8 @@ type watcher struct {
 	recorder   *Recorder
 	health     Health
 	checkedAt  time.Time
-	lossy      uint8 // a bit for each of the latest checks, set if it found packet loss
+	nodeLoss   LossSampler
+	linkLoss   LossSampler
 	conditions map[slo.Incident]*condition
 }
 
@@ -55,9 +53,16 @@ type condition struct {
 	end   func() // ends its incident; nil until the condition becomes an incident
 }
 
-// WatchHealth records failures of this node and of the other nodes as incidents, until ctx ends.
-func (rec *Recorder) WatchHealth(ctx context.Context, health Health) {
-	w := &watcher{recorder: rec, health: health, checkedAt: time.Now(), conditions: make(map[slo.Incident]*condition)}
+// WatchHealth records failures of this node and of the other nodes, and packet loss, as incidents, until ctx ends.
+func (rec *Recorder) WatchHealth(ctx context.Context, health Health, nodeLoss, linkLoss LossSampler) {
+	w := &watcher{
+		recorder:   rec,
+		health:     health,
+		nodeLoss:   nodeLoss,
+		linkLoss:   linkLoss,
+		checkedAt:  time.Now(),
+		conditions: make(map[slo.Incident]*condition),
+	}
 	for {
 		select {
 		case <-clock.Tick(watchInterval):
@@ -117,12 +122,12 @@ func (w *watcher) findWrong() map[slo.Incident]time.Duration {
 	if speed.SlowFor > 0 {
 		wrong[slo.Incident{Kind: slo.KindDiskSlow, Node: self}] = speed.SlowFor
 	}
-	w.lossy <<= 1
-	if sent, again := w.health.TakeSegments(); again >= minRetransmitted && 100*again >= lossPercent*sent {
-		w.lossy |= 1
+
+	for _, loss := range w.nodeLoss() {
+		wrong[slo.Incident{Kind: slo.KindPacketLoss, Node: loss.To}] = time.Since(loss.Since) + watchInterval
 	}
-	if bits.OnesCount8(w.lossy&0b1111) >= lossyChecks {
-		wrong[slo.Incident{Kind: slo.KindPacketLoss}] = (lossyChecks + 1) * watchInterval
+	for _, loss := range w.linkLoss() {
+		wrong[slo.Incident{Kind: slo.KindLinkLossy, Peer: loss.To}] = time.Since(loss.Since) + watchInterval
 	}
 	return wrong
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -56,10 +57,10 @@ func TestStaleReplicaReportsOnlyTheOutageThatItHasSeen(t *testing.T) {
 }
 
 type fixedHealth struct {
-	silent        [2]bool // us-east-2 and us-east-3
-	clock, disk   error
-	speed         commitlog.DiskSpeed
-	retransmitted uint64 // of 100
+	silent             [2]bool // us-east-2 and us-east-3
+	clock, disk        error
+	speed              commitlog.DiskSpeed
+	nodeLoss, linkLoss []transport.Loss
 }
 
 func (h *fixedHealth) Responding() map[string]bool {
@@ -68,17 +69,17 @@ func (h *fixedHealth) Responding() map[string]bool {
 func (h *fixedHealth) ClockError() error              { return h.clock }
 func (h *fixedHealth) DiskError() error               { return h.disk }
 func (h *fixedHealth) DiskSpeed() commitlog.DiskSpeed { return h.speed }
-func (h *fixedHealth) TakeSegments() (uint64, uint64) { return 100, h.retransmitted }
 
 func TestWatcherNamesWhatIsWrong(t *testing.T) {
+	lossTo := func(peer string) []transport.Loss { return []transport.Loss{{To: peer, Since: time.Now()}} }
 	for _, test := range []struct {
 		health fixedHealth
 		checks int
 		pause  time.Duration
 		want   []string
 	}{
-		{health: fixedHealth{retransmitted: 1}, checks: 9},
-		{health: fixedHealth{silent: [2]bool{true}, retransmitted: 10}, checks: 2},
+		{health: fixedHealth{}, checks: 9},
+		{health: fixedHealth{silent: [2]bool{true}}, checks: 2},
 		{health: fixedHealth{silent: [2]bool{true}}, checks: 9, want: []string{"node us-east-2 down"}},
 		{health: fixedHealth{silent: [2]bool{true, true}}, checks: 3, want: []string{
 			"node us-east-2 down", "node us-east-3 down", "node us-east-1 cut off from its region",
@@ -86,15 +87,18 @@ func TestWatcherNamesWhatIsWrong(t *testing.T) {
 		{health: fixedHealth{clock: errors.New("ahead")}, checks: 1, want: []string{"clock of node us-east-1 wrong"}},
 		{health: fixedHealth{disk: errors.New("full")}, checks: 2, want: []string{"disk of node us-east-1 failing"}},
 		{health: fixedHealth{speed: commitlog.DiskSpeed{SlowFor: time.Minute}}, checks: 1, want: []string{"disk of node us-east-1 slow"}},
-		{health: fixedHealth{retransmitted: 10}, checks: 3, want: []string{"packet loss in us-east"}},
+		{health: fixedHealth{nodeLoss: lossTo("us-east-2")}, checks: 3, want: []string{"packet loss from node us-east-1 to node us-east-2"}},
+		{health: fixedHealth{linkLoss: lossTo("eu-west")}, checks: 3, want: []string{"link us-east to eu-west losing packets"}},
 		{pause: 10 * time.Second, checks: 1, want: []string{"node us-east-1 unresponsive"}},
 	} {
 		rec, now := newTally(t), time.Now()
 		w := &watcher{recorder: rec, health: &test.health, checkedAt: now, conditions: map[slo.Incident]*condition{}}
+		w.nodeLoss = func() []transport.Loss { return test.health.nodeLoss }
+		w.linkLoss = func() []transport.Loss { return test.health.linkLoss }
 		now = now.Add(test.pause)
 		for i := range test.checks + 4 {
 			if i == test.checks {
-				w.health = &fixedHealth{}
+				test.health = fixedHealth{}
 			}
 			now = now.Add(watchInterval)
 			w.check(now)

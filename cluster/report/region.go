@@ -67,6 +67,8 @@ type Node struct {
 	FilesProblem        string            `json:"files_problem,omitempty"`       // why it can't write to its file storage
 	RestartProblem      string            `json:"restart_problem,omitempty"`     // why a restart would fail
 	GossipProblems      []string          `json:"gossip_problems,omitempty"`
+	NodeLoss            []PacketLoss      `json:"node_loss,omitempty"` // to the region's other nodes
+	LinkLoss            []PacketLoss      `json:"link_loss,omitempty"` // to other regions
 
 	// These are missing if the node did not answer, or runs a version that does not report them.
 	Clock        *Clock        `json:"clock,omitempty"`
@@ -159,6 +161,8 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.FilesProblem = answer.GetFilesProblem()
 	n.CertificateProblem = answer.GetCertificateProblem()
 	n.RestartProblem, n.GossipProblems = answer.GetRestartProblem(), answer.GetGossipProblems()
+	n.NodeLoss = decodeLoss(answer.GetNodeLoss())
+	n.LinkLoss = decodeLoss(answer.GetLinkLoss())
 	if d := answer.GetDisk(); d != nil {
 		n.Disk = &Disk{
 			Free:        d.GetFree(),

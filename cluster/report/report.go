@@ -54,6 +54,8 @@ type Sources struct {
 	SlowPercent func() int
 	// DiskSpeed returns the speed of the log's disk. It may be nil.
 	DiskSpeed func() commitlog.DiskSpeed
+	// NodeLoss and LinkLoss watch the packets to the region's other nodes, and to other regions. They may be nil.
+	NodeLoss, LinkLoss *transport.LossMeter
 	// Damage returns the damage despite which the voter continues. It may be nil.
 	Damage func() error
 	// Backlog returns what the leader of a shard has not written to the database yet. It is nil for a region without
@@ -151,7 +153,11 @@ func (r *Reporter) Tell(ctx context.Context, _ *reportpb.TellRequest) (*reportpb
 }
 
 func (sources *Sources) status(ctx context.Context) *reportpb.Node {
-	n := &reportpb.Node{Sessions: uint32(sources.Self.Sessions())}
+	n := &reportpb.Node{
+		Sessions: uint32(sources.Self.Sessions()),
+		NodeLoss: encodeLoss(sources.NodeLoss),
+		LinkLoss: encodeLoss(sources.LinkLoss),
+	}
 	if err := sources.Self.Ready(); err != nil {
 		n.NotReady = err.Error()
 	}

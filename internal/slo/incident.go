@@ -27,6 +27,7 @@ const (
 	KindLinkDown     = "link cut"
 	KindLinkSlow     = "link slow"
 	KindLinkFlapping = "link flapping"
+	KindLinkLossy    = "link lossy" // the sender records it, so Region and Peer are stored the other way around
 	KindDetour       = "detour"
 	KindDatabase     = "database away"
 	KindDrain        = "drain"
@@ -73,7 +74,12 @@ func (i Incident) Describe() string {
 	case KindClock:
 		return "clock of node " + i.Node + " wrong"
 	case KindPacketLoss:
+		if i.Node != "" {
+			return "packet loss from node " + i.Observer + " to node " + i.Node
+		}
 		return "packet loss in " + i.Region
+	case KindLinkLossy:
+		return "link " + i.Region + " to " + i.Peer + " losing packets"
 	case KindLinkDown:
 		return link + " down"
 	case KindLinkSlow:

@@ -6,6 +6,16 @@ import (
 	"time"
 )
 
+// tcpCounters are the kernel's counters of a connection.
+type tcpCounters struct {
+	sent, retransmitted uint32
+	duplicates          uint32 // retransmitted segments that the peer already had
+	bytesWritten        uint64 // including those that wait in the send buffer
+	bytesAcked          uint64
+	outOfOrder          uint32 // received segments that had to wait for a lost one
+	queueDelay          time.Duration
+}
+
 // socketOf returns the kernel's socket below a connection, or nil.
 func socketOf(conn net.Conn) syscall.RawConn {
 	for layer := range layersOf(conn) {
@@ -34,5 +44,13 @@ func QueueDelay(conn net.Conn) time.Duration { return countersOf(conn).queueDela
 func LimitUnsent(conn net.Conn, bytes int) {
 	if socket := socketOf(conn); socket != nil {
 		limitUnsent(socket, bytes)
+	}
+}
+
+// PreferBBR makes a connection send with BBR congestion control, if the kernel is Linux and offers it. CUBIC, the usual
+// default, takes each lost packet for congestion, and so sends very little over a long link with random loss.
+func PreferBBR(conn net.Conn) {
+	if socket := socketOf(conn); socket != nil {
+		preferBBR(socket)
 	}
 }

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"cmp"
+	"strings"
 	"syscall"
 	"time"
 
@@ -24,6 +25,7 @@ func readTCPCounters(conn syscall.RawConn) (tcpCounters, error) {
 	return tcpCounters{
 		sent:          info.Data_segs_out,
 		retransmitted: info.Total_retrans,
+		duplicates:    info.Dsack_dups,
 		bytesWritten:  info.Bytes_acked + uint64(max(buffered, 0)),
 		bytesAcked:    info.Bytes_acked,
 		outOfOrder:    info.Rcv_ooopack,
@@ -35,4 +37,18 @@ func limitUnsent(conn syscall.RawConn, bytes int) {
 	_ = conn.Control(func(fd uintptr) { // the connection also works without the limit
 		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, bytes)
 	})
+}
+
+func preferBBR(conn syscall.RawConn) {
+	_ = conn.Control(func(fd uintptr) { // Loss.LacksBBR reports a failure when it matters
+		_ = unix.SetsockoptString(int(fd), unix.IPPROTO_TCP, unix.TCP_CONGESTION, "bbr")
+	})
+}
+
+func usesBBR(conn syscall.RawConn) bool {
+	name := "bbr"
+	_ = conn.Control(func(fd uintptr) { // a connection that has just closed lacks nothing
+		name, _ = unix.GetsockoptString(int(fd), unix.IPPROTO_TCP, unix.TCP_CONGESTION)
+	})
+	return strings.HasPrefix(name, "bbr")
 }

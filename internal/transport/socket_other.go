@@ -12,3 +12,7 @@ func readTCPCounters(syscall.RawConn) (tcpCounters, error) {
 }
 
 func limitUnsent(syscall.RawConn, int) {}
+
+func preferBBR(syscall.RawConn) {}
+
+func usesBBR(syscall.RawConn) bool { return false }

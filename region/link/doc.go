@@ -27,6 +27,7 @@
 //   - A low-bandwidth link isn't considered broken: streams, probes and requests stay alive as long as their bytes keep
 //     arriving, or are queued behind other bytes that do (package rpc, congestion.go). A link that drops only large
 //     packets is broken (packet_size.go).
+//   - Both ends of a link use BBR if the kernel offers it, and measure their packet loss: see packet_loss.go.
 //   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
 // # What a link carries

@@ -58,6 +58,7 @@ type Links struct {
 	attention   *attention
 	searches    *semaphore.Weighted // counts up to maxSearches
 	packetTests *semaphore.Weighted // counts up to maxPacketTests
+	loss        transport.LossMeter
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership

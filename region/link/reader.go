@@ -244,7 +244,7 @@ func (r *reader) readRequest(position *logpb.LinkPosition) *linkpb.ReadRequest {
 	return &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones, Read: positionChecks(position),
-		Ahead: r.ahead != nil,
+		Ahead: r.ahead != nil, Via: r.peer.conn.route().via,
 	}
 }
 

@@ -72,7 +72,7 @@ type router struct {
 
 // newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
 func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
-	meter := &meter{network: l.cfg.Network}
+	meter := &meter{network: l.cfg.Network, to: to, loss: &l.loss}
 	pace := newPace(l.attention)
 	direct, err := newPath(meter.secured(), to, "", addresses, pace)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
@@ -105,6 +106,8 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 	if err := s.checkReader(stream.Context(), sh, bootstrap, q); err != nil {
 		return err
 	}
+	s.watchReader(stream.Context(), q)
+
 	origin, after := q.GetOrigin(), q.GetAfter()
 	if !state.SameLog(origin, bootstrap.GetOrigin()) {
 		// The other region reconciles its state before it reads the rows.
@@ -187,6 +190,8 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 		return nil, err
 	}
 	clock := s.clockAtRequest()
+	transport.PreferBBR(rpc.ConnOf(ctx)) // a node that reads no rows still gets files and relayed frames
+
 	reply := &linkpb.GreetReply{
 		Region:    s.region.Name(),
 		Node:      s.Node,
@@ -199,6 +204,7 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 		reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
 	}
 	if q.GetLastRows() {
+		reply.Loss = s.lossTo(q.GetRegion())
 		for _, shard := range s.region.Shards() {
 			c, err := shard.Confirmation(ctx, q.GetRegion())
 			if err != nil {

@@ -27,6 +27,10 @@ type Status struct {
 
 	IsCongested       bool // data is queuing on the link, so Lag may be a few seconds old
 	DropsLargePackets bool // on the direct link
+
+	// LossPercent is the share of that node's packets to this region that the direct link has recently lost, or 0.
+	LossPercent float64
+	LacksBBR    bool // that node sent them without BBR
 }
 
 // Statuses returns the status of the links to all other regions, by name. A region that does not answer before ctx
@@ -108,6 +112,9 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 	if s.Err != nil {
 		return s
 	}
+	s.LossPercent = reply.GetLoss().GetPercent()
+	s.LacksBBR = reply.GetLoss().GetLacksBbr()
+
 	shards := l.region.Shards()
 	if shardCount := len(reply.GetLastRows()); shardCount != len(shards) {
 		s.Node, s.RoundTrip = "", 0 // the node cannot be used

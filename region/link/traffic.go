@@ -16,15 +16,19 @@ import (
 // own: its first leg is part of a connection to the third region, which dials the second.
 type meter struct {
 	network        transport.Network
+	to             string
+	loss           *transport.LossMeter
 	sent, received atomic.Uint64
 }
 
 // dial connects without TLS.
 func (m *meter) dial(ctx context.Context, addr string) (net.Conn, error) {
-	conn, err := transport.WithoutTLS(m.network).Dial(ctx, addr)
+	conn, err := m.loss.Watching(transport.WithoutTLS(m.network), m.to).Dial(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
+
+	transport.PreferBBR(conn)
 	return &meteredConn{conn, m}, nil
 }
 

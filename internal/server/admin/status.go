@@ -46,6 +46,10 @@ type LinkStatus struct {
 
 	Congested         bool `json:"congested,omitempty"`
 	DropsLargePackets bool `json:"drops_large_packets,omitempty"`
+
+	// LossPercent and LacksBBR describe the packets from Node to this region: see report.PacketLoss.
+	LossPercent float64 `json:"loss_percent,omitempty"`
+	LacksBBR    bool    `json:"lacks_bbr,omitempty"`
 }
 
 // IsDown reports whether the other region can't be read. A congested link works, even while its lag is unknown.
@@ -120,6 +124,8 @@ func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 	for _, l := range b.Links.Statuses(ctx) {
 		s := LinkStatus{Region: l.Region, Node: l.Node, URL: l.URL, Via: l.Via}
 		s.Congested, s.DropsLargePackets = l.IsCongested, l.DropsLargePackets
+		s.LossPercent = l.LossPercent
+		s.LacksBBR = l.LacksBBR
 		s.RoundTripMS = float64(l.RoundTrip.Microseconds()) / 1000
 		if l.Err != nil {
 			s.Why = l.Err.Error()

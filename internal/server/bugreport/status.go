@@ -23,6 +23,8 @@ var statusFields = map[string]rule{
 	"nodes.failed_notifications.key":     keep,
 	"nodes.certificates.setting":         keep,
 	"nodes.gossip_problems":              keep,
+	"nodes.node_loss.to":                 keep,
+	"nodes.link_loss.to":                 keep,
 	"nodes.why":                          keepPhrases,
 	"nodes.disk.damage":                  keepPhrases,
 	"nodes.search.why":                   keepPhrases,

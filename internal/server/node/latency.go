@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/latency"
+	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -38,7 +39,13 @@ func latencyPart(n *Node) part {
 			}
 			return nil
 		},
-		run:    func(ctx context.Context) { n.latency.WatchHealth(ctx, n.cluster) },
+		run: func(ctx context.Context) {
+			n.latency.WatchHealth(ctx, n.cluster, n.cluster.PacketLoss().Sample, n.links.PacketLoss().Sample)
+		},
+		status: func(s *report.Sources) {
+			s.NodeLoss = n.cluster.PacketLoss()
+			s.LinkLoss = n.links.PacketLoss()
+		},
 		reload: func(*reload) { n.latency.ExportDeliveries(n.links.Regions()) },
 		close: func() error {
 			n.latency.Close()

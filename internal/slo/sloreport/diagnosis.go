@@ -33,7 +33,7 @@ func (b *Builder) diagnose() (grouped, byLink []Incident) {
 		}
 		records[n] = upgradeReleased(i)
 	}
-	records = join(records, true)
+	records = join(locatePacketLoss(records), true)
 	records = b.addUnreachable(b.confirmOutages(records))
 	nameLostMajorities(records)
 	records = join(pairCutOffNodes(removeSymptoms(records)), false)
@@ -143,7 +143,8 @@ func removeSymptoms(records []slo.Incident) []slo.Incident {
 	var faults []slo.Incident
 	for _, i := range records {
 		switch i.Kind {
-		case slo.KindOutage, slo.KindNodeDown, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindDisk, slo.KindPacketLoss:
+		case slo.KindOutage, slo.KindNodeDown, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindDisk, slo.KindPacketLoss,
+			slo.KindLinkLossy:
 			faults = append(faults, i)
 		}
 	}
@@ -179,11 +180,17 @@ func explains(fault, i slo.Incident) bool {
 		return isHere && fault.Kind != slo.KindNodeDown && fault.Node != "" && fault.Node == i.Observer
 	case slo.KindPacketLoss:
 		return isHere && (fault.Kind == slo.KindOutage || fault.Kind == slo.KindNodeCutOff)
+	case slo.KindLinkLossy:
+		return fault.Kind == slo.KindPacketLoss && (isHere || fault.Region == i.Peer)
 	case slo.KindLinkDown, slo.KindLinkSlow, slo.KindLinkFlapping:
+		if fault.Kind == slo.KindLinkLossy { // a round trip includes both directions
+			isSameLink := (isHere && fault.Peer == i.Peer) || (fault.Region == i.Peer && fault.Peer == i.Region)
+			return isSameLink && i.Kind != slo.KindLinkDown
+		}
 		if !isHere && fault.Region != i.Peer {
 			return false
 		}
-		if fault.Node != "" { // the link only had to move to another node
+		if fault.Node != "" && fault.Kind != slo.KindPacketLoss { // the link only had to move to another node
 			return i.End.Sub(fault.Start) <= recoverySlack+noticeSlack && i.Start.Sub(fault.Start) <= noticeSlack
 		}
 		return true

@@ -88,6 +88,27 @@ func TestRecordsOfAFaultBecomeOneIncident(t *testing.T) {
 		},
 		want: []string{"node a1 cut off from its region 25-36", "node a1 unresponsive 10-20"},
 	}, {
+		name: "a node that loses packets",
+		records: []slo.Incident{
+			observed("a1", slo.KindPacketLoss, "a3", 10, 20), observed("a3", slo.KindPacketLoss, "a2", 12, 22),
+			observed("a3", slo.KindLinkLossy, "b", 11, 21), observed("a2", slo.KindPacketLoss, "a1", 40, 50),
+		},
+		want: []string{"packet loss between nodes a1 and a2 40-50", "node a3 losing packets 10-22"},
+	}, {
+		name: "a region that loses packets",
+		records: []slo.Incident{
+			observed("a1", slo.KindPacketLoss, "a2", 10, 20), observed("a2", slo.KindPacketLoss, "a3", 10, 20),
+			observed("a3", slo.KindPacketLoss, "a1", 10, 20),
+		},
+		want: []string{"packet loss in a 10-20"},
+	}, {
+		name: "a link that loses packets",
+		records: []slo.Incident{
+			observed("a1", slo.KindLinkLossy, "b", 10, 30), observed("b1", slo.KindLinkSlow, "a", 12, 25),
+			observed("c1", slo.KindLinkSlow, "a", 12, 25),
+		},
+		want: []string{"link a to c slow 12-25", "link a to b losing packets 10-30"},
+	}, {
 		name: "a failing disk",
 		records: []slo.Incident{
 			observed("a1", slo.KindDisk, "a1", 10, 22), observed("a1", slo.KindNoLeader, "", 11, 21),

@@ -28,8 +28,8 @@ func (i Incident) isDowntime() bool { return i.Kind == slo.KindOutage || i.Kind 
 // kindsByRank has the kinds of incidents, each before those that it can cause.
 var kindsByRank = []string{
 	slo.KindOutage, slo.KindDisk, slo.KindClock, slo.KindNodeHung, slo.KindNodeCutOff, slo.KindDrain, slo.KindNodeDown,
-	slo.KindPacketLoss, slo.KindLinkFlapping, slo.KindLinkSlow, slo.KindLinkDown, slo.KindDetour, slo.KindDiskSlow,
-	slo.KindNoLeader, slo.KindElection, slo.KindRecovery, slo.KindUnreachable, slo.KindDatabase,
+	slo.KindPacketLoss, slo.KindLinkLossy, slo.KindLinkFlapping, slo.KindLinkSlow, slo.KindLinkDown, slo.KindDetour,
+	slo.KindDiskSlow, slo.KindNoLeader, slo.KindElection, slo.KindRecovery, slo.KindUnreachable, slo.KindDatabase,
 }
 
 // Rank orders incidents that overlap: the one with the lowest rank is the most likely root cause.

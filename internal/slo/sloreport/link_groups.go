@@ -11,7 +11,12 @@ import (
 // turns those into one incident of that region, which has no Peer.
 
 // linkStates describes the kinds of incidents that can affect most links of a region at once.
-var linkStates = map[string]string{slo.KindLinkDown: "down", slo.KindLinkSlow: "slow", slo.KindLinkFlapping: "flapping"}
+var linkStates = map[string]string{
+	slo.KindLinkDown:     "down",
+	slo.KindLinkSlow:     "slow",
+	slo.KindLinkFlapping: "flapping",
+	slo.KindLinkLossy:    "losing packets",
+}
 
 // isLinkGroup reports whether the incident stands for incidents on most of its region's links.
 func (i Incident) isLinkGroup() bool { return i.Peer == "" && linkStates[i.Kind] != "" }

@@ -20,6 +20,8 @@ type Check func(from transport.Identity, method string, first any) error
 type caller struct {
 	credentials.CommonAuthInfo
 	transport.Identity
+
+	conn net.Conn
 }
 
 // AuthType implements credentials.AuthInfo.
@@ -34,7 +36,7 @@ type certificateCredentials struct {
 func (certificateCredentials) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	transport.LimitUnsent(conn, maxUnsent) // gRPC has no other hook for a new connection
 	return conn, caller{
-		credentials.CommonAuthInfo{SecurityLevel: credentials.NoSecurity}, transport.IdentityOf(conn),
+		credentials.CommonAuthInfo{SecurityLevel: credentials.NoSecurity}, transport.IdentityOf(conn), conn,
 	}, nil
 }
 
@@ -53,7 +55,7 @@ func checkOptions(checks []Check) []grpc.ServerOption {
 		grpc.UnaryInterceptor(func(
 			ctx context.Context, q any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler,
 		) (any, error) {
-			if err := check(callerOf(ctx), info.FullMethod, q); err != nil {
+			if err := check(callerOf(ctx).Identity, info.FullMethod, q); err != nil {
 				return nil, err
 			}
 			return handle(ctx, q)
@@ -66,13 +68,16 @@ func checkOptions(checks []Check) []grpc.ServerOption {
 	}
 }
 
-func callerOf(ctx context.Context) transport.Identity {
+// ConnOf returns the connection on which a server has received a call, or nil. It must not be read or written.
+func ConnOf(ctx context.Context) net.Conn { return callerOf(ctx).conn }
+
+func callerOf(ctx context.Context) caller {
 	if p, ok := peer.FromContext(ctx); ok {
 		if c, ok := p.AuthInfo.(caller); ok {
-			return c.Identity
+			return c
 		}
 	}
-	return transport.Identity{}
+	return caller{}
 }
 
 // checkedStream checks the first message that it receives.
@@ -88,7 +93,7 @@ func (s *checkedStream) RecvMsg(m any) error {
 	if err := s.ServerStream.RecvMsg(m); err != nil || s.check == nil {
 		return err
 	}
-	if err := s.check(callerOf(s.Context()), s.method, m); err != nil {
+	if err := s.check(callerOf(s.Context()).Identity, s.method, m); err != nil {
 		return err
 	}
 	s.check = nil

@@ -343,6 +343,7 @@ type ReadRequest struct {
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`  // those that the reader holds: it gets nothing of the rooms of other zones
 	Read          []*logpb.PositionCheck `protobuf:"bytes,3300,rep,name=read,proto3" json:"read,omitempty"`    // in this region's logs, without the reader's name
 	Ahead         bool                   `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"` // the region reads ahead, and still needs the earlier rows: see read_ahead.go
+	Via           string                 `protobuf:"bytes,4000,opt,name=via,proto3" json:"via,omitempty"`      // the region that carries the reader's detour
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -431,6 +432,13 @@ func (x *ReadRequest) GetAhead() bool {
 		return x.Ahead
 	}
 	return false
+}
+
+func (x *ReadRequest) GetVia() string {
+	if x != nil {
+		return x.Via
+	}
+	return ""
 }
 
 type Rows struct {
@@ -942,6 +950,7 @@ type GreetReply struct {
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                  // those whose rooms its configuration lets it hold
 	CutOff        bool                   `protobuf:"varint,1040,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"` // this node cannot reach the leaders of its region, and another node may
 	Rollback      *logpb.Rollback        `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`            // of any shard; with version
+	Loss          *PacketLoss            `protobuf:"bytes,4000,opt,name=loss,proto3" json:"loss,omitempty"`                    // from this node to the region that asks; with last_rows
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1067,6 +1076,66 @@ func (x *GreetReply) GetRollback() *logpb.Rollback {
 	return nil
 }
 
+func (x *GreetReply) GetLoss() *PacketLoss {
+	if x != nil {
+		return x.Loss
+	}
+	return nil
+}
+
+// PacketLoss is what a node has recently lost of the packets that it sent on a direct link.
+type PacketLoss struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Percent       float64                `protobuf:"fixed64,1,opt,name=percent,proto3" json:"percent,omitempty"`
+	LacksBbr      bool                   `protobuf:"varint,2,opt,name=lacks_bbr,json=lacksBbr,proto3" json:"lacks_bbr,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PacketLoss) Reset() {
+	*x = PacketLoss{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PacketLoss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PacketLoss) ProtoMessage() {}
+
+func (x *PacketLoss) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PacketLoss.ProtoReflect.Descriptor instead.
+func (*PacketLoss) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *PacketLoss) GetPercent() float64 {
+	if x != nil {
+		return x.Percent
+	}
+	return 0
+}
+
+func (x *PacketLoss) GetLacksBbr() bool {
+	if x != nil {
+		return x.LacksBbr
+	}
+	return false
+}
+
 // ReachableRegion is another region that answers the one that describes itself.
 type ReachableRegion struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1078,7 +1147,7 @@ type ReachableRegion struct {
 
 func (x *ReachableRegion) Reset() {
 	*x = ReachableRegion{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1090,7 +1159,7 @@ func (x *ReachableRegion) String() string {
 func (*ReachableRegion) ProtoMessage() {}
 
 func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1103,7 +1172,7 @@ func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachableRegion.ProtoReflect.Descriptor instead.
 func (*ReachableRegion) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ReachableRegion) GetRegion() string {
@@ -1130,7 +1199,7 @@ type HomeRequest struct {
 
 func (x *HomeRequest) Reset() {
 	*x = HomeRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1142,7 +1211,7 @@ func (x *HomeRequest) String() string {
 func (*HomeRequest) ProtoMessage() {}
 
 func (x *HomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1155,7 +1224,7 @@ func (x *HomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeRequest.ProtoReflect.Descriptor instead.
 func (*HomeRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *HomeRequest) GetUser() string {
@@ -1181,7 +1250,7 @@ type HomeReply struct {
 
 func (x *HomeReply) Reset() {
 	*x = HomeReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1193,7 +1262,7 @@ func (x *HomeReply) String() string {
 func (*HomeReply) ProtoMessage() {}
 
 func (x *HomeReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1206,7 +1275,7 @@ func (x *HomeReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeReply.ProtoReflect.Descriptor instead.
 func (*HomeReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *HomeReply) GetHome() string {
@@ -1247,7 +1316,7 @@ type PageRequest struct {
 
 func (x *PageRequest) Reset() {
 	*x = PageRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1259,7 +1328,7 @@ func (x *PageRequest) String() string {
 func (*PageRequest) ProtoMessage() {}
 
 func (x *PageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1272,7 +1341,7 @@ func (x *PageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageRequest.ProtoReflect.Descriptor instead.
 func (*PageRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PageRequest) GetConv() []byte {
@@ -1455,7 +1524,7 @@ type PageReply struct {
 
 func (x *PageReply) Reset() {
 	*x = PageReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1467,7 +1536,7 @@ func (x *PageReply) String() string {
 func (*PageReply) ProtoMessage() {}
 
 func (x *PageReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1480,7 +1549,7 @@ func (x *PageReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageReply.ProtoReflect.Descriptor instead.
 func (*PageReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PageReply) GetEvents() []*logpb.Event {
@@ -1571,7 +1640,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1583,7 +1652,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1596,7 +1665,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *IntroduceRequest) GetConv() []byte {
@@ -1630,7 +1699,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1642,7 +1711,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1655,7 +1724,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *EraseRequest) GetUser() string {
@@ -1681,7 +1750,7 @@ type EraseReply struct {
 
 func (x *EraseReply) Reset() {
 	*x = EraseReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1693,7 +1762,7 @@ func (x *EraseReply) String() string {
 func (*EraseReply) ProtoMessage() {}
 
 func (x *EraseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1706,7 +1775,7 @@ func (x *EraseReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseReply.ProtoReflect.Descriptor instead.
 func (*EraseReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *EraseReply) GetEvents() uint64 {
@@ -1725,7 +1794,7 @@ type RoomSignersRequest struct {
 
 func (x *RoomSignersRequest) Reset() {
 	*x = RoomSignersRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1737,7 +1806,7 @@ func (x *RoomSignersRequest) String() string {
 func (*RoomSignersRequest) ProtoMessage() {}
 
 func (x *RoomSignersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1750,7 +1819,7 @@ func (x *RoomSignersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSignersRequest.ProtoReflect.Descriptor instead.
 func (*RoomSignersRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *RoomSignersRequest) GetUser() string {
@@ -1770,7 +1839,7 @@ type RoomSignersReply struct {
 
 func (x *RoomSignersReply) Reset() {
 	*x = RoomSignersReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1782,7 +1851,7 @@ func (x *RoomSignersReply) String() string {
 func (*RoomSignersReply) ProtoMessage() {}
 
 func (x *RoomSignersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1795,7 +1864,7 @@ func (x *RoomSignersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSignersReply.ProtoReflect.Descriptor instead.
 func (*RoomSignersReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *RoomSignersReply) GetCreators() []string {
@@ -1822,7 +1891,7 @@ type ArrivedRequest struct {
 
 func (x *ArrivedRequest) Reset() {
 	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1834,7 +1903,7 @@ func (x *ArrivedRequest) String() string {
 func (*ArrivedRequest) ProtoMessage() {}
 
 func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1847,7 +1916,7 @@ func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
 func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
@@ -1875,7 +1944,7 @@ type ArrivedReply struct {
 
 func (x *ArrivedReply) Reset() {
 	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1887,7 +1956,7 @@ func (x *ArrivedReply) String() string {
 func (*ArrivedReply) ProtoMessage() {}
 
 func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1900,7 +1969,7 @@ func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
 func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ArrivedReply) GetHomeApplied() bool {
@@ -1935,7 +2004,7 @@ type CompleteConversation struct {
 
 func (x *CompleteConversation) Reset() {
 	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1947,7 +2016,7 @@ func (x *CompleteConversation) String() string {
 func (*CompleteConversation) ProtoMessage() {}
 
 func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1960,7 +2029,7 @@ func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
 func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *CompleteConversation) GetConv() []byte {
@@ -1994,7 +2063,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2006,7 +2075,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2019,7 +2088,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{27}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -2077,7 +2146,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2089,7 +2158,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2102,7 +2171,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{28}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -2158,7 +2227,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\"?\n" +
 	"\x0fChangeRoomReply\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xe2\x01\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xf5\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2167,7 +2236,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05after\x18\x05 \x01(\x04R\x05after\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x121\n" +
 	"\x04read\x18\xe4\x19 \x03(\v2\x1c.parley.log.v1.PositionCheckR\x04read\x12\x15\n" +
-	"\x05ahead\x18\xbc\x1e \x01(\bR\x05ahead\"\xca\x01\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\bR\x05ahead\x12\x11\n" +
+	"\x03via\x18\xa0\x1f \x01(\tR\x03via\"\xca\x01\n" +
 	"\x04Rows\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x124\n" +
 	"\x05items\x18\x02 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x14\n" +
@@ -2205,7 +2275,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
-	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xcc\x03\n" +
+	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xfd\x03\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -2220,7 +2290,12 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x18\n" +
 	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\x124\n" +
-	"\brollback\x18\xe4\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\"A\n" +
+	"\brollback\x18\xe4\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\x12/\n" +
+	"\x04loss\x18\xa0\x1f \x01(\v2\x1a.parley.link.v1.PacketLossR\x04loss\"C\n" +
+	"\n" +
+	"PacketLoss\x12\x18\n" +
+	"\apercent\x18\x01 \x01(\x01R\apercent\x12\x1b\n" +
+	"\tlacks_bbr\x18\x02 \x01(\bR\blacksBbr\"A\n" +
 	"\x0fReachableRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
 	"\x06serves\x18\x02 \x03(\tR\x06serves\"9\n" +
@@ -2350,7 +2425,7 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*ConfirmRequest)(nil),             // 0: parley.link.v1.ConfirmRequest
 	(*HeardRequest)(nil),               // 1: parley.link.v1.HeardRequest
@@ -2366,126 +2441,128 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*ReconcileBatch)(nil),             // 11: parley.link.v1.ReconcileBatch
 	(*GreetRequest)(nil),               // 12: parley.link.v1.GreetRequest
 	(*GreetReply)(nil),                 // 13: parley.link.v1.GreetReply
-	(*ReachableRegion)(nil),            // 14: parley.link.v1.ReachableRegion
-	(*HomeRequest)(nil),                // 15: parley.link.v1.HomeRequest
-	(*HomeReply)(nil),                  // 16: parley.link.v1.HomeReply
-	(*PageRequest)(nil),                // 17: parley.link.v1.PageRequest
-	(*PageReply)(nil),                  // 18: parley.link.v1.PageReply
-	(*IntroduceRequest)(nil),           // 19: parley.link.v1.IntroduceRequest
-	(*EraseRequest)(nil),               // 20: parley.link.v1.EraseRequest
-	(*EraseReply)(nil),                 // 21: parley.link.v1.EraseReply
-	(*RoomSignersRequest)(nil),         // 22: parley.link.v1.RoomSignersRequest
-	(*RoomSignersReply)(nil),           // 23: parley.link.v1.RoomSignersReply
-	(*ArrivedRequest)(nil),             // 24: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 25: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 26: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 27: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 28: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 29: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 30: parley.log.v1.Invitation
-	(*logpb.PositionCheck)(nil),        // 31: parley.log.v1.PositionCheck
-	(*logpb.ReplicationItem)(nil),      // 32: parley.log.v1.ReplicationItem
-	(*logpb.Pos)(nil),                  // 33: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 34: parley.log.v1.Failover
-	(*logpb.Rollback)(nil),             // 35: parley.log.v1.Rollback
-	(*logpb.Event)(nil),                // 36: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 37: parley.log.v1.ThreadView
-	(*logpb.Changes)(nil),              // 38: parley.log.v1.Changes
-	(*logpb.UserHome)(nil),             // 39: parley.log.v1.UserHome
-	(*logpb.BindingsQuery)(nil),        // 40: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 41: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 42: parley.log.v1.SignUpRequest
-	(*logpb.RoomsQuery)(nil),           // 43: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 44: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 45: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 46: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 47: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 48: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 49: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 50: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 51: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 52: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 53: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 54: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 55: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 56: parley.query.v1.RecipientReply
+	(*PacketLoss)(nil),                 // 14: parley.link.v1.PacketLoss
+	(*ReachableRegion)(nil),            // 15: parley.link.v1.ReachableRegion
+	(*HomeRequest)(nil),                // 16: parley.link.v1.HomeRequest
+	(*HomeReply)(nil),                  // 17: parley.link.v1.HomeReply
+	(*PageRequest)(nil),                // 18: parley.link.v1.PageRequest
+	(*PageReply)(nil),                  // 19: parley.link.v1.PageReply
+	(*IntroduceRequest)(nil),           // 20: parley.link.v1.IntroduceRequest
+	(*EraseRequest)(nil),               // 21: parley.link.v1.EraseRequest
+	(*EraseReply)(nil),                 // 22: parley.link.v1.EraseReply
+	(*RoomSignersRequest)(nil),         // 23: parley.link.v1.RoomSignersRequest
+	(*RoomSignersReply)(nil),           // 24: parley.link.v1.RoomSignersReply
+	(*ArrivedRequest)(nil),             // 25: parley.link.v1.ArrivedRequest
+	(*ArrivedReply)(nil),               // 26: parley.link.v1.ArrivedReply
+	(*CompleteConversation)(nil),       // 27: parley.link.v1.CompleteConversation
+	(*RelayedFrames)(nil),              // 28: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 29: parley.link.v1.EntryPoint
+	(*logpb.InvitationChange)(nil),     // 30: parley.log.v1.InvitationChange
+	(*logpb.Invitation)(nil),           // 31: parley.log.v1.Invitation
+	(*logpb.PositionCheck)(nil),        // 32: parley.log.v1.PositionCheck
+	(*logpb.ReplicationItem)(nil),      // 33: parley.log.v1.ReplicationItem
+	(*logpb.Pos)(nil),                  // 34: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 35: parley.log.v1.Failover
+	(*logpb.Rollback)(nil),             // 36: parley.log.v1.Rollback
+	(*logpb.Event)(nil),                // 37: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 38: parley.log.v1.ThreadView
+	(*logpb.Changes)(nil),              // 39: parley.log.v1.Changes
+	(*logpb.UserHome)(nil),             // 40: parley.log.v1.UserHome
+	(*logpb.BindingsQuery)(nil),        // 41: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 42: parley.log.v1.LoginRequest
+	(*logpb.SignUpRequest)(nil),        // 43: parley.log.v1.SignUpRequest
+	(*logpb.RoomsQuery)(nil),           // 44: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 45: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 46: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 47: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 48: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 49: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 50: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 51: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 52: parley.log.v1.ConversationSnapshot
+	(*logpb.ListedRooms)(nil),          // 53: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 54: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 55: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 56: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 57: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	29, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	30, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	31, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
-	32, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	30, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
+	31, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
+	32, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
+	33, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
 	7,  // 4: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	32, // 5: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	33, // 6: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	33, // 5: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	34, // 6: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
 	7,  // 7: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	34, // 8: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	14, // 9: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	35, // 10: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
-	33, // 11: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	33, // 12: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	33, // 13: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	33, // 14: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	33, // 15: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	33, // 16: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
-	36, // 17: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	37, // 18: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	38, // 19: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
-	39, // 20: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	26, // 21: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	33, // 22: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	28, // 23: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 24: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 25: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 26: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 27: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	15, // 28: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	40, // 29: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	41, // 30: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	42, // 31: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	17, // 32: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	19, // 33: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	24, // 34: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	20, // 35: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	22, // 36: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 37: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	43, // 38: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	44, // 39: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 40: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 41: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	45, // 42: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	30, // 43: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	46, // 44: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	47, // 45: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	27, // 46: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 47: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 48: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 49: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 50: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	16, // 51: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	48, // 52: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	49, // 53: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	50, // 54: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	18, // 55: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	51, // 56: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	25, // 57: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	21, // 58: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	23, // 59: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 60: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	52, // 61: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 62: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	53, // 63: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	53, // 64: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	54, // 65: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 66: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	55, // 67: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	56, // 68: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	27, // 69: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	47, // [47:70] is the sub-list for method output_type
-	24, // [24:47] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	35, // 8: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	15, // 9: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	36, // 10: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
+	14, // 11: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
+	34, // 12: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	34, // 13: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	34, // 14: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	34, // 15: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	34, // 16: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
+	34, // 17: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
+	37, // 18: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	38, // 19: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	39, // 20: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
+	40, // 21: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	27, // 22: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	34, // 23: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	29, // 24: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 25: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 26: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 27: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 28: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	16, // 29: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	41, // 30: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	42, // 31: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	43, // 32: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	18, // 33: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	20, // 34: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	25, // 35: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	21, // 36: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	23, // 37: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 38: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	44, // 39: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	45, // 40: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 41: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 42: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	46, // 43: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	31, // 44: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	47, // 45: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	48, // 46: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	28, // 47: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 48: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 49: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 50: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 51: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	17, // 52: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	49, // 53: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	50, // 54: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	51, // 55: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	19, // 56: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	52, // 57: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	26, // 58: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	22, // 59: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	24, // 60: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 61: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	53, // 62: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 63: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	54, // 64: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	54, // 65: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	55, // 66: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 67: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	56, // 68: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	57, // 69: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	28, // 70: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	48, // [48:71] is the sub-list for method output_type
+	25, // [25:48] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }
@@ -2500,7 +2577,7 @@ func file_region_link_linkpb_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   29,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -83,6 +83,8 @@ type Node struct {
 	RestartProblem      string                 `protobuf:"bytes,3360,opt,name=restart_problem,json=restartProblem,proto3" json:"restart_problem,omitempty"` // why the node would not return from a restart
 	GossipProblems      []string               `protobuf:"bytes,3361,rep,name=gossip_problems,json=gossipProblems,proto3" json:"gossip_problems,omitempty"`
 	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"` // why the node can't write to its file storage
+	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`             // to the other nodes of the region
+	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`             // to other regions
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -250,6 +252,81 @@ func (x *Node) GetFilesProblem() string {
 	return ""
 }
 
+func (x *Node) GetNodeLoss() []*PacketLoss {
+	if x != nil {
+		return x.NodeLoss
+	}
+	return nil
+}
+
+func (x *Node) GetLinkLoss() []*PacketLoss {
+	if x != nil {
+		return x.LinkLoss
+	}
+	return nil
+}
+
+// PacketLoss is what the node has recently lost of the packets that it sent to a node or a region.
+type PacketLoss struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	To            string                 `protobuf:"bytes,1,opt,name=to,proto3" json:"to,omitempty"`
+	Percent       float64                `protobuf:"fixed64,2,opt,name=percent,proto3" json:"percent,omitempty"`
+	LacksBbr      bool                   `protobuf:"varint,3,opt,name=lacks_bbr,json=lacksBbr,proto3" json:"lacks_bbr,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PacketLoss) Reset() {
+	*x = PacketLoss{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PacketLoss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PacketLoss) ProtoMessage() {}
+
+func (x *PacketLoss) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PacketLoss.ProtoReflect.Descriptor instead.
+func (*PacketLoss) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *PacketLoss) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *PacketLoss) GetPercent() float64 {
+	if x != nil {
+		return x.Percent
+	}
+	return 0
+}
+
+func (x *PacketLoss) GetLacksBbr() bool {
+	if x != nil {
+		return x.LacksBbr
+	}
+	return false
+}
+
 // Encryption has the IDs of the node's keys, and of the region's keys in use as the node last read them.
 type Encryption struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -266,7 +343,7 @@ type Encryption struct {
 
 func (x *Encryption) Reset() {
 	*x = Encryption{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -278,7 +355,7 @@ func (x *Encryption) String() string {
 func (*Encryption) ProtoMessage() {}
 
 func (x *Encryption) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -291,7 +368,7 @@ func (x *Encryption) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Encryption.ProtoReflect.Descriptor instead.
 func (*Encryption) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Encryption) GetKeys() []uint32 {
@@ -355,7 +432,7 @@ type Rotation struct {
 
 func (x *Rotation) Reset() {
 	*x = Rotation{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -367,7 +444,7 @@ func (x *Rotation) String() string {
 func (*Rotation) ProtoMessage() {}
 
 func (x *Rotation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -380,7 +457,7 @@ func (x *Rotation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rotation.ProtoReflect.Descriptor instead.
 func (*Rotation) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Rotation) GetStore() string {
@@ -418,7 +495,7 @@ type RotationPart struct {
 
 func (x *RotationPart) Reset() {
 	*x = RotationPart{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -430,7 +507,7 @@ func (x *RotationPart) String() string {
 func (*RotationPart) ProtoMessage() {}
 
 func (x *RotationPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -443,7 +520,7 @@ func (x *RotationPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotationPart.ProtoReflect.Descriptor instead.
 func (*RotationPart) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *RotationPart) GetNumber() int64 {
@@ -500,7 +577,7 @@ type Purge struct {
 
 func (x *Purge) Reset() {
 	*x = Purge{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -512,7 +589,7 @@ func (x *Purge) String() string {
 func (*Purge) ProtoMessage() {}
 
 func (x *Purge) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -525,7 +602,7 @@ func (x *Purge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Purge.ProtoReflect.Descriptor instead.
 func (*Purge) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Purge) GetPendingSeconds() int64 {
@@ -563,7 +640,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -575,7 +652,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -588,7 +665,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Search) GetMessages() uint64 {
@@ -637,7 +714,7 @@ type FailedNotifications struct {
 
 func (x *FailedNotifications) Reset() {
 	*x = FailedNotifications{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -649,7 +726,7 @@ func (x *FailedNotifications) String() string {
 func (*FailedNotifications) ProtoMessage() {}
 
 func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -662,7 +739,7 @@ func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailedNotifications.ProtoReflect.Descriptor instead.
 func (*FailedNotifications) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *FailedNotifications) GetWay() string {
@@ -690,7 +767,7 @@ type Misrouted struct {
 
 func (x *Misrouted) Reset() {
 	*x = Misrouted{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -702,7 +779,7 @@ func (x *Misrouted) String() string {
 func (*Misrouted) ProtoMessage() {}
 
 func (x *Misrouted) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -715,7 +792,7 @@ func (x *Misrouted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Misrouted.ProtoReflect.Descriptor instead.
 func (*Misrouted) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Misrouted) GetClients() uint64 {
@@ -744,7 +821,7 @@ type MisroutedNetwork struct {
 
 func (x *MisroutedNetwork) Reset() {
 	*x = MisroutedNetwork{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -756,7 +833,7 @@ func (x *MisroutedNetwork) String() string {
 func (*MisroutedNetwork) ProtoMessage() {}
 
 func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -769,7 +846,7 @@ func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MisroutedNetwork.ProtoReflect.Descriptor instead.
 func (*MisroutedNetwork) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *MisroutedNetwork) GetNetwork() string {
@@ -808,7 +885,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -820,7 +897,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -833,7 +910,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Backup) GetName() string {
@@ -891,7 +968,7 @@ type UnrelatedBackups struct {
 
 func (x *UnrelatedBackups) Reset() {
 	*x = UnrelatedBackups{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -903,7 +980,7 @@ func (x *UnrelatedBackups) String() string {
 func (*UnrelatedBackups) ProtoMessage() {}
 
 func (x *UnrelatedBackups) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -916,7 +993,7 @@ func (x *UnrelatedBackups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnrelatedBackups.ProtoReflect.Descriptor instead.
 func (*UnrelatedBackups) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *UnrelatedBackups) GetLog() string {
@@ -959,7 +1036,7 @@ type Certificate struct {
 
 func (x *Certificate) Reset() {
 	*x = Certificate{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -971,7 +1048,7 @@ func (x *Certificate) String() string {
 func (*Certificate) ProtoMessage() {}
 
 func (x *Certificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -984,7 +1061,7 @@ func (x *Certificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Certificate.ProtoReflect.Descriptor instead.
 func (*Certificate) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Certificate) GetSetting() string {
@@ -1022,7 +1099,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1034,7 +1111,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1047,7 +1124,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Disk) GetFree() uint64 {
@@ -1114,7 +1191,7 @@ type Shard struct {
 
 func (x *Shard) Reset() {
 	*x = Shard{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1126,7 +1203,7 @@ func (x *Shard) String() string {
 func (*Shard) ProtoMessage() {}
 
 func (x *Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1139,7 +1216,7 @@ func (x *Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Shard.ProtoReflect.Descriptor instead.
 func (*Shard) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Shard) GetLeader() string {
@@ -1230,7 +1307,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1242,7 +1319,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1255,7 +1332,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Export) GetTarget() string {
@@ -1283,7 +1360,7 @@ type Format struct {
 
 func (x *Format) Reset() {
 	*x = Format{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1295,7 +1372,7 @@ func (x *Format) String() string {
 func (*Format) ProtoMessage() {}
 
 func (x *Format) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1308,7 +1385,7 @@ func (x *Format) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Format.ProtoReflect.Descriptor instead.
 func (*Format) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Format) GetInUse() uint32 {
@@ -1341,7 +1418,7 @@ type Backlog struct {
 
 func (x *Backlog) Reset() {
 	*x = Backlog{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1353,7 +1430,7 @@ func (x *Backlog) String() string {
 func (*Backlog) ProtoMessage() {}
 
 func (x *Backlog) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1366,7 +1443,7 @@ func (x *Backlog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backlog.ProtoReflect.Descriptor instead.
 func (*Backlog) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Backlog) GetRows() uint64 {
@@ -1423,7 +1500,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xef\x06\n" +
+	"\vTellRequest\"\xe7\a\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1445,7 +1522,14 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"encryption\x12(\n" +
 	"\x0frestart_problem\x18\xa0\x1a \x01(\tR\x0erestartProblem\x12(\n" +
 	"\x0fgossip_problems\x18\xa1\x1a \x03(\tR\x0egossipProblems\x12$\n" +
-	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\"\xd4\x01\n" +
+	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\x12:\n" +
+	"\tnode_loss\x18\xa0\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\bnodeLoss\x12:\n" +
+	"\tlink_loss\x18\xa1\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\blinkLoss\"S\n" +
+	"\n" +
+	"PacketLoss\x12\x0e\n" +
+	"\x02to\x18\x01 \x01(\tR\x02to\x12\x18\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\x12\x1b\n" +
+	"\tlacks_bbr\x18\x03 \x01(\bR\blacksBbr\"\xd4\x01\n" +
 	"\n" +
 	"Encryption\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\aR\x04keys\x12\x12\n" +
@@ -1557,54 +1641,57 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
-	(*Encryption)(nil),          // 2: parley.report.v1.Encryption
-	(*Rotation)(nil),            // 3: parley.report.v1.Rotation
-	(*RotationPart)(nil),        // 4: parley.report.v1.RotationPart
-	(*Purge)(nil),               // 5: parley.report.v1.Purge
-	(*Search)(nil),              // 6: parley.report.v1.Search
-	(*FailedNotifications)(nil), // 7: parley.report.v1.FailedNotifications
-	(*Misrouted)(nil),           // 8: parley.report.v1.Misrouted
-	(*MisroutedNetwork)(nil),    // 9: parley.report.v1.MisroutedNetwork
-	(*Backup)(nil),              // 10: parley.report.v1.Backup
-	(*UnrelatedBackups)(nil),    // 11: parley.report.v1.UnrelatedBackups
-	(*Certificate)(nil),         // 12: parley.report.v1.Certificate
-	(*Disk)(nil),                // 13: parley.report.v1.Disk
-	(*Shard)(nil),               // 14: parley.report.v1.Shard
-	(*Export)(nil),              // 15: parley.report.v1.Export
-	(*Format)(nil),              // 16: parley.report.v1.Format
-	(*Backlog)(nil),             // 17: parley.report.v1.Backlog
-	nil,                         // 18: parley.report.v1.RotationPart.CountsEntry
+	(*PacketLoss)(nil),          // 2: parley.report.v1.PacketLoss
+	(*Encryption)(nil),          // 3: parley.report.v1.Encryption
+	(*Rotation)(nil),            // 4: parley.report.v1.Rotation
+	(*RotationPart)(nil),        // 5: parley.report.v1.RotationPart
+	(*Purge)(nil),               // 6: parley.report.v1.Purge
+	(*Search)(nil),              // 7: parley.report.v1.Search
+	(*FailedNotifications)(nil), // 8: parley.report.v1.FailedNotifications
+	(*Misrouted)(nil),           // 9: parley.report.v1.Misrouted
+	(*MisroutedNetwork)(nil),    // 10: parley.report.v1.MisroutedNetwork
+	(*Backup)(nil),              // 11: parley.report.v1.Backup
+	(*UnrelatedBackups)(nil),    // 12: parley.report.v1.UnrelatedBackups
+	(*Certificate)(nil),         // 13: parley.report.v1.Certificate
+	(*Disk)(nil),                // 14: parley.report.v1.Disk
+	(*Shard)(nil),               // 15: parley.report.v1.Shard
+	(*Export)(nil),              // 16: parley.report.v1.Export
+	(*Format)(nil),              // 17: parley.report.v1.Format
+	(*Backlog)(nil),             // 18: parley.report.v1.Backlog
+	nil,                         // 19: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
-	14, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
-	13, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
-	12, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
-	10, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
-	8,  // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
-	7,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
-	6,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
-	5,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
-	2,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
-	3,  // 9: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
-	4,  // 10: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	18, // 11: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
-	9,  // 12: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	11, // 13: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	16, // 14: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	17, // 15: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	15, // 16: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	17, // 17: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 18: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 19: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	19, // [19:20] is the sub-list for method output_type
-	18, // [18:19] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	15, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
+	14, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
+	13, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
+	11, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
+	9,  // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
+	8,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
+	7,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
+	6,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
+	3,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
+	2,  // 9: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
+	2,  // 10: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
+	4,  // 11: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	5,  // 12: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	19, // 13: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	10, // 14: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	12, // 15: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
+	17, // 16: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	18, // 17: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	16, // 18: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	18, // 19: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 20: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 21: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	21, // [21:22] is the sub-list for method output_type
+	20, // [20:21] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -1618,7 +1705,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

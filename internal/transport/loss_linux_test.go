@@ -11,8 +11,8 @@ func TestSegmentsAreCountedOnceUntilTheConnectionCloses(t *testing.T) {
 	l, err := TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)
 	defer l.Close()
-	var segments Segments
-	client, err := segments.Count(TCP()).Dial(t.Context(), l.Addr().String())
+	var meter LossMeter
+	client, err := meter.Watching(TCP(), "peer").Dial(t.Context(), l.Addr().String())
 	require.NoError(t, err)
 	server, err := l.Accept()
 	require.NoError(t, err)
@@ -24,11 +24,12 @@ func TestSegmentsAreCountedOnceUntilTheConnectionCloses(t *testing.T) {
 		_, err = ends[1].Read(make([]byte, 1))
 		require.NoError(t, err)
 	}
-	sent, retransmitted := segments.Take()
-	require.Equal(t, uint64(1), sent-retransmitted)
-	sent, _ = segments.Take()
-	require.Zero(t, sent)
+	meter.Sample()
+	meter.Sample()
+	require.Positive(t, meter.peers["peer"].samples[0].sent)
+	require.Zero(t, meter.peers["peer"].samples[1].sent)
 	require.NoError(t, client.Close())
-	segments.Take()
-	require.Empty(t, segments.conns)
+	meter.Sample()
+	require.Empty(t, meter.conns)
+	require.Empty(t, meter.peers)
 }

@@ -1,0 +1,42 @@
+package link
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/region/link/linkpb"
+)
+
+// Both ends of a link ask for BBR, which keeps its speed when packets are lost at random. Both also count what they
+// lose. Rows travel on the connection that their reader has dialed, so the reader learns of their loss from a greeting.
+
+// PacketLoss returns the meter of the packets that this node sends to other regions.
+func (l *Links) PacketLoss() *transport.LossMeter { return &l.loss }
+
+// watchReader prepares the connection of a reader for its rows. On a detour, that connection ends in the third region.
+func (s *Service) watchReader(ctx context.Context, q *linkpb.ReadRequest) {
+	conn := rpc.ConnOf(ctx)
+	transport.PreferBBR(conn)
+
+	to := cmp.Or(q.GetVia(), q.GetRegion())
+	if l := s.tunnels.links.Load(); l != nil && l.allPeers()[to] != nil {
+		l.loss.Watch(conn, to)
+	}
+}
+
+// lossTo returns this node's recent packet loss on the direct link to a region, or nil.
+func (s *Service) lossTo(region string) *linkpb.PacketLoss {
+	l := s.tunnels.links.Load()
+	if l == nil {
+		return nil
+	}
+
+	for _, loss := range l.loss.Recent() {
+		if loss.To == region {
+			return &linkpb.PacketLoss{Percent: loss.Percent, LacksBbr: loss.LacksBBR}
+		}
+	}
+	return nil
+}
