@@ -42,6 +42,7 @@ func Problems(s *admin.Status) []Problem {
 		}
 		l.addNode(n)
 	}
+	l.addNodeLoss(s)
 	for _, shard := range s.Shards {
 		l.addShard(s, shard)
 	}
@@ -233,9 +234,10 @@ func (l *problemList) addStorage(s *admin.Status) {
 
 func (l *problemList) addLinks(s *admin.Status) {
 	for _, link := range s.Links {
+		isLossy := l.addLinkLoss(s, link)
 		if link.Why != "" {
 			l.add(link.Region, "%s", link.Why)
-		} else if link.Congested {
+		} else if link.Congested && !isLossy {
 			l.add(link.Region, "the link is congested, so messages arrive late: if this lasts, add bandwidth")
 		} else if link.NotProbed != "" {
 			l.add(link.Region, "not probed: %s", link.NotProbed)
