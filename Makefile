@@ -193,7 +193,7 @@ check-reports: ## compare SLO reports with what clients see during each fault of
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
 .PHONY: check-narrow
-check-narrow: ## move messages and files over narrow links, or ones that drop large packets (7 minutes, as root on Linux)
+check-narrow: ## move messages and files over narrow or lossy links (11 minutes, as root on Linux)
 	$(SLOW) check-narrow -timeout 20m
 
 # The commits that count as released: everything written for them, and by them, keeps working.

@@ -88,6 +88,8 @@ var Programs = []Program{
 	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws check-systemd"},
 	{Name: "strace", Debian: "strace", Only: "check-disk check-incidents"},
 	{Name: "systemd-analyze", Debian: "systemd", Only: "check-package"},
+	{Name: "vde_plug", Debian: "vdeplug", Only: "check-narrow"},
+	{Name: "wirefilter", Debian: "vde-wirefilter", Only: "check-narrow"},
 
 	// These two aren't taken from PATH, where pip may have put another version, or one without its optional modules.
 	{Name: "awscli", Glob: ".tools/conda/bin/aws", Conda: "awscli=2", Only: "check-aws"},

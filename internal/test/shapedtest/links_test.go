@@ -71,8 +71,8 @@ type backlog struct {
 func TestABacklogCrossesANarrowLink(t *testing.T) {
 	slowtest.Mark(t, "check-narrow")
 	for _, control := range []string{"cubic", "bbr"} {
-		simple := layout{regions: 2, voters: 1, control: control}
-		production := layout{regions: 2, voters: 3, control: control, hasTLS: true, hasStandby: true}
+		simple := layout{regions: 2, voters: 1, hasBBR: control == "bbr"}
+		production := layout{regions: 2, voters: 3, hasBBR: control == "bbr", hasTLS: true, hasStandby: true}
 		for _, b := range []backlog{
 			{simple, wan.Mbit, 2400, 1000},
 			{simple, 10 * wan.Mbit, 2400, 8000},
@@ -121,6 +121,7 @@ func (b backlog) cross(t *testing.T) {
 	if b.voters == 1 { // six nodes at 256 kbit/s lose many packets, and their own traffic takes a share of the link
 		assert.Less(t, sent, 1.3, "20% more than the messages with their headers")
 		assert.Empty(t, problems)
+		assert.NotContains(t, aa.problems(t), "of its packets", "a full queue is congestion")
 	}
 	assert.NotRegexp(t, "as their standby|drops large packets", aa.logged(t)+bb.logged(t))
 }
@@ -129,7 +130,7 @@ func (b backlog) cross(t *testing.T) {
 func TestALinkThatHoldsUpRequestsIsNotDown(t *testing.T) {
 	slowtest.Mark(t, "check-narrow")
 	asRouter(t, func() {
-		regions := layout{regions: 2, voters: 1, control: "cubic"}.start(t)
+		regions := layout{regions: 2, voters: 1, hasBBR: true}.start(t)
 		aa, bb := regions[0], regions[1]
 		openChat(t, aa, bb)
 		heal := drop(t, "ip saddr "+aa.ip+" tcp dport 7000 tcp flags psh") // acknowledgments still pass
@@ -144,7 +145,7 @@ func TestALinkThatHoldsUpRequestsIsNotDown(t *testing.T) {
 func TestATunnelThatDropsLargePacketsGetsADetour(t *testing.T) {
 	slowtest.Mark(t, "check-narrow")
 	asRouter(t, func() {
-		regions := layout{regions: 3, voters: 1, control: "cubic", hasStandby: true}.start(t)
+		regions := layout{regions: 3, voters: 1, hasBBR: true, hasStandby: true}.start(t)
 		aa, bb := regions[0], regions[1]
 		c := openChat(t, aa, bb)
 		heal := dropOver(t, aa.site, bb.site, 1420)

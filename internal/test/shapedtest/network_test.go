@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -44,13 +45,14 @@ func shell(t *testing.T, format string, args ...any) string {
 
 // site is the network namespace of a region.
 type site struct {
-	ip     string
-	device string // the router's interface that leads there
-	pid    string // of a process in the namespace
+	ip      string
+	device  string // the router's interface that leads there
+	pid     string // of a process in the namespace
+	control string // the congestion control of its routes
 }
 
-// newSite connects a new namespace to the router. Its connections use a congestion control, such as cubic.
-func newSite(t *testing.T, number int, control string) site {
+// newSite connects a new namespace to the router. Its connections use CUBIC, unless they may ask for BBR.
+func newSite(t *testing.T, number int, hasBBR bool) site {
 	holder := exec.CommandContext(t.Context(), "unshare", "--net", "sh", "-c", "echo; exec sleep 1h")
 	out, err := holder.StdoutPipe()
 	require.NoError(t, err)
@@ -59,7 +61,16 @@ func newSite(t *testing.T, number int, control string) site {
 	_, err = bufio.NewReader(out).ReadString('\n')
 	require.NoError(t, err)
 
-	s := site{fmt.Sprintf("10.0.%d.2", number), fmt.Sprint("site", number), strconv.Itoa(holder.Process.Pid)}
+	s := site{
+		ip:      fmt.Sprintf("10.0.%d.2", number),
+		device:  fmt.Sprint("site", number),
+		pid:     strconv.Itoa(holder.Process.Pid),
+		control: "lock cubic",
+	}
+	if hasBBR {
+		s.control = "cubic"
+	}
+
 	shell(t, `
 		ip link add %[1]s type veth peer name uplink netns %[2]s
 		ip address add 10.0.%[3]d.1/24 dev %[1]s
@@ -68,8 +79,42 @@ func newSite(t *testing.T, number int, control string) site {
 			ip link set lo up
 			ip address add 10.0.%[3]d.2/24 dev uplink
 			ip link set uplink up gso_max_segs 1
-			ip route add default via 10.0.%[3]d.1 congctl %[4]s'`, s.device, s.pid, number, control)
+			ip route add default via 10.0.%[3]d.1 congctl %[4]s'`, s.device, s.pid, number, s.control)
 	return s
+}
+
+// wireTo connects two sites past the router, with a delay and a loss in each direction.
+func (s site) wireTo(t *testing.T, other site, delay time.Duration, lossPercent int) {
+	programtest.Need(t, "wirefilter", "vde_plug")
+	there, back := s.device+other.device, other.device+s.device
+	pipeline := fmt.Sprintf("--pid --kill-child dpipe vde_plug tap://%s = wirefilter -d %d -l %d = vde_plug tap://%s",
+		there, delay.Milliseconds(), lossPercent, back)
+	wire := exec.CommandContext(t.Context(), "unshare", strings.Fields(pipeline)...)
+	require.NoError(t, wire.Start())
+	t.Cleanup(func() { _ = wire.Wait() }) // it is killed
+
+	s.routeOver(t, there, other)
+	other.routeOver(t, back, s)
+}
+
+// routeOver moves a device of the router to the site, as its path to another one.
+func (s site) routeOver(t *testing.T, device string, to site) {
+	until(t, "there is no "+device, func() bool { return strings.Contains(shell(t, "ip link"), device) })
+	shell(t, `
+		ip link set %[1]s netns %[2]s
+		nsenter -t %[2]s -n sh -ec '
+			ip link set %[1]s up
+			ip route add %[3]s dev %[1]s src %[4]s congctl %[5]s'`, device, s.pid, to.ip, s.ip, s.control)
+}
+
+// loseOfGroup drops a share of the packets that arrive in the site on the connections of one group's processes.
+func (s site) loseOfGroup(t *testing.T, group, percent int) {
+	shell(t, `nsenter -t %s -n nft '
+		add table ip faults
+		add chain ip faults sent { type filter hook output priority 0; }
+		add chain ip faults received { type filter hook input priority 0; }
+		add rule ip faults sent meta skgid %d ct mark set 1
+		add rule ip faults received ct mark 1 numgen random mod 100 < %d drop'`, s.pid, group, percent)
 }
 
 // limitFrom limits what the site receives from another one, with half a second of queue.

@@ -24,12 +24,16 @@ import (
 
 var secret = []byte(strings.Repeat("s", 32))
 
+// firstGroup is the group ID of each region's first node. The others follow, so that a filter can tell them apart.
+const firstGroup = 5000
+
 // layout describes the regions of a test, which are aa, bb and cc.
 type layout struct {
 	regions, voters int
-	control         string // of congestion
+	hasBBR          bool
 	hasTLS          bool
-	hasStandby      bool // bb, for aa
+	hasStandby      bool            // bb, for aa
+	connect         func([]*region) // changes the network before the nodes start; may be nil
 }
 
 // region is a running region.
@@ -48,7 +52,7 @@ func (l layout) start(t *testing.T) (regions []*region) {
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "secret"), secret, 0o600))
 	for i, name := range []string{"aa", "bb", "cc"}[:l.regions] {
-		r := &region{site: newSite(t, i+1, l.control), name: name, log: filepath.Join(dir, name+".log")}
+		r := &region{site: newSite(t, i+1, l.hasBBR), name: name, log: filepath.Join(dir, name+".log")}
 		for n := range l.voters {
 			r.nodes = append(r.nodes, localnode.Node{
 				Name:   fmt.Sprint(name, "-", n+1),
@@ -60,6 +64,10 @@ func (l layout) start(t *testing.T) (regions []*region) {
 		}
 		regions = append(regions, r)
 	}
+	if l.connect != nil {
+		l.connect(regions)
+	}
+
 	for _, r := range regions {
 		log, err := os.Create(r.log)
 		require.NoError(t, err)
@@ -69,9 +77,10 @@ func (l layout) start(t *testing.T) (regions []*region) {
 				t.Log(r.logged(t))
 			}
 		})
-		for _, n := range r.nodes {
+		for i, n := range r.nodes {
 			file := l.configure(t, dir, regions, r, n)
-			node := exec.CommandContext(t.Context(), "nsenter", "-t", r.pid, "-n", program, "serve", "--config", file)
+			node := exec.CommandContext(t.Context(), "nsenter", "-t", r.pid, "-n", "--setgid", fmt.Sprint(firstGroup+i),
+				"setpriv", "--bounding-set=-net_admin", program, "serve", "--config", file)
 			node.Stderr = log
 			require.NoError(t, node.Start())
 			t.Cleanup(func() { _ = node.Wait() }) // it is killed
@@ -142,6 +151,7 @@ type user struct {
 
 	received atomic.Int64
 	lastAt   atomic.Pointer[time.Time] // of the latest message
+	delays   []time.Duration           // of each message; to be read once received has counted them all
 }
 
 func (r *region) signIn(t *testing.T, name string) *user {
@@ -152,6 +162,7 @@ func (r *region) signIn(t *testing.T, name string) *user {
 	cfg.Handlers.Event = func(e *event.Event) {
 		if e.Kind == event.KindMessage {
 			u.lastAt.Store(new(time.Now()))
+			u.delays = append(u.delays, time.Since(time.UnixMilli(e.Stamp.TS)))
 			u.received.Add(1)
 		}
 	}
