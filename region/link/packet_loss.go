@@ -1,7 +1,6 @@
 package link
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/parley-chat/parley/internal/transport"
@@ -20,7 +19,7 @@ func (s *Service) watchReader(ctx context.Context, q *linkpb.ReadRequest) {
 	conn := rpc.ConnOf(ctx)
 	transport.PreferBBR(conn)
 
-	to := cmp.Or(q.GetVia(), q.GetRegion())
+	to := q.GetNextHop()
 	if l := s.tunnels.links.Load(); l != nil && l.allPeers()[to] != nil {
 		l.loss.Watch(conn, to)
 	}

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -244,7 +245,7 @@ func (r *reader) readRequest(position *logpb.LinkPosition) *linkpb.ReadRequest {
 	return &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones, Read: positionChecks(position),
-		Ahead: r.ahead != nil, Via: r.peer.conn.route().via,
+		Ahead: r.ahead != nil, NextHop: cmp.Or(r.peer.conn.route().via, r.region.Name()),
 	}
 }
 

@@ -190,7 +190,7 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 		return nil, err
 	}
 	clock := s.clockAtRequest()
-	transport.PreferBBR(rpc.ConnOf(ctx)) // a node that reads no rows still gets files and relayed frames
+	transport.PreferBBR(rpc.ConnOf(ctx)) // a node that reads no rows still gets files and history
 
 	reply := &linkpb.GreetReply{
 		Region:    s.region.Name(),
@@ -372,6 +372,8 @@ func (s *Service) Travel(stream grpc.BidiStreamingServer[linkpb.RelayedFrames, l
 	if first.GetEntryPoint() == nil {
 		return status.Error(codes.InvalidArgument, "entry_point: missing from the first message")
 	}
+	transport.PreferBBR(rpc.ConnOf(stream.Context())) // relays have connections of their own
+
 	rc := &RoamingClient{
 		stream:  stream,
 		Region:  first.GetEntryPoint().GetRegion(),

@@ -340,10 +340,10 @@ type ReadRequest struct {
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"` // of the reader's log: both regions need the same number
 	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`  // the log to which the position belongs; if the region has another one, the answer names it and ends
 	After         uint64                 `protobuf:"varint,5,opt,name=after,proto3" json:"after,omitempty"`
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`  // those that the reader holds: it gets nothing of the rooms of other zones
-	Read          []*logpb.PositionCheck `protobuf:"bytes,3300,rep,name=read,proto3" json:"read,omitempty"`    // in this region's logs, without the reader's name
-	Ahead         bool                   `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"` // the region reads ahead, and still needs the earlier rows: see read_ahead.go
-	Via           string                 `protobuf:"bytes,4000,opt,name=via,proto3" json:"via,omitempty"`      // the region that carries the reader's detour
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                    // those that the reader holds: it gets nothing of the rooms of other zones
+	Read          []*logpb.PositionCheck `protobuf:"bytes,3300,rep,name=read,proto3" json:"read,omitempty"`                      // in this region's logs, without the reader's name
+	Ahead         bool                   `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"`                   // the region reads ahead, and still needs the earlier rows: see read_ahead.go
+	NextHop       string                 `protobuf:"bytes,4000,opt,name=next_hop,json=nextHop,proto3" json:"next_hop,omitempty"` // the reader's region, or the one that carries its detour; released binaries don't say
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -434,9 +434,9 @@ func (x *ReadRequest) GetAhead() bool {
 	return false
 }
 
-func (x *ReadRequest) GetVia() string {
+func (x *ReadRequest) GetNextHop() string {
 	if x != nil {
-		return x.Via
+		return x.NextHop
 	}
 	return ""
 }
@@ -2227,7 +2227,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\"?\n" +
 	"\x0fChangeRoomReply\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xf5\x01\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xfe\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2236,8 +2236,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05after\x18\x05 \x01(\x04R\x05after\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x121\n" +
 	"\x04read\x18\xe4\x19 \x03(\v2\x1c.parley.log.v1.PositionCheckR\x04read\x12\x15\n" +
-	"\x05ahead\x18\xbc\x1e \x01(\bR\x05ahead\x12\x11\n" +
-	"\x03via\x18\xa0\x1f \x01(\tR\x03via\"\xca\x01\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\bR\x05ahead\x12\x1a\n" +
+	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop\"\xca\x01\n" +
 	"\x04Rows\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x124\n" +
 	"\x05items\x18\x02 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x14\n" +

@@ -326,10 +326,10 @@ func (m *ReadRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
-	if len(m.Via) > 0 {
-		i -= len(m.Via)
-		copy(dAtA[i:], m.Via)
-		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Via)))
+	if len(m.NextHop) > 0 {
+		i -= len(m.NextHop)
+		copy(dAtA[i:], m.NextHop)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.NextHop)))
 		i--
 		dAtA[i] = 0x1
 		i--
@@ -2379,7 +2379,7 @@ func (m *ReadRequest) SizeVT() (n int) {
 	if m.Ahead {
 		n += 4
 	}
-	l = len(m.Via)
+	l = len(m.NextHop)
 	if l > 0 {
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
@@ -4032,7 +4032,7 @@ func (m *ReadRequest) UnmarshalVT(dAtA []byte) error {
 			m.Ahead = bool(v != 0)
 		case 4000:
 			if wireType != 2 {
-				return fmt.Errorf("proto: wrong wireType = %d for field Via", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field NextHop", wireType)
 			}
 			var stringLen uint64
 			for shift := uint(0); ; shift += 7 {
@@ -4060,7 +4060,7 @@ func (m *ReadRequest) UnmarshalVT(dAtA []byte) error {
 			if postIndex > l {
 				return io.ErrUnexpectedEOF
 			}
-			m.Via = string(dAtA[iNdEx:postIndex])
+			m.NextHop = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
