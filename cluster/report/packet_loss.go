@@ -5,7 +5,7 @@ import (
 	"github.com/parley-chat/parley/internal/transport"
 )
 
-// PacketLoss is the share of a node's packets to another node or a region that were lost, within the last minute.
+// PacketLoss is the latest loss of a node's packets to another node or a region. It is at most a minute old.
 type PacketLoss struct {
 	To       string  `json:"to"`
 	Percent  float64 `json:"percent"`

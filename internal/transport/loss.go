@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Packets to a peer count as being lost if that has happened in minLossySamples of the last lossWindow samples, and to
-// minLossPercent of their segments. A single burst, such as after a cut, doesn't count.
+// A peer is lossy if at least minLossySamples of its last lossWindow samples show loss, and at least minLossPercent of
+// the segments were lost. A single burst, such as after a cut, doesn't count.
 const (
 	lossWindow      = 20
 	minLossySamples = 5
 	minLossPercent  = 1
-	// cleanSamples is how many samples in a row end a loss.
-	cleanSamples = 4
+	// cleanSamples samples in a row end a loss. Each needs minCleanSegments, because an idle link proves nothing.
+	cleanSamples, minCleanSegments = 4, 10
 	// lossMemory is how long a loss remains recent. A detour may have taken away the traffic that showed it.
 	lossMemory = time.Minute
 	// fullQueueDelay is the queuing from which lost packets are a sign of too little bandwidth, and don't count.
@@ -168,7 +168,9 @@ func lossIn(samples []lossSample) (loss Loss, isOngoing bool) {
 	for _, s := range samples[first:] {
 		sent += s.sent
 		lost += s.lost
-		clean++
+		if s.sent >= minCleanSegments {
+			clean++
+		}
 		if s.lost > 0 {
 			lossy++
 			clean = 0
