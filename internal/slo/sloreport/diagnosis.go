@@ -33,7 +33,7 @@ func (b *Builder) diagnose() (grouped, byLink []Incident) {
 		}
 		records[n] = upgradeReleased(i)
 	}
-	records = join(locatePacketLoss(records), true)
+	records = join(locatePacketLoss(records, later(b.cfg.Now, b.cfg.To)), true)
 	records = b.addUnreachable(b.confirmOutages(records))
 	nameLostMajorities(records)
 	records = join(pairCutOffNodes(removeSymptoms(records)), false)
@@ -97,7 +97,7 @@ func upgradeReleased(i slo.Incident) slo.Incident {
 // records that may only be one node's view, because each may have a different explanation.
 func join(records []slo.Incident, byObserver bool) (joined []slo.Incident) {
 	isView := func(i slo.Incident) bool {
-		return byObserver && (i.Kind == slo.KindNodeDown || i.Kind == slo.KindNoLeader)
+		return byObserver && (i.Kind == slo.KindNodeDown || i.Kind == slo.KindNoLeader || i.Kind == slo.KindLinkLossy)
 	}
 	compare := func(a, b slo.Incident) int {
 		order := cmp.Or(strings.Compare(a.Region, b.Region), strings.Compare(a.Kind, b.Kind),
@@ -181,7 +181,8 @@ func explains(fault, i slo.Incident) bool {
 	case slo.KindPacketLoss:
 		return isHere && (fault.Kind == slo.KindOutage || fault.Kind == slo.KindNodeCutOff)
 	case slo.KindLinkLossy:
-		return fault.Kind == slo.KindPacketLoss && (isHere || fault.Region == i.Peer)
+		isAtSender := fault.Region == i.Peer && (fault.Node == "" || fault.Node == i.Observer)
+		return fault.Kind == slo.KindPacketLoss && (isHere || isAtSender)
 	case slo.KindLinkDown, slo.KindLinkSlow, slo.KindLinkFlapping:
 		if fault.Kind == slo.KindLinkLossy { // a round trip includes both directions
 			isSameLink := (isHere && fault.Peer == i.Peer) || (fault.Region == i.Peer && fault.Peer == i.Region)
@@ -190,7 +191,8 @@ func explains(fault, i slo.Incident) bool {
 		if !isHere && fault.Region != i.Peer {
 			return false
 		}
-		if fault.Node != "" && fault.Kind != slo.KindPacketLoss { // the link only had to move to another node
+		keepsLink := fault.Kind == slo.KindPacketLoss && i.Kind != slo.KindLinkDown
+		if fault.Node != "" && !keepsLink { // the link only had to move to another node
 			return i.End.Sub(fault.Start) <= recoverySlack+noticeSlack && i.Start.Sub(fault.Start) <= noticeSlack
 		}
 		return true

@@ -95,6 +95,14 @@ func TestRecordsOfAFaultBecomeOneIncident(t *testing.T) {
 		},
 		want: []string{"packet loss between nodes a1 and a2 40-50", "node a3 losing packets 10-22"},
 	}, {
+		name: "other faults while a node loses packets",
+		records: []slo.Incident{
+			observed("a1", slo.KindPacketLoss, "a3", 1, 60), observed("a3", slo.KindPacketLoss, "a2", 1, 60),
+			observed("a1", slo.KindPacketLoss, "a2", 20, 25), observed("a1", slo.KindLinkLossy, "b", 11, 21),
+			observed("a1", link, "c", 30, 50),
+		},
+		want: []string{"link c to a down 30-50", "link a to b losing packets 11-21", "node a3 losing packets 1-60"},
+	}, {
 		name: "a region that loses packets",
 		records: []slo.Incident{
 			observed("a1", slo.KindPacketLoss, "a2", 10, 20), observed("a2", slo.KindPacketLoss, "a3", 10, 20),

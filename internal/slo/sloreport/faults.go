@@ -57,6 +57,8 @@ func (f *fault) leadsTo(other *fault) bool {
 	case other.Kind == slo.KindUnreachable: // it spends budget itself unless it begins and ends with another fault
 		return f.hasRegion(other.Region) && !f.isDowntime() && f.Kind != slo.KindElection &&
 			other.Start.Sub(f.Start) <= 2*reactionTime && other.end.Sub(f.end) <= 2*reactionTime
+	case f.Kind == slo.KindLinkLossy && other.end.Sub(f.end) > 2*reactionTime: // such as a real cut of that link
+		return false
 	case f.isLinkGroup():
 		return other.isLink() && other.hasRegion(f.Region)
 	case other.isLinkGroup():

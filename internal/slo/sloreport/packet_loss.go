@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parley-chat/parley/internal/slo"
 )
 
 // locatePacketLoss turns what senders have recorded into incidents of the place that loses the packets: a link, a node
 // or a region.
-func locatePacketLoss(records []slo.Incident) (located []slo.Incident) {
+func locatePacketLoss(records []slo.Incident, now time.Time) (located []slo.Incident) {
 	var inRegions []slo.Incident
 	for _, i := range records {
 		switch i.Kind {
@@ -29,16 +30,16 @@ func locatePacketLoss(records []slo.Incident) (located []slo.Incident) {
 	})
 	for len(inRegions) > 0 {
 		var merged slo.Incident
-		merged, inRegions = mergePacketLoss(inRegions)
+		merged, inRegions = mergePacketLoss(inRegions, now)
 		located = append(located, merged)
 	}
 	return located
 }
 
 // mergePacketLoss merges the first of some sorted records with those that overlap it, or nearly do.
-func mergePacketLoss(records []slo.Incident) (merged slo.Incident, rest []slo.Incident) {
+func mergePacketLoss(records []slo.Incident, now time.Time) (merged slo.Incident, rest []slo.Incident) {
 	merged = records[0]
-	var paths [][2]string
+	lossyFor := make(map[[2]string]time.Duration)
 	for rest = records; len(rest) > 0; rest = rest[1:] {
 		i := rest[0]
 		if len(rest) < len(records) && (i.Region != merged.Region || i.Start.Sub(merged.End) > noticeSlack) {
@@ -47,7 +48,14 @@ func mergePacketLoss(records []slo.Incident) (merged slo.Incident, rest []slo.In
 
 		merged.End = later(merged.End, i.End)
 		if i.Node != "" { // released binaries name no node
-			paths = append(paths, [2]string{i.Observer, i.Node})
+			lossyFor[[2]string{i.Observer, i.Node}] += earlier(i.End, now).Sub(i.Start)
+		}
+	}
+
+	var paths [][2]string
+	for path, lasted := range lossyFor {
+		if lasted >= earlier(merged.End, now).Sub(merged.Start)/10 { // a stray record must not clear the node at fault
+			paths = append(paths, path)
 		}
 	}
 
