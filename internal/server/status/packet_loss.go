@@ -42,12 +42,15 @@ func (l *problemList) addNodeLoss(s *admin.Status) {
 // addLinkLoss adds a link's packet loss in either direction, and reports whether there is any. The link isn't blamed
 // for a node that also loses packets within the region.
 func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (isLossy bool) {
-	_, atFault := lossInRegion(s)
+	inRegion, atFault := lossInRegion(s)
+	isWidespread := inRegion > 0 && len(atFault) == 0
+
 	var percent float64
-	var withoutBBR []string
+	var senders, withoutBBR []string
 	count := func(localEnd, sender string, loss report.PacketLoss) {
 		isLossy = true
-		if !slices.Contains(atFault, localEnd) {
+		if !isWidespread && !slices.Contains(atFault, localEnd) {
+			senders = append(senders, sender)
 			percent = max(percent, loss.Percent)
 		}
 		if loss.LacksBBR {
@@ -67,8 +70,9 @@ func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (isLos
 	}
 
 	if percent > 0 {
-		l.add(link.Region, "the direct link loses up to %.0f%% of its packets: "+
-			"check the path for faults, rate limits and overload", percent)
+		slices.Sort(senders)
+		l.add(link.Region, "the direct link loses up to %.0f%% of the packets from %s: "+
+			"check the path for faults, rate limits and overload", percent, strings.Join(senders, ", "))
 	}
 	if len(withoutBBR) > 0 {
 		slices.Sort(withoutBBR)

@@ -35,7 +35,7 @@ func TestLossyLinkNeedsBBRAndNotBandwidth(t *testing.T) {
 
 	var l problemList
 	l.addLinks(s)
-	want := []string{"^bb .* loses up to 2%", "^bb BBR is unavailable on aa-1, bb-1,", "^cc .* loses up to 5%", "^dd .* add bandwidth"}
+	want := []string{"^bb .* loses up to 2%", "^bb BBR is unavailable on aa-1, bb-1,", "^cc .* loses up to 5% of the packets from aa-1:", "^dd .* add bandwidth"}
 	require.Len(t, l, len(want))
 	for i, p := range l {
 		require.Regexp(t, want[i], p.Where+" "+p.What)

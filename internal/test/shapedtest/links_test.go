@@ -121,7 +121,7 @@ func (b backlog) cross(t *testing.T) {
 	if b.voters == 1 { // six nodes at 256 kbit/s lose many packets, and their own traffic takes a share of the link
 		assert.Less(t, sent, 1.3, "20% more than the messages with their headers")
 		assert.Empty(t, problems)
-		assert.NotContains(t, aa.problems(t), "of its packets", "a full queue is congestion")
+		assert.NotContains(t, aa.problems(t), "of the packets", "a full queue is congestion")
 	}
 	assert.NotRegexp(t, "as their standby|drops large packets", aa.logged(t)+bb.logged(t))
 }

@@ -96,7 +96,7 @@ func crossLossyLink(t *testing.T, hasBBR bool) {
 	c.stream(t)
 
 	for _, r := range []*region{aa, bb} {
-		problems := untilSays(t, r.problems, `\{(aa|bb) the direct link loses up to \d%`)
+		problems := untilSays(t, r.problems, `\{(aa|bb) the direct link loses up to \d+% of the packets from aa-1`)
 		t.Log(r.name, problems)
 		assert.Equal(t, !hasBBR, strings.Contains(problems, "BBR is unavailable on aa-1"))
 		assert.NotRegexp(t, `\{(aa|bb) the link is congested|\{cc the direct link loses`, problems)
