@@ -219,6 +219,36 @@ func TestClientMovesToANearerRegion(t *testing.T) {
 	}
 }
 
+func TestBrieflySlowNetworkMovesNoClient(t *testing.T) {
+	play(t, func(cfg *Config) {
+		cfg.URLs, cfg.Roam = []string{"http://near.test"}, true
+	}, func(t *testing.T, s *server, _ *Client, _ *record) {
+		slowUntil := time.Now().Add(minCheckDelay + 2*time.Second)
+		s.show(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+			if q.URL.Path != "/readyz" {
+				_, _ = w.Write([]byte(`{"region":"near","regions":[{"name":"far","url":"http://far.test"}]}`))
+				return
+			}
+			distance := map[string]time.Duration{"near.test": 20 * time.Millisecond, "far.test": 110 * time.Millisecond}[q.Host]
+			if time.Now().Before(slowUntil) {
+				distance += 500 * time.Millisecond
+			}
+			time.Sleep(distance) // virtual time
+		}))
+		p, _ := s.welcome(wire.Welcome{})
+		ping := next[*wire.Ping](p)
+		require.Equal(t, map[string]float64{"near": 20, "far": 110}, ping.RTT)
+
+		p.send(&wire.Pong{Re: ping.ID})
+		p.answerPings()
+		select {
+		case <-p.ended:
+			require.Fail(t, "it has left the nearest region")
+		case <-time.After(time.Minute): // virtual time
+		}
+	})
+}
+
 // A client near its region measures no others.
 func TestNearClientMeasuresNothingElse(t *testing.T) {
 	require.False(t, canBeNearer(0, 19*time.Millisecond))

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -99,9 +98,6 @@ func (l *connection) findNearer(web *http.Client, url string, nodeLocation locat
 		return d
 	}
 	measured := make(map[string]float64)
-	if current != unreachable {
-		measured[nodeLocation.Region] = milliseconds(current)
-	}
 	for _, r := range nodeLocation.Regions {
 		at, err := endpoints([]string{r.URL})
 		if err != nil || r.Name == nodeLocation.Region || r.Unreachable || known[at[0]] ||
@@ -112,6 +108,8 @@ func (l *connection) findNearer(web *http.Client, url string, nodeLocation locat
 			measured[r.Name] = milliseconds(d)
 		}
 	}
+
+	home, toHome := "", unreachable
 	if _, isRoaming := l.c.endpoints.current(); isRoaming {
 		for _, own := range l.c.endpoints.configured {
 			if !known[own] {
@@ -119,17 +117,33 @@ func (l *connection) findNearer(web *http.Client, url string, nodeLocation locat
 			}
 		}
 		if welcome.Region != welcome.Home {
-			nearest = cmp.Or(l.findHome(web, welcome.Home, nodeLocation.Regions, shortest+sameDistance), nearest)
+			home, toHome = l.findHome(web, welcome.Home, nodeLocation.Regions, shortest+sameDistance)
 		}
 	}
+
+	// The client's own network may have been slow at first. That must neither move it nor reach the server.
+	if nearest != "" || home != "" {
+		current = min(current, l.distance(web, url))
+	}
 	if nodeLocation.Region != "" && current != unreachable {
+		measured[nodeLocation.Region] = milliseconds(current)
 		l.reportDistances(measured)
 	}
-	return nearest
+
+	switch {
+	case home != "" && toHome <= current+sameDistance:
+		return home
+	case wire.IsClearlyShorter(shortest, current):
+		return nearest
+	}
+	return ""
 }
 
-// findHome returns a URL of the home region that is ready and within a distance, or "". It prefers the configured URLs.
-func (l *connection) findHome(web *http.Client, home string, regions []distance, within time.Duration) string {
+// findHome returns a URL of the home region that is ready and within a distance, or "", and its distance. It prefers
+// the configured URLs.
+func (l *connection) findHome(
+	web *http.Client, home string, regions []distance, within time.Duration,
+) (string, time.Duration) {
 	var urls []string
 	for _, own := range l.c.endpoints.configured {
 		var at location
@@ -144,10 +158,10 @@ func (l *connection) findHome(web *http.Client, home string, regions []distance,
 	}
 	for _, url := range urls {
 		if d := l.distance(web, url); d != unreachable && d <= within {
-			return url
+			return url, d
 		}
 	}
-	return ""
+	return "", unreachable
 }
 
 // canBeNearer reports whether a region may be clearly nearer to the client than the current one, whose distance is

@@ -540,10 +540,14 @@ export class Connection {
   async #isOwnBetter() {
     const { region, home } = this.welcome;
     const isRelayedToOwn = region !== home && this.places.own.name === home;
-    const [own, connected] = [await this.#distance(this.places.own), await this.#distance(this.places.at)];
+    let connected = await this.#distance(this.places.at);
+    const own = await this.#distance(this.places.own);
+    const isBetter = () => isNearer(own, connected)
+      || (isRelayedToOwn && own !== Infinity && own <= connected + SAME_DISTANCE);
+    if (isBetter()) connected = Math.min(connected, await this.#distance(this.places.at)); // as in findNearer
     const { name } = this.places.own;
     if (name && connected !== Infinity && isNearer(own, connected)) this.rtt = { [name]: own, [region]: connected };
-    return isNearer(own, connected) || (isRelayedToOwn && own !== Infinity && own <= connected + SAME_DISTANCE);
+    return isBetter();
   }
 
   // distance returns the round trip to a place, in ms.
@@ -561,8 +565,8 @@ export class Connection {
   // findNearer measures the round trips to the regions, sends them with the next ping, and moves to a region that is clearly nearer.
   async #findNearer() {
     const { socket } = this;
-    const here = await this.#distance(this.places.at);
-    const rtt = { [this.places.at.name]: here };
+    let here = await this.#distance(this.places.at);
+    const rtt = {};
     let [nearest, shortest] = [null, here];
     for (const place of this.places.others) {
       if (isCookie(this.token) && !this.places.knowing.has(place.name)) continue;
@@ -573,9 +577,11 @@ export class Connection {
       rtt[place.name] = there;
       if (isNearer(there, here) && there < shortest) [nearest, shortest] = [place, there];
     }
+    // The client's own network may have been slow at first. That must neither move it nor reach the server.
+    if (nearest) here = Math.min(here, await this.#distance(this.places.at));
     if (this.socket !== socket || this.state !== 'online' || here === Infinity) return; // the connection has changed meanwhile
-    this.rtt = rtt;
-    if (!nearest) {
+    this.rtt = { [this.places.at.name]: here, ...rtt };
+    if (!nearest || !isNearer(shortest, here)) {
       this.due.delete('nearer');
       return;
     }

@@ -210,7 +210,7 @@ test('a region that does not answer is left for another, and returned to when it
   await t.time.pass(35_000);
   assert.equal(t.hosts().length, 3, 'as long as it is not ready, nothing changes');
   t.ready = true;
-  await t.time.pass(6000);
+  for (let i = 0; i < 7; i++) await t.time.pass(1000);
   assert.deepEqual(t.hosts().slice(3), ['us-east']);
   await t.online('us-east');
   assert.deepEqual([t.connection.state, t.connection.places.away], ['online', false]);
@@ -222,7 +222,7 @@ test('a client in its home region returns only to a host that is clearly nearer'
   await t.time.pass(60_000);
   assert.deepEqual(t.hosts().slice(3), []);
   t.distance = 80;
-  await t.time.pass(15_000);
+  for (let i = 0; i < 15; i++) await t.time.pass(1000);
   assert.equal(t.hosts()[3], 'us-east');
 });
 
@@ -251,7 +251,7 @@ test('one that is ready but does not serve is returned to ever more seldom', asy
     while (t.hosts().at(-1) !== 'eu-west') await t.lose();
     await t.online('eu-west');
   }
-  assert.deepEqual(returns, [11_000, 21_000, 41_000], 'and a moment to see how far both are');
+  assert.deepEqual(returns, [12_000, 22_000, 42_000], 'and a moment to see how far both are');
 });
 
 test('a device without a network says nothing of the regions', async () => {

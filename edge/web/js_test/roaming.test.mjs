@@ -106,6 +106,36 @@ test('the client reports its round trips before it returns to a nearer region', 
   assert.deepEqual(reports[0], { at: OTHER, 'us-east': 3, 'eu-west': 90 });
 });
 
+test('a briefly slow network neither moves the client nor makes it report a nearer region', async () => {
+  for (const [near, far] of [[OWN, OTHER], [OTHER, OWN]]) {
+    for (let firstSlow = 0; firstSlow <= 10; firstSlow++) {
+      const rtt = { [near]: 20, [far]: 110 };
+      /** @type {any[]} */
+      const reports = [];
+      let requests = -Infinity;
+      /** @param {any} env */
+      const connect = (env) => connectLibrary({
+        ...env,
+        async fetch(/** @type {string} */ url) {
+          const isSlow = requests >= firstSlow && requests < firstSlow + 4;
+          requests++;
+          if (isSlow) await new Promise((resolve) => { env.setTimeout(resolve, 500); });
+          return env.fetch(url);
+        },
+      });
+      const { pass } = await start(rtt, { reports, connect });
+      assert.equal(await pass(near === OWN ? 5000 : 325_000), near); // just before it measures
+
+      requests = 0;
+      reports.length = 0;
+      for (let i = 0; i < 10; i++) assert.equal(await pass(5000), near, `slow from request ${firstSlow}`);
+      assert.ok(requests > 0);
+      const [here, there] = near === OWN ? ['us-east', 'eu-west'] : ['eu-west', 'us-east'];
+      assert.deepEqual(reports.filter((report) => report[there] < report[here]), []);
+    }
+  }
+});
+
 test('no request fails because the client moves to a nearer region, or returns', async () => {
   const rtt = { [OWN]: 100, [OTHER]: 30 };
   const { pass, client, net } = await start(rtt, { connect: connectPage });
