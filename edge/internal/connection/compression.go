@@ -3,6 +3,8 @@ package connection
 import (
 	"bytes"
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -13,14 +15,34 @@ const minCompressedBytes = 1000
 
 const extensionsHeader, deflateExtension = "Sec-WebSocket-Extensions", "permessage-deflate"
 
-// offersCompression reports whether a client's handshake offers the extension of RFC 7692.
+// deflateParameter matches the valid parameters of RFC 7692 that the server's one response satisfies: no context
+// takeover, and full windows. server_max_window_bits isn't among them, since a frame is compressed once for everyone.
+var deflateParameter = regexp.MustCompile(
+	`^((server|client)_no_context_takeover|client_max_window_bits(\s*=\s*([89]|1[0-5]|"([89]|1[0-5])"))?)$`)
+
+// offersCompression reports whether a client's handshake has an offer of RFC 7692 that the server can accept.
 func offersCompression(h http.Header) bool {
-	for offer := range strings.SplitSeq(strings.Join(h.Values(extensionsHeader), ","), ",") {
-		if name, _, _ := strings.Cut(offer, ";"); strings.TrimSpace(name) == deflateExtension {
-			return true
-		}
+	offers := strings.Split(strings.Join(h.Values(extensionsHeader), ","), ",")
+	return slices.ContainsFunc(offers, isAcceptableOffer)
+}
+
+// isAcceptableOffer reports whether an offer is for compression, and has no unsupported or repeated parameter.
+func isAcceptableOffer(offer string) bool {
+	parts := strings.Split(offer, ";")
+	if strings.TrimSpace(parts[0]) != deflateExtension {
+		return false
 	}
-	return false
+
+	seen := make(map[string]bool)
+	for _, parameter := range parts[1:] {
+		name, _, _ := strings.Cut(parameter, "=")
+		name = strings.TrimSpace(name)
+		if seen[name] || !deflateParameter.MatchString(strings.TrimSpace(parameter)) {
+			return false
+		}
+		seen[name] = true
+	}
+	return true
 }
 
 // mayCompress reports whether a frame is of a type that can be large and never has a token or another credential, which

@@ -204,6 +204,19 @@ func TestCompressionNeedsTheExactOffer(t *testing.T) {
 		"permessage-deflate; client_max_window_bits": true,
 		"other, permessage-deflate":                  true,
 		"x-permessage-deflate":                       false,
+
+		"permessage-deflate; server_no_context_takeover; client_no_context_takeover": true,
+		"permessage-deflate; server_max_window_bits=10, permessage-deflate":          true,
+		"permessage-deflate; server_max_window_bits=10":                              false,
+		"permessage-deflate; server_max_window_bits=15":                              false,
+		"permessage-deflate; client_max_window_bits=8":                               true,
+		`permessage-deflate ; client_max_window_bits = "15"`:                         true,
+		"permessage-deflate; client_max_window_bits=16":                              false,
+		"permessage-deflate; client_max_window_bits=08":                              false,
+		"permessage-deflate; client_max_window_bits=":                                false,
+		"permessage-deflate; client_max_window_bits; client_max_window_bits=9":       false,
+		"permessage-deflate; server_no_context_takeover=1":                           false,
+		"permessage-deflate; unknown":                                                false,
 	} {
 		h := make(http.Header)
 		h.Set(extensionsHeader, offer)
