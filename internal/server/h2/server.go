@@ -16,9 +16,12 @@ const (
 	maxStreams = 160
 	// frameBytes is the protocol's smallest frame limit. Progress is visible only in whole frames.
 	frameBytes = 16 << 10
-	// streamWindow is how much of a body may be unread. A connection has twice as much, so that one upload that waits
-	// for the file storage blocks no other request.
-	streamWindow = 1 << 20
+	// connectionWindow bounds the memory for a connection's unread bodies, whoever sends them. It is the most that
+	// net/http documents as valid, and about what Linux lets a TCP connection have in flight.
+	connectionWindow = 4<<20 - 1
+	// streamWindow is how much of one body may be unread, and so how much an upload sends per round trip. It leaves
+	// room, so that one upload that waits for the file storage blocks no other request.
+	streamWindow = connectionWindow - 256<<10
 	// readGap and writeGap are the longest pauses that a slow link explains. The kernel accepts writes in bursts.
 	readGap, writeGap = 10 * time.Second, time.Minute
 )
@@ -33,7 +36,7 @@ func Configure(s *http.Server) {
 		MaxConcurrentStreams:          maxStreams,
 		MaxReadFrameSize:              frameBytes,
 		MaxReceiveBufferPerStream:     streamWindow,
-		MaxReceiveBufferPerConnection: 2 * streamWindow,
+		MaxReceiveBufferPerConnection: connectionWindow,
 		WriteByteTimeout:              writeGap, // a stream can't be reset while its connection is blocked
 	}
 	s.ConnContext = func(ctx context.Context, socket net.Conn) context.Context {
@@ -57,6 +60,11 @@ func Configure(s *http.Server) {
 		defer c.streams.Add(-1)
 		stream := newStream(w, r, c, s)
 		defer stream.end()
+		if r.ContentLength != 0 {
+			// net/http returns a canceled stream's share of the window at once, but would keep its bytes.
+			stop := context.AfterFunc(r.Context(), func() { _ = stream.body.Close() })
+			defer stop()
+		}
 		r = r.WithContext(context.WithValue(r.Context(), extraKey{}, isExtra))
 		r.Body = stream.body
 		next.ServeHTTP(stream, r)
