@@ -17,13 +17,13 @@ func (r Reader) LatestEdit(conv event.Conv, id event.ID) (*event.Event, error) {
 		return nil, err
 	}
 	if e == nil {
-		return r.latestEditOf(conv, []event.ID{id}, nil, isStandingEdit)
+		return r.latestEditOfCopies(conv, []event.ID{id}, nil, isStandingEdit)
 	}
-	return r.latestEditOfEvent(e)
+	return r.LatestEditOf(e)
 }
 
-// latestEditOfEvent is LatestEdit for an event that is stored here.
-func (r Reader) latestEditOfEvent(e *event.Event) (*event.Event, error) {
+// LatestEditOf is LatestEdit for an event that is stored here.
+func (r Reader) LatestEditOf(e *event.Event) (*event.Event, error) {
 	if e.IsDeleted() && e.Kind != event.KindDup {
 		return nil, nil // so are all its edits
 	}
@@ -32,7 +32,7 @@ func (r Reader) latestEditOfEvent(e *event.Event) (*event.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.latestEditOf(e.Conv, copies, nil, isStandingEdit)
+	return r.latestEditOfCopies(e.Conv, copies, nil, isStandingEdit)
 }
 
 func isStandingEdit(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() }

@@ -151,6 +151,6 @@ func (t *txn) isPreviewedEdit(c *conversation, e *event.Event) (bool, error) {
 		return false, err
 	}
 
-	latest, err := t.latestEditOfEvent(message)
+	latest, err := t.LatestEditOf(message)
 	return latest != nil && latest.ID() == e.ID(), err
 }

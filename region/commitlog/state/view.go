@@ -227,7 +227,7 @@ func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, erro
 	if err != nil || e == nil {
 		return nil, err
 	}
-	latest, err := r.latestEditOfEvent(e)
+	latest, err := r.LatestEditOf(e)
 	if latest != nil && !latest.Stored && latest.HasContent() {
 		e.Text, e.Data, e.Mentions = latest.Text, latest.Data, latest.Mentions
 	}
