@@ -1,10 +1,8 @@
 package search
 
 import (
-	"encoding/json"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/event"
@@ -35,24 +33,4 @@ func TestArabicWordsMatchWithAndWithoutPrefixes(t *testing.T) {
 			}
 		}
 	}
-}
-
-// Format 3 lacks the forms of Arabic words without their prefixes.
-func TestIndexOfAnEarlierFormatIsBuiltAgain(t *testing.T) {
-	w := newWorld(t)
-	room := w.room("a room", "ann")
-	w.post(&event.Event{Conv: room, From: "ann", Text: "العالم"})
-	w.waitForIndexes()
-	x := w.indexes.indexers[room.Shard(2)].index
-	low, high := (&clause{text: "عالم"}).keys()
-	require.NoError(t, x.db.DeleteRange(low, high, pebble.NoSync))
-	m := *x.meta.Load()
-	m.Format = 3
-	value, err := json.Marshal(m)
-	require.NoError(t, err)
-	require.NoError(t, x.db.Set([]byte{tableMeta}, value, pebble.NoSync))
-	w.close()
-	w.open()
-	w.post(&event.Event{Conv: room, From: "ann", Text: "later"}) // so that the earlier index does not count as current
-	require.Equal(t, []string{"العالم"}, w.find("ann", `"عالم"`))
 }

@@ -17,15 +17,23 @@
 //
 // # The index
 //
-// It is a Pebble database with a list of messages for each word, by conversation. A search loads the lists of rare
-// words, and compares them with the others in the conversations of the user. It begins with the latest active one, and
-// ends when no other one can have later matches. The lists have the places of the words in the messages, for phrases
-// and ranks.
+// It is a Pebble database; keys.go has its tables. A new or edited message is first stored whole, and also kept in
+// memory. About 8,000 of these recent messages then become a segment, which has one list for each word. A list has the
+// positions of the word in the messages, for phrases and ranks, and a tag of their conversations. removal.go describes
+// how a message leaves its segment.
+//
+// A search reads the recent messages, and then the lists of the segments, from the latest on, until no other one can
+// change the page. If the user's conversations are small, or a prefix begins too many words, it reads the messages of
+// those conversations instead of lists.
 //
 // # Edge cases and reasons
 //
 //   - Parley has its own index because bleve was too slow. On two AMD EPYC cores, bleve took 0.2 ms to index a message,
 //     and 0.4 to 1.1 s to find a common word among 300,000 messages.
+//   - Pebble's cost depends mostly on the number of keys. A key for each word of each message would make five times as
+//     many as segments do.
+//   - Segments aren't merged. Each costs a search one key per word, and is deleted with its last message.
+//   - A search that begins in the instant in which an older message's edit is written may miss that message.
 //
 // # Ownership
 //

@@ -1,32 +1,13 @@
 package search
 
 import (
-	"bytes"
-	"cmp"
 	"encoding/binary"
 	"errors"
 	"slices"
 	"strings"
 
-	"github.com/cespare/xxhash/v2"
-
 	"github.com/parley-chat/parley/region/event"
 )
-
-// placeBytes is the length of a place, see placeOf.
-const placeBytes = 10
-
-// placeOf returns the place of a message in the index of its conversation, which has the latest message first. A place
-// is the stamp, and two bytes of a hash that tell messages of other regions or epochs apart.
-func placeOf(e *event.Event) []byte {
-	p := binary.BigEndian.AppendUint64(make([]byte, 0, placeBytes), ^(uint64(e.Stamp.TS)<<16 | uint64(e.Stamp.N)))
-	hash := xxhash.Sum64String(e.Origin) ^ uint64(e.Stamp.Epoch)*0x9e3779b97f4a7c15
-	return binary.BigEndian.AppendUint16(p, uint16(hash>>48))
-}
-
-// timePrefix returns the bytes with which the places of all messages of a time begin, in Unix milliseconds. Earlier
-// messages have greater places.
-func timePrefix(ts int64) []byte { return placeOf(&event.Event{Stamp: event.Stamp{TS: ts}})[:6] }
 
 // document is a message as the index stores it.
 type document struct {
@@ -60,7 +41,9 @@ func documentOf(e *event.Event, text string) *document {
 }
 
 func (d *document) addWords(text string) {
-	for _, w := range readingsOf(text) {
+	readings := readingsOf(text)
+	d.words = slices.Grow(d.words, len(readings))
+	for _, w := range readings {
 		d.words = append(d.words, w.text)
 	}
 }
@@ -89,21 +72,32 @@ func (d *document) encode() []byte {
 
 var errDamaged = errors.New("the index is corrupt")
 
-func decodeDocument(b []byte) (*document, error) {
+// decode replaces the document with an encoded one. It reuses the slice of words.
+func (d *document) decode(b []byte) error {
 	if len(b) < 2 {
-		return nil, errDamaged
+		return errDamaged
 	}
-	d := &document{hasFile: b[0]&flagFile != 0, hasLink: b[0]&flagLink != 0}
 	seq, n := binary.Uvarint(b[1:])
 	if n <= 0 {
-		return nil, errDamaged
+		return errDamaged
 	}
-	parts := strings.Split(string(b[1+n:]), "\x00")
-	if len(parts) < 2 {
-		return nil, errDamaged
+	origin, rest, hasSender := strings.Cut(string(b[1+n:]), "\x00")
+	if !hasSender {
+		return errDamaged
 	}
-	d.id, d.from, d.words = event.ID{Origin: parts[0], Seq: seq}, parts[1], parts[2:]
-	return d, nil
+
+	from, rest, hasMore := strings.Cut(rest, "\x00")
+	*d = document{
+		id:      event.ID{Origin: origin, Seq: seq},
+		from:    from,
+		hasFile: b[0]&flagFile != 0,
+		hasLink: b[0]&flagLink != 0,
+		words:   d.words[:0],
+	}
+	if hasMore {
+		d.words = slices.AppendSeq(d.words, strings.SplitSeq(rest, "\x00"))
+	}
+	return nil
 }
 
 // The terms for what a message has besides words. No word begins with these characters.
@@ -113,102 +107,19 @@ const (
 	termLink = "\x02l"
 )
 
-// term is a term of a document, and what the list of the term has about the document.
-type term struct {
-	text string
-	// places has the number of words of the document, and the places of this one among them. It is empty for what is
-	// not a word.
-	places []byte
-}
-
-// terms returns the terms under which the index lists the document, in their order.
-func (d *document) terms() []term {
-	type form struct {
-		text string
-		at   int
-	}
-	order := make([]form, 0, len(d.words))
-	for i, w := range d.words {
-		for ok := w != ""; ok; w, ok = cutArabicPrefix(w) {
-			order = append(order, form{w, i})
-		}
-	}
-	slices.SortFunc(order, func(a, b form) int {
-		return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.at, b.at))
-	})
-	terms := append(make([]term, 0, len(order)+3), term{text: termFrom + d.from})
+// forEachTerm calls add for each occurrence of a term under which the index lists the document. See posting.
+func (d *document) forEachTerm(add func(term string, words, at uint32)) {
+	add(termFrom+d.from, 0, 0)
 	if d.hasFile {
-		terms = append(terms, term{text: termFile})
+		add(termFile, 0, 0)
 	}
 	if d.hasLink {
-		terms = append(terms, term{text: termLink})
+		add(termLink, 0, 0)
 	}
-	places := make([]byte, 0, 4*len(order))
-	for begin := 0; begin < len(order); {
-		text, from := order[begin].text, len(places)
-		places = binary.AppendUvarint(places, uint64(len(d.words)))
-		for ; begin < len(order) && order[begin].text == text; begin++ {
-			places = binary.AppendUvarint(places, uint64(order[begin].at))
-		}
-		terms = append(terms, term{text, places[from:len(places):len(places)]})
-	}
-	return terms
-}
 
-// addPlaces puts a word at its places among the words of a document, which it returns. The others are empty.
-func addPlaces(words []string, word string, places []byte) ([]string, error) {
-	count, n := binary.Uvarint(places)
-	if n <= 0 || count > maxDocumentWords || (len(words) > 0 && len(words) != int(count)) {
-		return nil, errDamaged
-	}
-	if len(words) == 0 {
-		words = slices.Grow(words, int(count))[:count]
-		clear(words)
-	}
-	for places = places[n:]; len(places) > 0; places = places[n:] {
-		var at uint64
-		at, n = binary.Uvarint(places)
-		if n <= 0 || at >= count {
-			return nil, errDamaged
-		}
-		if len(word) > len(words[at]) { // of several forms of a word, the longest has the others
-			words[at] = word
+	for at, form := range d.words {
+		for ok := form != ""; ok; form, ok = cutArabicPrefix(form) {
+			add(form, uint32(len(d.words)), uint32(at))
 		}
 	}
-	return words, nil
-}
-
-// maxDocumentWords is more words than a message can have.
-const maxDocumentWords = 1 << 20
-
-// The keys of the index.
-const (
-	tableMeta     = 'm' // -> meta
-	tableDocument = 'd' // conversation, place -> document
-	tableTerm     = 'w' // term, 0, conversation, place -> the places of the word in the document
-)
-
-// convBytes is how much of a conversation's ID the keys have. IDs are random, so this much tells them apart.
-const convBytes = 8
-
-func documentKey(conv event.Conv, place []byte) []byte {
-	key := append(make([]byte, 0, 1+convBytes+placeBytes), tableDocument)
-	return append(append(key, conv[:convBytes]...), place...)
-}
-
-func appendTermKey(dst []byte, term string, conv event.Conv, place []byte) []byte {
-	dst = append(append(append(dst, tableTerm), term...), 0)
-	return append(append(dst, conv[:convBytes]...), place...)
-}
-
-// endOf returns the first key after those that begin with a prefix.
-func endOf(prefix []byte) []byte {
-	end := bytes.Clone(prefix)
-	for i := len(end) - 1; i >= 0; i-- {
-		end[i]++
-		if end[i] != 0 {
-			return end[:i+1]
-		}
-	}
-	return nil
 }

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// maxRanked is the number of matches among which the best ones are selected.
+	// maxRanked is the number of matches among which the best ones are selected, roughly the latest ones.
 	maxRanked = 10_000
-	// maxReads bounds the entries of lists and the documents that one search reads, which takes about a second.
+	// maxReads bounds the messages that one search compares, which takes about a second.
 	maxReads = 1_000_000
 	// maxDelay is how long the index may lack rows of the log before a search says that messages may be missing.
 	maxDelay = 2 * time.Second
@@ -161,7 +161,7 @@ func (h *hit) message(r state.Reader, user string) (*commitlog.FoundMessage, err
 	if err != nil || e == nil || e.Kind != event.KindMessage || e.IsDeleted() {
 		return nil, err
 	}
-	edit, err := r.LatestEdit(h.conv, h.id)
+	edit, err := r.LatestEditOf(e)
 	if err != nil {
 		return nil, err
 	}

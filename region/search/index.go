@@ -1,13 +1,13 @@
 package search
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 	"syscall"
 
@@ -15,7 +15,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
@@ -29,8 +28,10 @@ const (
 	cacheBytes = 64 << 20
 	// MaxOpenFiles bounds the open files of an index.
 	MaxOpenFiles = 100
-	// format rises when earlier versions must build an index again, and oldestFormat when this one must.
-	format, oldestFormat = 5, 4
+	// maxRecentBytes is the size of the recent messages at which they become a segment, however few they are.
+	maxRecentBytes = 2 << 20
+	// format rises when an index must be built again, after an upgrade or a rollback.
+	format = 6
 	// revision rises when an index must be compared with all messages. It answers searches meanwhile.
 	revision = 4
 )
@@ -42,7 +43,9 @@ type meta struct {
 	Origin   string // of the log
 	Row      uint64 // the index has all changes up to this row
 	Messages int64
-	// BuiltUpTo is the place in the state up to which the messages before the first row are in the index. With
+	// NextSegment is the number of the next segment. Numbers are never reused.
+	NextSegment uint32
+	// BuiltUpTo is the key in the state up to which the messages before the first row are in the index. With
 	// IsComplete, all of them are.
 	BuiltUpTo  []byte
 	IsComplete bool
@@ -50,33 +53,52 @@ type meta struct {
 
 // index is the index of one shard on disk. One goroutine writes it.
 type index struct {
-	db     *pebble.DB
-	limits limits
-	meta   atomic.Pointer[meta]
-	damage atomic.Pointer[error] // what a reader or Pebble has found damaged, or nil
+	db       *pebble.DB
+	limits   limits
+	meta     atomic.Pointer[meta]
+	contents atomic.Pointer[contents]
+	damage   atomic.Pointer[error] // what a reader or Pebble has found damaged, or nil
 
 	inUse  context.Context // ends before the index is closed, and with it a purge
 	endUse context.CancelFunc
 }
 
-// comparer orders keys by their bytes. A Bloom filter has only what Split returns: the terms without their documents,
-// which are never looked up alone.
+// limits decide how an index is written and read. They don't change the results of a search.
+type limits struct {
+	// recent is the number of recent messages at which they become a segment.
+	recent int
+	// bytesPerDocument is how much of a list can be read in the time of one document.
+	bytesPerDocument uint64
+	// prefix bounds the lists of the beginning of a word, in bytes. If they are larger, the search reads documents,
+	// many of which match. If it has read the number of documents without filling the page, it reads lists of up to
+	// longPrefix after all.
+	prefix, longPrefix uint64
+	documents          int
+	// fewMessages is how many documents are read for each segment, rather than the lists of a prefix.
+	fewMessages int
+	// occurrences bounds the memory of a wave with several segments.
+	occurrences int
+}
+
+var defaultLimits = limits{
+	recent:           8192,
+	bytesPerDocument: 400,
+	prefix:           256 << 10,
+	longPrefix:       16 << 20,
+	documents:        20_000,
+	fewMessages:      1,
+	occurrences:      200_000,
+}
+
+// comparer orders keys by their bytes. Its name keeps Pebble from opening an index of format 5 or earlier, whose tables
+// need another comparer, and those versions from opening this one.
 var comparer = func() pebble.Comparer {
 	c := *pebble.DefaultComparer
-	c.Name = "parley.search"
-	c.Split = func(key []byte) int {
-		if len(key) == 0 || key[0] != tableTerm {
-			return len(key)
-		}
-		if end := bytes.IndexByte(key, 0); end >= 0 {
-			return end + 1
-		}
-		return len(key)
-	}
+	c.Name = "parley.search.segments"
 	return c
 }()
 
-// openIndex opens the index in a folder, or creates it. It returns errDamaged if the index must be built again.
+// openIndex opens the index in a folder, or creates it. needsRebuild tells whether it must be built again.
 func openIndex(
 	dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logger, observeWrite func(error),
 ) (*index, error) {
@@ -109,6 +131,7 @@ func openIndex(
 	for i := range opts.Levels {
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
+	opts.Levels[len(opts.Levels)-1].FilterPolicy = pebble.NoFilterPolicy // iterators don't use it there
 	// The lowest level has nearly everything. Zstandard would make it a fifth smaller, and indexing a fifth slower.
 	opts.Levels[len(opts.Levels)-1].BlockSize = 16 << 10
 	// As the state does.
@@ -118,24 +141,42 @@ func openIndex(
 	if x.db, err = pebble.Open(dir, opts); err != nil {
 		return nil, openError(err)
 	}
+	if err := x.load(); err != nil {
+		return nil, errors.Join(openError(err), x.db.Close())
+	}
+	x.inUse, x.endUse = context.WithCancel(context.Background())
+	return x, nil
+}
+
+// load reads what the index keeps in memory. An index of another format has no contents.
+func (x *index) load() error {
 	m := &meta{}
 	value, closer, err := x.db.Get([]byte{tableMeta})
 	if err == nil {
 		err = errors.Join(json.Unmarshal(value, m), closer.Close())
-	} else if errors.Is(err, pebble.ErrNotFound) {
-		err = nil
 	}
-	if err != nil {
-		return nil, errors.Join(openError(fmt.Errorf("read the position: %w", err)), x.db.Close())
+	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
+		return fmt.Errorf("read the position: %w", err)
 	}
+
+	c := &contents{}
+	if m.Format == format {
+		if c, err = loadContents(x.db, m.NextSegment); err != nil {
+			return fmt.Errorf("read the contents: %w", err)
+		}
+	}
+
 	x.meta.Store(m)
-	x.inUse, x.endUse = context.WithCancel(context.Background())
-	return x, nil
+	x.contents.Store(c)
+	return nil
 }
 
 // openError marks an error on opening an index as damage, unless the system refused something, such as space or a file
 // descriptor.
 func openError(err error) error {
+	if strings.Contains(err.Error(), "comparer name from file") { // Pebble has no value for this error
+		return errOtherLog
+	}
 	if errors.As(err, new(syscall.Errno)) && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -157,171 +198,6 @@ func (x *index) close() error { return errors.Join(x.db.Flush(), x.db.Close()) }
 
 // bytes returns the size of the index on disk.
 func (x *index) bytes() uint64 { return x.db.Metrics().DiskSpaceUsage() }
-
-// batch collects changes, with at most one document of each message.
-type batch struct {
-	x        *index
-	b        *pebble.Batch
-	messages int64 // by how many the index grows
-	key      []byte
-}
-
-func (x *index) batch() *batch { return &batch{x: x, b: x.db.NewBatch()} }
-
-func (b *batch) close() { _ = b.b.Close() } // it was committed, or is given up
-
-// put replaces the document of a message; nil removes it.
-func (b *batch) put(e *event.Event, d *document) error {
-	place := placeOf(e)
-	key := documentKey(e.Conv, place)
-	old, err := b.x.document(key)
-	if err != nil {
-		return err
-	}
-	var remove, add []term
-	if old != nil {
-		remove = old.terms()
-		b.messages--
-	}
-	if d != nil {
-		add = d.terms()
-		b.messages++
-		err = b.b.Set(key, d.encode(), nil)
-	} else if old != nil {
-		err = b.b.Delete(key, nil)
-	}
-	for err == nil && len(add)+len(remove) > 0 {
-		switch {
-		case len(remove) == 0 || (len(add) > 0 && add[0].text < remove[0].text):
-			err = b.setTerm(add[0], e.Conv, place)
-			add = add[1:]
-		case len(add) == 0 || add[0].text > remove[0].text:
-			err = b.deleteTerm(remove[0], e.Conv, place)
-			remove = remove[1:]
-		default:
-			if !bytes.Equal(add[0].places, remove[0].places) {
-				err = b.setTerm(add[0], e.Conv, place)
-			}
-			add, remove = add[1:], remove[1:]
-		}
-	}
-	return err
-}
-
-func (b *batch) setTerm(t term, conv event.Conv, place []byte) error {
-	b.key = appendTermKey(b.key[:0], t.text, conv, place)
-	return b.b.Set(b.key, t.places, nil)
-}
-
-func (b *batch) deleteTerm(t term, conv event.Conv, place []byte) error {
-	b.key = appendTermKey(b.key[:0], t.text, conv, place)
-	return b.b.Delete(b.key, nil)
-}
-
-// maxDropped is how many messages of a conversation are removed in one write.
-const maxDropped = 1_000
-
-// drop removes messages of a conversation, in a write of its own. It reports whether none are left.
-func (x *index) drop(conv event.Conv) (isDone bool, err error) {
-	b := x.batch()
-	defer b.close()
-	all := documentKey(conv, nil)
-	it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: all, UpperBound: endOf(all)})
-	if err != nil {
-		return false, err
-	}
-	ok := it.First()
-	start := all
-	if ok {
-		start = bytes.Clone(it.Key()) // overlapping range deletions take quadratic memory
-	}
-	for ; ok && b.messages > -maxDropped && err == nil; ok = it.Next() {
-		b.messages--
-		place := it.Key()[len(all):]
-		value, valueErr := it.ValueAndErr()
-		d, decodeErr := decodeDocument(value)
-		if err = errors.Join(valueErr, decodeErr); err != nil {
-			break
-		}
-		for _, t := range d.terms() {
-			err = errors.Join(err, b.deleteTerm(t, conv, place))
-		}
-	}
-	end := endOf(all)
-	if ok {
-		end = bytes.Clone(it.Key())
-	}
-	if err = errors.Join(err, it.Close()); err != nil || b.messages == 0 {
-		return err == nil, err
-	}
-	if err := b.b.DeleteRange(start, end, nil); err != nil {
-		return false, err
-	}
-	return !ok, b.commit(*x.meta.Load())
-}
-
-// dropMissing removes messages of the conversations between two places of the state, except those that the state has
-// there. It reports whether none are left.
-func (x *index) dropMissing(after, upto []byte, present map[event.Conv]struct{}) (isDone bool, err error) {
-	low, high := []byte{tableDocument}, []byte{tableDocument + 1}
-	if after != nil {
-		low = endOf(documentKey(event.Conv(after[:len(event.Conv{})]), nil))
-	}
-	if upto != nil {
-		high = documentKey(event.Conv(upto[:len(event.Conv{})]), nil)
-	}
-	if bytes.Compare(low, high) >= 0 {
-		return true, nil
-	}
-	keep := make(map[string]struct{}, len(present))
-	for conv := range present {
-		keep[string(documentKey(conv, nil))] = struct{}{}
-	}
-	it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: low, UpperBound: high})
-	if err != nil {
-		return false, err
-	}
-	isDone = true
-	for ok := it.First(); ok && err == nil && isDone; {
-		all := bytes.Clone(it.Key()[:1+convBytes])
-		if _, isPresent := keep[string(all)]; !isPresent {
-			var conv event.Conv
-			copy(conv[:], all[1:])
-			isDone, err = x.drop(conv)
-		}
-		ok = it.SeekGE(endOf(all))
-	}
-	return isDone, errors.Join(err, it.Close())
-}
-
-// commit writes the changes with the position after them.
-func (b *batch) commit(m meta) error {
-	m.Format, m.Messages = format, m.Messages+b.messages
-	value, err := json.Marshal(&m)
-	if err == nil {
-		err = b.b.Set([]byte{tableMeta}, value, nil)
-	}
-	if err == nil {
-		err = b.b.Commit(pebble.NoSync)
-	}
-	if err == nil {
-		b.x.meta.Store(&m)
-	}
-	return err
-}
-
-// document returns a document, or nil.
-func (x *index) document(key []byte) (*document, error) {
-	value, closer, err := x.db.Get(key)
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	d, err := decodeDocument(value)
-	return d, errors.Join(err, closer.Close())
-}
 
 // pebbleLogger logs Pebble's errors only.
 type pebbleLogger struct{ log *slog.Logger }

@@ -18,7 +18,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/disk"
 )
 
@@ -30,6 +29,8 @@ const (
 	// flushInterval is how often the index is written to disk. After a crash it continues there, and the log keeps its
 	// rows for an hour.
 	flushInterval = 10 * time.Minute
+	// cleanInterval is how often an index that is behind cleans a segment, so that purges can still finish.
+	cleanInterval = time.Second
 	// pausedInterval is how long the index waits for a disk or a database that fails.
 	pausedInterval = 2 * time.Second
 )
@@ -49,7 +50,8 @@ type indexer struct {
 	lastRow atomic.Uint64         // the last row of the shard
 	// currentAt is when the index had all rows of the shard for the last time, in Unix milliseconds.
 	currentAt   atomic.Int64
-	loggedError string // the last error in the log, while it lasts; of the goroutine
+	loggedError string    // the last error in the log, while it lasts; of the goroutine
+	cleanedAt   time.Time // when the goroutine last cleaned a segment
 
 	mu    sync.RWMutex // read-locked while the index is read
 	index *index       // nil while it is not open; guarded by mu
@@ -131,8 +133,8 @@ func (ix *indexer) close() {
 // errEmptyLog means that the region has not started yet, or that this voter is about to get its log.
 var errEmptyLog = fmt.Errorf("%w: this voter is waiting for its copy of the commit log", commitlog.ErrUnavailable)
 
-// errOtherLog means that the index does not belong to the present log, or has an earlier format.
-var errOtherLog = errors.New("the index belongs to a different commit log")
+// errOtherLog means that the index does not belong to the present log, or has another format.
+var errOtherLog = errors.New("the index belongs to a different commit log or version")
 
 // errStateBehind means that the state lacks changes which the index has. After a crash, Raft's log has them, and the
 // voter applies them again once the shard has a leader.
@@ -152,12 +154,15 @@ func (ix *indexer) update(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := ix.checkOrigin(x); err != nil {
+		x.endUse()
+		return errors.Join(err, x.close())
+	}
+
 	ix.mu.Lock()
 	ix.index = x
 	ix.mu.Unlock()
-	if err := ix.checkOrigin(x); err != nil {
-		return err
-	}
+
 	for flushed := time.Now(); ctx.Err() == nil; {
 		if damage := x.damage.Load(); damage != nil {
 			return fmt.Errorf("%w: %w", errDamaged, *damage)
@@ -192,8 +197,7 @@ func (ix *indexer) update(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// step writes the next changes or, if there are none, the next messages that the index lacks. It reports whether there
-// may be more.
+// step writes the next changes, and then does a chore. It reports whether there may be more to do.
 func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error) {
 	if err := ix.checkDisk(); err != nil {
 		return false, err
@@ -224,23 +228,34 @@ func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error)
 		defer b.close()
 		return true, b.commit(meta{Revision: revision, Origin: m.Origin, Row: m.Row, Messages: m.Messages})
 	}
+
 	ix.lastRow.Store(last)
-	if len(rows) == 0 {
-		ix.currentAt.Store(now)
-		if m.IsComplete {
-			return false, nil
+	if len(rows) > 0 {
+		if err := ix.indexes.pacer.run(ctx, func() error { return ix.addRows(ctx, x, rows) }); err != nil {
+			return true, err
 		}
 	}
-	return true, ix.indexes.pacer.run(ctx, func() error {
-		if len(rows) == 0 {
-			return ix.addOlder(ctx, x)
-		}
-		err := ix.addRows(ctx, x, rows)
-		if err == nil && x.meta.Load().Row == last {
-			ix.currentAt.Store(now)
-		}
-		return err
-	})
+
+	isBehind := len(rows) > 0 && x.meta.Load().Row < last
+	if !isBehind {
+		ix.currentAt.Store(now)
+	}
+	return ix.doChore(ctx, x, isBehind)
+}
+
+// doChore takes a step of the work that has a lower priority than rows. It reports whether any work may be left.
+func (ix *indexer) doChore(ctx context.Context, x *index, isBehind bool) (hasMore bool, err error) {
+	mayClean := !isBehind || time.Since(ix.cleanedAt) >= cleanInterval
+
+	switch {
+	case !isBehind && !x.meta.Load().IsComplete:
+		return true, ix.indexes.pacer.run(ctx, func() error { return ix.addOlder(ctx, x) })
+	case mayClean && !x.isClean():
+		err := ix.indexes.pacer.run(ctx, x.clean)
+		ix.cleanedAt = time.Now()
+		return true, err
+	}
+	return isBehind, nil // rows that have arrived meanwhile wait for the next tick, and share its write
 }
 
 // skipToLastRow makes the index continue after the last row of the shard. addOlder then compares it with the earlier
@@ -271,127 +286,9 @@ func (ix *indexer) checkOrigin(x *index) error {
 	}
 	return ix.replica.Read(func(r state.Reader) error {
 		log, err := r.Meta()
-		if err == nil && (m.Format < oldestFormat || m.Format > format || m.Origin != log.GetBootstrap().GetOrigin()) {
+		if err == nil && (m.Format != format || m.Origin != log.GetBootstrap().GetOrigin()) {
 			err = errOtherLog
 		}
 		return err
 	})
-}
-
-// addRows applies changes. A row only says which message has changed: the state has its present text. Before it has
-// removed all messages of a dropped conversation, it returns without the other changes, and must be called again.
-func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) error {
-	changed := make(map[eventID]struct{}, len(rows))
-	var referring []*event.Event // edits and dups
-	for _, row := range rows {
-		if dropped, ok := row.Change.(*state.ReplicaDropped); ok {
-			if isDone, err := x.drop(dropped.Conv); err != nil || !isDone {
-				return err
-			}
-		}
-		e := row.Event()
-		switch {
-		case e == nil:
-		case e.Kind == event.KindEdit:
-			referring = append(referring, e)
-		case e.Kind == event.KindDup:
-			referring = append(referring, e)
-			fallthrough
-		case e.Kind == event.KindMessage:
-			changed[eventID{e.Conv, e.ID()}] = struct{}{}
-		}
-	}
-	var sources []source
-	err := ix.replica.Read(func(r state.Reader) error {
-		for _, e := range referring {
-			id, err := r.AffectedMessage(e)
-			if err != nil {
-				return err
-			}
-			changed[eventID{e.Conv, id}] = struct{}{}
-		}
-		for at := range changed {
-			e, err := r.Event(at.conv, at.id)
-			if err != nil {
-				return err
-			}
-			if e == nil {
-				continue // it was dropped, or lies below the history start
-			}
-			edit, err := r.LatestEdit(at.conv, at.id)
-			if err != nil {
-				return err
-			}
-			sources = append(sources, source{e, edit})
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	b := x.batch()
-	defer b.close()
-	if err := ix.put(ctx, b, sources); err != nil {
-		return err
-	}
-	m := *x.meta.Load()
-	m.Row = rows[len(rows)-1].N
-	return b.commit(m)
-}
-
-// addOlder adds the next messages that were in the state when the index began, and removes the conversations among them
-// that the state no longer has.
-func (ix *indexer) addOlder(ctx context.Context, x *index) error {
-	after, present := x.meta.Load().BuiltUpTo, make(map[event.Conv]struct{})
-	var next []byte
-	var sources []source
-	err := ix.replica.Read(func(r state.Reader) error {
-		messages, end, err := r.Messages(after, maxEvents)
-		next = end
-		for _, e := range messages {
-			present[e.Conv] = struct{}{}
-			edit, editErr := r.LatestEdit(e.Conv, e.ID())
-			if err = errors.Join(err, editErr); err != nil {
-				return err
-			}
-			sources = append(sources, source{e, edit})
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if isDone, err := x.dropMissing(after, next, present); err != nil || !isDone {
-		return err // the next call continues
-	}
-	b := x.batch()
-	defer b.close()
-	if err := ix.put(ctx, b, sources); err != nil {
-		return err
-	}
-	m := *x.meta.Load()
-	m.BuiltUpTo, m.IsComplete = next, next == nil
-	return b.commit(m)
-}
-
-// put writes the documents of messages.
-func (ix *indexer) put(ctx context.Context, b *batch, sources []source) error {
-	complete, err := ix.indexes.withContent(ctx, sources)
-	if err != nil {
-		return err
-	}
-	for _, s := range complete {
-		var d *document
-		if e := s.message; e.Kind == event.KindMessage && !e.IsDeleted() && !e.Conv.IsEncrypted() {
-			text := e.Text
-			if s.edit != nil {
-				text = s.edit.Text
-			}
-			d = documentOf(e, text)
-		}
-		if err := b.put(s.message, d); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -7,136 +7,119 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
-	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/bloom"
-	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/cpu"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
-// tableWriter writes sorted keys into files that an index can ingest.
-type tableWriter struct {
-	b      *testing.B
-	db     *pebble.DB
-	dir    string
-	files  []string
-	w      *sstable.Writer // nil between files
-	toFile int             // keys that the present file takes
-}
-
-func (t *tableWriter) set(key, value []byte) {
-	if t.w == nil {
-		name := filepath.Join(t.dir, fmt.Sprintf("%c%d.sst", key[0], len(t.files)))
-		file, err := vfs.Default.Create(name, vfs.WriteCategoryUnspecified)
-		require.NoError(t.b, err)
-		t.files, t.toFile = append(t.files, name), 1_000_000
-		t.w = sstable.NewWriter(objstorageprovider.NewFileWritable(file), sstable.WriterOptions{
-			Comparer: &comparer, TableFormat: t.db.TableFormat(), BlockSize: 16 << 10, FilterPolicy: bloom.FilterPolicy(10),
-		})
-	}
-	if err := t.w.Set(key, value); err != nil {
-		t.b.Fatal(err)
-	}
-	if t.toFile--; t.toFile == 0 {
-		t.close()
-	}
-}
-
-func (t *tableWriter) close() {
-	if t.w != nil {
-		require.NoError(t.b, t.w.Close())
-		t.w = nil
-	}
-}
-
-// BenchmarkLargeIndex finds messages like those of BenchmarkSearch in an index alone, without a log. Its files are written in
-// their final order, so it can be large.
+// BenchmarkLargeIndex adds, finds and removes messages like those of BenchmarkSearch in an index alone, without a log.
+// They arrive in the order of their times, whereas BenchmarkSearch rebuilds the index room by room.
 func BenchmarkLargeIndex(b *testing.B) {
 	cache := pebble.NewCache(cacheBytes)
 	defer cache.Unref()
 	x, err := openIndex(b.TempDir(), vfs.Default, cache, slog.New(slog.DiscardHandler), func(error) {})
 	require.NoError(b, err)
 	defer func() { require.NoError(b, x.close()) }()
-	r := rand.New(rand.NewPCG(1, 2))
-	const rooms = 5_000
-	texts := newTexts(r)
-	nextRoom := rand.NewZipf(r, 1.1, 20, rooms-1)
-	sizes := make([]int, rooms)
-	for range *benchMessages {
-		sizes[nextRoom.Uint64()]++
-	}
-	views := make([]*state.View, rooms)
-	for i := range views {
-		views[i] = &state.View{ID: event.KeyedRoom("everywhere", fmt.Sprint("room ", i)), MemberCount: i}
-	}
-	slices.SortFunc(views, func(a, b *state.View) int { return slices.Compare(a.ID[:], b.ID[:]) })
-	dir := b.TempDir()
-	documents, lists := &tableWriter{b: b, db: x.db, dir: dir}, &tableWriter{b: b, db: x.db, dir: dir}
-	entries := make(map[string][]byte) // by term
-	for _, v := range views {
-		times := make([]int64, sizes[v.MemberCount])
-		for i := range times {
-			times[i] = 1_700_000_000_000 + r.Int64N(int64(*benchMessages)*100)
-		}
-		slices.Sort(times)
-		for i, at := range slices.Backward(times) {
-			e := &event.Event{Conv: v.ID, Origin: "us-east.k3f9ab", Seq: uint64(i + 1), From: "everywhere", Stamp: event.Stamp{TS: at}}
-			if i > 0 && times[i-1] == at {
-				continue // so that the places are in order
-			}
-			v.Active = e.Stamp.Max(v.Active)
-			d, place := documentOf(e, texts.next()), placeOf(e)
-			documents.set(documentKey(v.ID, place), d.encode())
-			for _, t := range d.terms() {
-				entries[t.text] = append(append(append(entries[t.text], v.ID[:convBytes]...), place...), byte(len(t.places)))
-				entries[t.text] = append(entries[t.text], t.places...)
-			}
-		}
-	}
-	documents.close()
-	for _, text := range slices.Sorted(maps.Keys(entries)) {
-		prefix := append(append([]byte{tableTerm}, text...), 0)
-		for list := entries[text]; len(list) > 0; {
-			key, places := list[:convBytes+placeBytes], list[convBytes+placeBytes+1:]
-			lists.set(append(prefix[:len(prefix):len(prefix)], key...), places[:list[len(key)]])
-			list = places[list[len(key)]:]
-		}
-	}
-	lists.close()
-	require.NoError(b, x.db.Ingest(b.Context(), slices.Concat(documents.files, lists.files)))
-	b.Run("index", func(b *testing.B) { b.ReportMetric(float64(x.bytes())/float64(*benchMessages), "bytes/message") })
 
-	slices.SortFunc(views, func(a, b *state.View) int { return cmp.Compare(b.Active.TS, a.Active.TS) })
-	some := slices.DeleteFunc(slices.Clone(views), func(v *state.View) bool { return v.MemberCount%100 != 7 })
-	for user, convs := range map[string][]*state.View{"somewhere": some, "everywhere": views} {
-		for name, text := range texts.queries() {
-			for _, best := range []bool{false, true} {
-				b.Run(fmt.Sprintf("%s/%s/best=%v", user, name, best), func(b *testing.B) {
-					q, err := parse(text)
-					require.NoError(b, err)
-					for b.Loop() {
-						scan, err := x.newScan(b.Context(), q, best, convs)
-						require.NoError(b, err)
-						hits, _, err := scan.page(nil, 20)
-						b.ReportMetric(float64(len(hits)), "results")
-						if errors.Is(err, errTooMany) {
-							b.ReportMetric(1, "refused")
-						} else {
-							require.NoError(b, err)
-						}
-						require.NoError(b, scan.close())
-					}
-				})
+	r := rand.New(rand.NewPCG(1, 2))
+	texts := newTexts(r)
+	views := make([]*state.View, 5_000) // the busiest first
+	var some []*state.View
+	for i := range views {
+		views[i] = &state.View{ID: event.KeyedRoom("everywhere", fmt.Sprint("room ", i)), Head: event.Cursor{{Origin: "us-east.k3f9ab"}}}
+		if i%100 == 7 {
+			some = append(some, views[i])
+		}
+	}
+
+	nextRoom := rand.NewZipf(r, 1.1, 20, uint64(len(views)-1))
+	messages := make([]*event.Event, *benchMessages)
+	for i := range messages {
+		v := views[nextRoom.Uint64()]
+		v.Head[0].Seq++
+		v.Active = event.Stamp{TS: 1_700_000_000_000 + int64(i)*100 + r.Int64N(100)}
+		messages[i] = &event.Event{
+			Conv: v.ID, Origin: v.Head[0].Origin, Seq: v.Head[0].Seq, Stamp: v.Active,
+			From: fmt.Sprint("user-", r.IntN(1_000)), Text: texts.next(),
+		}
+	}
+	benchmarkWrites(b, "index", x, messages, maxRows, func(e *event.Event) *document { return documentOf(e, e.Text) })
+
+	benchmarkQueries(b, "one room", x, texts, views[107:108])
+	benchmarkQueries(b, "somewhere", x, texts, some)
+	benchmarkQueries(b, "everywhere", x, texts, views)
+
+	remove := func(*event.Event) *document { return nil }
+	oldest, rest := messages[:len(messages)/50], messages[len(messages)/50:]
+	benchmarkWrites(b, "expire", x, oldest, maxRows, remove)
+	r.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
+	benchmarkWrites(b, "delete", x, rest[:len(rest)/200], 1, remove)
+}
+
+// benchmarkWrites reports what it costs to write messages in batches, with the compactions that this causes.
+func benchmarkWrites(b *testing.B, name string, x *index, messages []*event.Event, size int, documentOf func(*event.Event) *document) {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	start := cpu.Used()
+	for chunk := range slices.Chunk(messages, size) {
+		batch := x.batch()
+		for _, e := range chunk {
+			if err := batch.put(e, documentOf(e)); err != nil {
+				b.Fatal(err)
 			}
+		}
+		require.NoError(b, batch.commit(*x.meta.Load()))
+		batch.close()
+	}
+	cleanAll(b, x)
+	require.NoError(b, x.db.Flush())
+	require.Eventually(b, func() bool { return x.db.Metrics().Compact.NumInProgress == 0 }, time.Hour, 100*time.Millisecond)
+	cost := cpu.Used() - start
+	runtime.ReadMemStats(&after)
+
+	b.Run(name, func(b *testing.B) {
+		b.ReportMetric(float64(cost.Microseconds())/float64(len(messages)), "µs/message")
+		b.ReportMetric(float64(after.Mallocs-before.Mallocs)/float64(len(messages)), "allocs/message")
+		b.ReportMetric(float64(x.db.Metrics().Total().TablesSize)/float64(x.meta.Load().Messages), "bytes/message")
+	})
+}
+
+// benchmarkQueries finds the first page of each query in a user's conversations.
+func benchmarkQueries(b *testing.B, user string, x *index, texts *texts, convs []*state.View) {
+	convs = slices.SortedFunc(slices.Values(convs), func(a, b *state.View) int { return cmp.Compare(b.Active.TS, a.Active.TS) })
+	queries := texts.queries()
+
+	for _, name := range slices.Sorted(maps.Keys(queries)) {
+		q, err := parse(queries[name])
+		require.NoError(b, err)
+
+		for _, best := range []bool{false, true} {
+			b.Run(fmt.Sprintf("%s/%s/best=%v", user, name, best), func(b *testing.B) {
+				b.ReportAllocs()
+				start := cpu.Used()
+				var hits []hit
+				for b.Loop() {
+					scan, err := x.newScan(b.Context(), q, best, convs)
+					require.NoError(b, err)
+					hits, _, err = scan.page(nil, 20)
+					require.NoError(b, scan.close())
+					if !errors.Is(err, errTooMany) { // a refusal shows as no results
+						require.NoError(b, err)
+					}
+				}
+				b.ReportMetric(float64((cpu.Used()-start).Microseconds())/float64(b.N), "cpu-µs/op")
+				b.ReportMetric(float64(len(hits)), "results")
+			})
 		}
 	}
 }
@@ -175,6 +158,7 @@ func (t *texts) queries() map[string]string {
 	return map[string]string{
 		"common": quote(v[1]), "rare": quote(v[9_000]), "both": quote(v[3]) + quote(v[200]), "phrase": quote(v[1] + " " + v[2]),
 		"typed common": v[1], "typed rare": v[9_000], "typed both": v[3] + " " + v[200],
+		"typed start": v[200][:2],
 	}
 }
 

@@ -40,7 +40,7 @@ func (ix *indexer) purge(ctx context.Context, row uint64) error {
 	if x == nil {
 		return errNotOpen
 	}
-	if m := x.meta.Load(); m.Row < row || !m.IsComplete {
+	if !x.isCleanUpTo(row) {
 		return errors.New("the search index has not caught up with the deletions")
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"math"
@@ -32,12 +33,13 @@ func (w *world) mark(conv event.Conv) string {
 
 // A search that meets damage fails as long as the index is built again.
 func TestDamageFoundBySearchIsRepaired(t *testing.T) {
+	sealEachMessage(t)
 	w := newWorld(t)
 	room := w.room("a room", "ann")
 	w.post(&event.Event{Conv: room, From: "ann", Text: "hello"})
 	w.waitForIndexes()
 	marker := w.mark(room)
-	documents := documentKey(room, nil)
+	documents := documentKey(room[:], nil)
 	require.NoError(t, w.indexes.indexers[room.Shard(2)].index.db.DeleteRange(documents, endOf(documents), pebble.NoSync))
 	q := commitlog.Search{User: "ann", Query: `"hello"`, Limit: 1}
 	found, err := w.region.History.Search(t.Context(), q)
@@ -48,6 +50,29 @@ func TestDamageFoundBySearchIsRepaired(t *testing.T) {
 		return err == nil && len(found.Messages) == 1
 	}, time.Minute, time.Millisecond)
 	require.NoFileExists(t, marker)
+}
+
+func TestIndexOfAnotherFormatIsBuiltAgain(t *testing.T) {
+	w := newWorld(t)
+	room := w.room("a room", "ann")
+	w.post(&event.Event{Conv: room, From: "ann", Text: "hello"})
+	w.waitForIndexes()
+
+	for _, other := range []int{format - 1, format + 1} {
+		marker := w.mark(room)
+		x := w.indexes.indexers[room.Shard(2)].index
+		m := *x.meta.Load()
+		m.Format = other
+		value, err := json.Marshal(m)
+		require.NoError(t, err)
+		require.NoError(t, x.db.Set([]byte{tableMeta}, value, pebble.NoSync))
+
+		w.close()
+		w.open()
+		w.post(&event.Event{Conv: room, From: "ann", Text: "later"}) // so that the other index does not count as current
+		require.Equal(t, []string{"hello"}, w.find("ann", "hello"))
+		require.NoFileExists(t, marker)
+	}
 }
 
 // An index that lacks rows which the log has removed is compared with the messages that the log has.
@@ -135,6 +160,7 @@ func TestDroppedConversationIsAddedAgain(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, x.close()) }()
 	const messages = maxDropped + 1
+	x.limits.recent = messages
 	for range 2 {
 		b := x.batch()
 		for i := range messages {
@@ -148,11 +174,8 @@ func TestDroppedConversationIsAddedAgain(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, want, isDone)
 		}
-		require.Zero(t, x.meta.Load().Messages)
-		it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: []byte{tableMeta + 1}})
-		require.NoError(t, err)
-		require.False(t, it.First())
-		require.NoError(t, it.Close())
+		cleanAll(t, x)
+		requireEmpty(t, x)
 	}
 }
 
@@ -160,6 +183,7 @@ func TestStepsOfADropDoNotOverlap(t *testing.T) {
 	x, err := openIndex("index", vfs.NewMem(), nil, slog.New(slog.DiscardHandler), func(error) {})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, x.close()) }()
+	x.limits.recent = maxDropped
 	room := event.KeyedRoom("ann", "room")
 	b := x.batch()
 	for i := range maxDropped + 1 {
@@ -183,7 +207,7 @@ func TestStepsOfADropDoNotOverlap(t *testing.T) {
 			fragments += table.Properties.NumRangeDeletions
 		}
 	}
-	require.EqualValues(t, 2, fragments)
+	require.EqualValues(t, 3, fragments, "one of the segment, and one of each step")
 }
 
 // The indexes use half of what the node leaves idle, from a quarter of a processor to a whole one.
@@ -237,4 +261,15 @@ func TestIndexesComeAndGoWithTheirShards(t *testing.T) {
 		return w.indexes.Progress(other) == 0 && errors.Is(err, os.ErrNotExist)
 	}, time.Minute, time.Millisecond)
 	require.Equal(t, []*indexer{running}, w.indexes.current(), "the other index was not restarted")
+}
+
+func TestIndexWithTheReleasedComparerIsNotCalledCorrupt(t *testing.T) {
+	files, released := vfs.NewMem(), *pebble.DefaultComparer
+	released.Name = "parley.search"
+	db, err := pebble.Open("index", &pebble.Options{FS: files, Comparer: &released})
+	require.NoError(t, err)
+	require.NoError(t, db.Close())
+
+	_, err = openIndex("index", files, nil, slog.New(slog.DiscardHandler), func(error) {})
+	require.ErrorIs(t, err, errOtherLog)
 }

@@ -2,9 +2,9 @@ package search
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -16,36 +16,42 @@ import (
 // hit is a message that matches.
 type hit struct {
 	conv    event.Conv
-	id      event.ID // set by page
+	id      event.ID // if only lists were read, page sets it last
 	sortKey []byte   // the rank if the best matches come first, then the place and the conversation
 }
 
-func (h *hit) place() []byte { return h.sortKey[len(h.sortKey)-len(h.conv)-placeBytes:][:placeBytes] }
+// placeIn returns the place in a sort key.
+func placeIn(sortKey []byte) []byte {
+	return sortKey[len(sortKey)-len(event.Conv{})-placeBytes:][:placeBytes]
+}
 
-// scan finds the messages that match a query, conversation by conversation.
+// scan finds the messages that match a query. It reads the recent messages, and then either the lists of the segments
+// or the documents of the user's conversations.
 type scan struct {
+	*contents
+
 	ctx      context.Context // of one request
 	q        *query
 	isRanked bool
-	convs    []*state.View // the latest active first
-	snapshot *pebble.Snapshot
-	clauses  []clause
+	scope    *scope
+	clauses  []clause // the rarest first
+	texts    [][]byte // the encoded document of a match contains all of these
 	limits   limits
-	// isThorough means that reading long lists is worth it.
+	// isThorough means that reading the long lists of a prefix is worth it.
 	isThorough bool
-	// lists have parts of the query, the shortest one first. A match is in each of them.
-	lists []list
-	// isListed means that the lists tell which messages match. Otherwise their documents do.
-	isListed  bool
-	needWords bool // whether a message in all lists matches depends on its words
-	documents cursor
-	words     []string // of a message, as far as lists have them
 
-	after []byte // the sort key of the last hit of the previous page
-	limit int
-	hits  []hit // sorted; at most limit+1, or maxRanked
-	// reads counts the entries of lists and the documents that were read, and documentsRead only these.
+	// documents, ordinals and the iterators of lists are clones, which see the same state.
+	documents, ordinals *pebble.Iterator
+	current             document // the message that is being compared
+	// reads counts the messages that were compared, and documentsRead those whose stored document was needed.
 	reads, documentsRead int
+
+	// The page that is being filled.
+	after   []byte // the sort key of the last hit of the previous page
+	before  int64  // its messages are earlier than this, in Unix milliseconds
+	limit   int
+	hits    []hit // sorted; at most limit+1
+	matches int   // that were found after the previous page
 }
 
 // errManyDocuments means that a search has read many documents and should load longer lists.
@@ -58,170 +64,218 @@ func (x *index) newScan(ctx context.Context, q *query, isRanked bool, convs []*s
 		q:          q,
 		isRanked:   isRanked,
 		isThorough: isRanked,
-		convs:      convs,
-		snapshot:   x.db.NewSnapshot(),
+		scope:      newScope(convs),
 		limits:     x.limits,
 	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, s.close())
-		}
-	}()
-	documents := &pebble.IterOptions{LowerBound: []byte{tableDocument}, UpperBound: []byte{tableDocument + 1}}
-	if s.documents.Iterator, err = s.snapshot.NewIter(documents); err != nil {
-		return nil, err
-	}
+
 	if s.clauses, err = x.clauses(q); err != nil {
 		return nil, err
 	}
-	s.needWords = isRanked || slices.ContainsFunc(q.phrases, func(p phrase) bool { return len(p) > 1 })
-	if err = s.openLists(); err != nil {
+	for _, c := range s.clauses {
+		if c.isWord {
+			s.texts = append(s.texts, []byte(c.text))
+		}
+	}
+
+	s.contents = x.contents.Load() // before the iterators, which must have all its segments
+	if s.documents, err = x.db.NewIter(within(tableDocument)); err != nil {
 		return nil, err
+	}
+	if s.ordinals, err = s.iterator(tableOrdinals); err != nil {
+		return nil, errors.Join(err, s.documents.Close())
 	}
 	return s, nil
 }
 
-// openLists opens the lists with which the search begins. It sets isListed if they have all of the query.
-func (s *scan) openLists() error {
-	s.isListed = len(s.q.from) < 2
-	for _, c := range s.clauses {
-		l, err := s.listOf(c)
-		if err != nil {
-			return err
-		}
-		if l != nil {
-			s.lists = append(s.lists, l)
-		} else {
-			s.isListed = false
-		}
-	}
-	slices.SortStableFunc(s.lists, func(a, b list) int { return cmp.Compare(a.size(), b.size()) })
-	return nil
+// iterator returns an iterator over the keys that begin with a prefix.
+func (s *scan) iterator(prefix ...byte) (*pebble.Iterator, error) {
+	return s.documents.Clone(pebble.CloneOptions{IterOptions: within(prefix...)})
 }
 
-func (s *scan) closeLists() (err error) {
-	for _, l := range s.lists {
-		err = errors.Join(err, l.close())
-	}
-	s.lists = nil
-	return err
-}
-
-func (s *scan) close() error {
-	err := s.closeLists()
-	if s.documents.Iterator != nil {
-		err = errors.Join(err, s.documents.Close())
-	}
-	return errors.Join(err, s.snapshot.Close())
-}
+func (s *scan) close() error { return errors.Join(s.documents.Close(), s.ordinals.Close()) }
 
 // page returns at most limit hits after the one with a sort key, and whether more follow.
 func (s *scan) page(after []byte, limit int) (hits []hit, more bool, err error) {
 	s.after, s.limit = after, limit
-	err = s.addConversations()
+	s.before = maxTime
+	if s.q.before > 0 {
+		s.before = min(s.before, s.q.before)
+	}
+	if !s.isRanked && IsSortKey(after, false) {
+		s.before = min(s.before, timeOf(after)+1)
+	}
+
+	err = s.addAll()
 	if errors.Is(err, errManyDocuments) {
 		s.isThorough = true
-		if err = errors.Join(s.closeLists(), s.openLists()); err == nil {
-			err = s.addConversations()
-		}
+		err = s.addAll()
 	}
 	if err != nil {
 		return nil, false, err
 	}
-	if s.isRanked {
-		slices.SortFunc(s.hits, func(a, b hit) int { return bytes.Compare(a.sortKey, b.sortKey) })
-	}
-	n := min(len(s.hits), limit)
-	for i := range s.hits[:n] {
-		h := &s.hits[i]
-		d, err := s.document(h.conv, h.place())
-		if err != nil {
+
+	hits = s.hits[:min(len(s.hits), limit)]
+	for i, h := range hits {
+		if h.id != (event.ID{}) {
+			continue
+		}
+		if err := s.readDocument(h.conv[:], placeIn(h.sortKey)); err != nil {
 			return nil, false, err
 		}
-		h.id = d.id
+		hits[i].id = s.current.id
 	}
-	return s.hits[:n], len(s.hits) > n, nil
+	return hits, len(s.hits) > limit, nil
 }
 
-func (s *scan) addConversations() error {
-	s.hits = nil
-	for _, v := range s.convs {
-		if s.canSkip(v) {
+// maxTime is later than the time of any place.
+const maxTime = math.MaxUint64>>16 + 1
+
+// addAll fills the page.
+func (s *scan) addAll() error {
+	s.hits, s.matches = nil, 0
+	if err := s.addRecent(); err != nil {
+		return err
+	}
+
+	if clauses := s.listedClauses(); len(clauses) > 0 {
+		return s.addSegments(clauses)
+	}
+	for _, v := range s.scope.convs {
+		if len(s.segments) == 0 || s.isSettled(min(v.Active.TS, s.segments[0].Latest)) {
 			break
 		}
-		if err := s.addConversation(v.ID); err != nil {
+		if err := s.addConversation(v); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// canSkip reports whether a conversation, and all that were active earlier, cannot change the page.
-func (s *scan) canSkip(v *state.View) bool {
+// isSettled reports whether messages up to a time can no longer change the page.
+func (s *scan) isSettled(latest int64) bool {
 	if s.isRanked {
-		return len(s.hits) >= maxRanked
+		return len(s.hits) > s.limit && s.matches >= maxRanked
 	}
-	return len(s.hits) > s.limit && bytes.Compare(timePrefix(v.Active.TS), s.hits[s.limit].sortKey[:6]) > 0
+	return s.isBeyondPage(0, latest)
 }
 
-// addConversation adds the hits of a conversation, the latest first.
-func (s *scan) addConversation(conv event.Conv) error {
-	at := make([]byte, 0, placeBytes+1)
-	if s.q.before > 0 {
-		at = append(at, timePrefix(s.q.before-1)...)
+// isBeyondPage reports whether the page is full of hits that precede all messages of a rank up to a time.
+func (s *scan) isBeyondPage(rank byte, latest int64) bool {
+	if len(s.hits) <= s.limit {
+		return false
 	}
-	if !s.isRanked && bytes.Compare(s.after, at) > 0 {
-		at = append(at[:0], s.after[:placeBytes]...)
+
+	last := s.hits[s.limit].sortKey
+	if s.isRanked && rank != last[0] {
+		return rank > last[0]
 	}
-	if len(s.lists) == 0 {
-		return s.addDocuments(conv, at)
-	}
-	for i := 0; ; {
+	return latest < timeOf(placeIn(last))
+}
+
+// addRecent adds the hits among the recent messages.
+func (s *scan) addRecent() error {
+	for _, m := range slices.Backward(s.recent) {
+		if !s.scope.filter.has(tagOf(m.key.conv())) {
+			continue
+		}
+
+		sent := timeOf(m.key.place())
+		if sent < s.q.since || s.isSettled(sent) {
+			break
+		}
+		if sent >= s.before {
+			continue
+		}
+
 		if err := s.countRead(); err != nil {
 			return err
 		}
-		place, err := s.lists[i].seek(conv, at)
-		if err != nil || place == nil {
+		if err := s.addDocument(&m.key, m.document); err != nil {
 			return err
 		}
-		isSame := bytes.Equal(place, at)
-		at = append(at[:0], place...)
-		if i > 0 && !isSame {
-			i = 0
-			continue
-		}
-		i++
-		if i < len(s.lists) {
-			continue
-		}
-		if more, err := s.add(conv, at, nil); err != nil || !more {
-			return err
-		}
-		at, i = append(at, 0), 0 // what follows this place
 	}
+	return nil
 }
 
-// addDocuments adds the hits of a conversation without the help of lists.
-func (s *scan) addDocuments(conv event.Conv, from []byte) error {
-	all := documentKey(conv, nil)
-	start := documentKey(conv, from)
-	for ok := s.documents.seek(start); ok && bytes.HasPrefix(s.documents.Key(), all); ok = s.documents.next() {
-		if err := s.countRead(); err != nil {
+// addConversation adds the hits among the documents of a conversation that are in segments.
+func (s *scan) addConversation(v *state.View) error {
+	it := s.documents
+	all := documentKey(v.ID[:], nil)
+	start := documentKey(v.ID[:], timePrefix(s.before-1))
+
+	for ok := it.SeekGE(start); ok && bytes.HasPrefix(it.Key(), all); ok = it.Next() {
+		key := messageOf(it.Key())
+		if sent := timeOf(key.place()); sent < s.q.since || s.isSettled(sent) {
+			break
+		}
+		if err := errors.Join(s.countRead(), s.countDocument()); err != nil {
 			return err
 		}
-		d, err := s.documents.document()
+
+		sealed, err := sealedAt(it)
 		if err != nil {
 			return err
 		}
-		if more, err := s.add(conv, s.documents.Key()[len(all):], d); err != nil || !more {
+		if sealed.segment >= s.nextSegment {
+			continue // it was still recent when the search began
+		}
+		if err := s.addDocument(&key, sealed.document); err != nil {
 			return err
 		}
 	}
-	return s.documents.Error()
+	return it.Error()
 }
 
-// countRead counts an entry of a list or a document that is read. It fails at maxReads, and soon after the end of the
-// request.
+// addDocument adds a message if its encoded document matches.
+func (s *scan) addDocument(key *messageKey, encoded []byte) error {
+	for _, text := range s.texts {
+		if !bytes.Contains(encoded, text) {
+			return nil
+		}
+	}
+
+	if err := s.current.decode(encoded); err != nil {
+		return err
+	}
+	if s.q.matches(&s.current) {
+		s.add(key, s.rank(), s.current.id)
+	}
+	return nil
+}
+
+// rank returns the rank of the current message.
+func (s *scan) rank() byte {
+	if !s.isRanked {
+		return 0
+	}
+	return s.q.rank(s.current.words)
+}
+
+// add adds a match, if it is in one of the user's conversations and belongs to the page.
+func (s *scan) add(key *messageKey, rank byte, id event.ID) {
+	v := s.scope.find(key)
+	if v == nil {
+		return
+	}
+
+	sortKey := make([]byte, 0, 1+placeBytes+len(v.ID))
+	if s.isRanked {
+		sortKey = append(sortKey, rank)
+	}
+	sortKey = append(append(sortKey, key.place()...), v.ID[:]...)
+	if bytes.Compare(sortKey, s.after) <= 0 {
+		return
+	}
+
+	s.matches++
+	at, _ := slices.BinarySearchFunc(s.hits, sortKey, func(h hit, sortKey []byte) int {
+		return bytes.Compare(h.sortKey, sortKey)
+	})
+	s.hits = slices.Insert(s.hits, at, hit{conv: v.ID, id: id, sortKey: sortKey})
+	s.hits = s.hits[:min(len(s.hits), s.limit+1)]
+}
+
+// countRead counts a message that is compared. It fails at maxReads, and soon after the end of the request.
 func (s *scan) countRead() error {
 	s.reads++
 	if s.reads > maxReads {
@@ -233,71 +287,24 @@ func (s *scan) countRead() error {
 	return nil
 }
 
-// add adds a message if it matches. Without a document, it is the present one of all lists. add reports whether later
-// ones may belong to the page too.
-func (s *scan) add(conv event.Conv, place []byte, d *document) (more bool, err error) {
-	if s.q.since > 0 && bytes.Compare(place[:6], timePrefix(s.q.since)) > 0 {
-		return false, nil
-	}
-	sortKey := append(append(make([]byte, 0, 1+placeBytes+len(conv)), place...), conv[:]...)
-	if !s.isRanked {
-		if len(s.hits) > s.limit && bytes.Compare(sortKey, s.hits[s.limit].sortKey) > 0 {
-			return false, nil
-		}
-		if bytes.Compare(sortKey, s.after) <= 0 {
-			return true, nil
-		}
-	}
-	words, isMatch, err := s.match(conv, place, d)
-	if err != nil || !isMatch {
-		return true, err
-	}
-	if s.isRanked {
-		sortKey = slices.Insert(sortKey, 0, s.q.rank(words))
-		if bytes.Compare(sortKey, s.after) > 0 {
-			s.hits = append(s.hits, hit{conv: conv, sortKey: sortKey})
-		}
-		return len(s.hits) < maxRanked, nil
-	}
-	i, _ := slices.BinarySearchFunc(s.hits, sortKey, func(h hit, sortKey []byte) int {
-		return bytes.Compare(h.sortKey, sortKey)
-	})
-	s.hits = slices.Insert(s.hits, i, hit{conv: conv, sortKey: sortKey})
-	s.hits = s.hits[:min(len(s.hits), s.limit+1)]
-	return true, nil
-}
-
-// match reports whether a message matches, and returns its words as far as its rank depends on them.
-func (s *scan) match(conv event.Conv, place []byte, d *document) (words []string, isMatch bool, err error) {
-	if d == nil && s.isListed && !s.needWords {
-		return nil, true, nil
-	}
-	if d == nil && s.isListed {
-		s.words = s.words[:0]
-		for _, l := range s.lists {
-			if s.words, err = l.addWords(s.words); err != nil {
-				return nil, false, err
-			}
-		}
-		return s.words, s.q.matchesWords(s.words), nil
-	}
+// countDocument counts a stored document that is read to see whether it matches.
+func (s *scan) countDocument() error {
 	s.documentsRead++
 	if s.documentsRead > s.limits.documents && !s.isThorough {
-		return nil, false, errManyDocuments
+		return errManyDocuments
 	}
-	if d == nil {
-		if d, err = s.document(conv, place); err != nil {
-			return nil, false, err
-		}
-	}
-	return d.words, s.q.matches(d), nil
+	return nil
 }
 
-// document reads the document of a message that a list has.
-func (s *scan) document(conv event.Conv, place []byte) (*document, error) {
-	key := documentKey(conv, place)
-	if s.documents.seek(key) && bytes.Equal(s.documents.Key(), key) {
-		return s.documents.document()
+// readDocument makes a message that a list has the current one.
+func (s *scan) readDocument(conv, place []byte) error {
+	value, err := lookUp(s.documents, documentKey(conv, place))
+	if err != nil {
+		return err
 	}
-	return nil, cmp.Or(s.documents.Error(), errDamaged)
+	sealed, err := decodeSealed(value)
+	if err != nil {
+		return err
+	}
+	return s.current.decode(sealed.document)
 }

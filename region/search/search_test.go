@@ -74,7 +74,7 @@ func (ix *indexer) isCurrent() bool {
 	_, last, err := ix.replica.Rows(math.MaxUint64, 1)
 	ix.mu.RLock()
 	defer ix.mu.RUnlock()
-	return err == nil && ix.index != nil && ix.index.meta.Load().IsComplete && ix.index.meta.Load().Row == last
+	return err == nil && ix.index != nil && ix.index.meta.Load().Row == last && ix.index.isCleanUpTo(last)
 }
 
 func (w *world) run(conv event.Conv, command *logpb.Command) {

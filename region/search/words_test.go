@@ -1,10 +1,8 @@
 package search
 
 import (
-	"encoding/json"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/event"
@@ -47,33 +45,4 @@ func TestWordsMatchAsTheyLook(t *testing.T) {
 	require.Equal(t, []Span{{3, 6}}, Spans("エラー500", "500"))
 	require.Equal(t, []Span{{0, 8}}, Spans("می\u200cخواهم", "میخواهم"))
 	require.Equal(t, []Span{{0, 9}}, Spans("pass\u00adword", "password"))
-}
-
-// An index with the words of a released version is corrected in place. It gets a format that the released version
-// builds again after a rollback.
-func TestIndexOfTheReleasedFormatIsCorrected(t *testing.T) {
-	w := newWorld(t)
-	room := w.room("a room", "ann")
-	w.post(&event.Event{Conv: room, From: "ann", Text: "エラー500"})
-	id := w.post(&event.Event{Conv: room, From: "ann", Text: "ー404"})
-	found, err := w.region.ShardOf(room).Event(t.Context(), room, id)
-	require.NoError(t, err)
-	w.waitForIndexes()
-	x := w.indexes.indexers[room.Shard(2)].index
-	b := x.batch()
-	defer b.close()
-	require.NoError(t, b.put(found, &document{id: found.ID(), from: "ann", words: []string{"ー404"}}))
-	m := *x.meta.Load()
-	require.NoError(t, b.commit(m))
-	require.Empty(t, w.find("ann", "404"))
-	m.Format, m.Revision = 4, 1
-	value, err := json.Marshal(m)
-	require.NoError(t, err)
-	require.NoError(t, x.db.Set([]byte{tableMeta}, value, pebble.NoSync))
-	w.close()
-	w.open()
-	w.post(&event.Event{Conv: room, From: "ann", Text: "later"}) // so that the earlier index does not count as current
-	require.Equal(t, []string{"ー404"}, w.find("ann", "404"))
-	require.Equal(t, []string{"エラー500"}, w.find("ann", "500"))
-	require.Equal(t, format, w.indexes.indexers[room.Shard(2)].index.meta.Load().Format)
 }

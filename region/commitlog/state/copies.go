@@ -36,9 +36,9 @@ func (r Reader) copiesOfID(conv event.Conv, id event.ID) ([]event.ID, error) {
 	return r.copiesOf(e)
 }
 
-// latestEditOfCopies returns the latest edit of any of an event's copies for which isCounted is true, or nil. The returned
+// latestEditAmong returns the latest edit of any of an event's copies for which isCounted is true, or nil. The returned
 // edit refers to the first copy. upto is as in Query.
-func (r Reader) latestEditOfCopies(
+func (r Reader) latestEditAmong(
 	conv event.Conv, copies []event.ID, upto event.Cursor, isCounted func(*event.Event) bool,
 ) (latest *event.Event, err error) {
 	it, err := newIter(r.r, &pebble.IterOptions{})

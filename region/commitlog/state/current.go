@@ -94,7 +94,7 @@ func (r Reader) changesOf(c *conversation, id event.ID, q Query) (x Changes, err
 		return x, err
 	}
 
-	if x.Edit, err = r.latestEditOfCopies(c.id, copies, q.Upto, isStandingEdit); err != nil {
+	if x.Edit, err = r.latestEditAmong(c.id, copies, q.Upto, isStandingEdit); err != nil {
 		return x, err
 	}
 

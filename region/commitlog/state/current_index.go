@@ -118,7 +118,7 @@ func (t *txn) indexLatestEdit(changed *event.Event) error {
 		return err // all its edits go
 	}
 
-	latest, err := t.latestEditOfCopies(conv, copies, nil, isStandingEdit)
+	latest, err := t.latestEditAmong(conv, copies, nil, isStandingEdit)
 	if err != nil || latest == nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (t *txn) indexLatestEdit(changed *event.Event) error {
 	superseded := changed
 	if changed.ID() == latest.ID() {
 		isEarlier := func(e *event.Event) bool { return isStandingEdit(e) && e.ID() != changed.ID() }
-		if superseded, err = t.latestEditOfCopies(conv, copies, nil, isEarlier); err != nil || superseded == nil {
+		if superseded, err = t.latestEditAmong(conv, copies, nil, isEarlier); err != nil || superseded == nil {
 			return err
 		}
 	}

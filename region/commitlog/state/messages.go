@@ -17,7 +17,7 @@ func (r Reader) LatestEdit(conv event.Conv, id event.ID) (*event.Event, error) {
 		return nil, err
 	}
 	if e == nil {
-		return r.latestEditOfCopies(conv, []event.ID{id}, nil, isStandingEdit)
+		return r.latestEditAmong(conv, []event.ID{id}, nil, isStandingEdit)
 	}
 	return r.LatestEditOf(e)
 }
@@ -32,7 +32,7 @@ func (r Reader) LatestEditOf(e *event.Event) (*event.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.latestEditOfCopies(e.Conv, copies, nil, isStandingEdit)
+	return r.latestEditAmong(e.Conv, copies, nil, isStandingEdit)
 }
 
 func isStandingEdit(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() }

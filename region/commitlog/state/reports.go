@@ -356,6 +356,6 @@ func (r Reader) reportedEdit(x *logpb.Report, message *event.Event) (edit *event
 	if err != nil {
 		return nil, false, err
 	}
-	edit, err = r.latestEditOfCopies(c.id, copies, append(event.Cursor{}, older...), isStandingEdit)
+	edit, err = r.latestEditAmong(c.id, copies, append(event.Cursor{}, older...), isStandingEdit)
 	return edit, true, err
 }
