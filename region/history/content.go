@@ -22,7 +22,7 @@ type ContentSource interface {
 type Database interface {
 	ContentSource
 	// IsCopying reports whether the database has yet to copy the older events of a conversation, which is in the shard
-	// with this bootstrap. The database once had that shard's rows up to stored.
+	// with this bootstrap. That is also so while it lacks that shard's rows up to stored.
 	IsCopying(ctx context.Context, b *logpb.Bootstrap, stored uint64, conv event.Conv) (bool, error)
 	// ReportMissing says that the database lacks content of a conversation that the log has trimmed.
 	ReportMissing(ctx context.Context, shard int, conv event.Conv)

@@ -29,31 +29,35 @@ const (
 	slowRegionPause = time.Minute
 )
 
-// CheckIndependent returns ErrUnavailable while this region may need another one for the content of a conversation's
-// trimmed events. Until then, other regions must keep their replicas.
-func (h *History) CheckIndependent(ctx context.Context, conv event.Conv) error {
+// IsIndependent reports whether this region needs no other one for the content of a conversation's trimmed events.
+// Otherwise, the other regions must keep their replicas. It returns ErrUnavailable while it is copying that content.
+func (h *History) IsIndependent(ctx context.Context, c *state.View) (bool, error) {
 	if h.database == nil {
-		return nil
+		return c.MissingRow == 0, nil // only a database can store content that is found later
 	}
 
-	sh := h.shards.Of(conv)
+	sh := h.shards.Of(c.ID)
 	b, err := sh.Bootstrap(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
 	stored, err := sh.StorePosition(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
 
-	if !commitlog.IDOf(b).IsRecovered() && !stored.HasLostTrimmed {
-		return nil // the database has all trimmed content, so a move needn't wait for it
+	if !commitlog.IDOf(b).IsRecovered() && !stored.HasLostTrimmed && c.MissingRow == 0 {
+		return true, nil // the database has all trimmed content, so a move needn't wait for it
 	}
 
-	if isCopying, err := h.database.IsCopying(ctx, b, stored.Row, conv); err != nil || !isCopying {
-		return err
+	isCopying, err := h.database.IsCopying(ctx, b, max(stored.Row, c.MissingRow), c.ID)
+	if err != nil {
+		return false, err
 	}
-	return fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, conv)
+	if isCopying {
+		return false, fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, c.ID)
+	}
+	return true, nil
 }
 
 // checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.
@@ -100,7 +104,7 @@ func (h *History) FindMissing(ctx context.Context, page Page, q Query) (Page, er
 }
 
 // FindMissingForLink is FindMissing for a link, whose other conversations wait meanwhile. It skips slow regions. What
-// it doesn't find is copied as missing, and the region that receives it keeps looking.
+// it doesn't find is copied as missing, and IsIndependent keeps other regions from dropping it.
 func (h *History) FindMissingForLink(ctx context.Context, page Page, q Query) Page {
 	page, _ = h.findMissing(ctx, page, q, h.contentsUnlessSlow)
 	return page

@@ -10,6 +10,8 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
@@ -109,4 +111,26 @@ func TestSlowRegionDelaysALinkOnceAMinute(t *testing.T) {
 			time.Sleep(time.Minute) // virtual time
 		}
 	})
+}
+
+// databaseAt has nothing to copy once it has a row.
+type databaseAt struct {
+	history.Database
+	row uint64
+}
+
+func (d databaseAt) IsCopying(_ context.Context, _ *logpb.Bootstrap, row uint64, _ event.Conv) (bool, error) {
+	return d.row < row, nil
+}
+
+func TestDatabaseThatWasNeverRestoredMustLookForMissingContent(t *testing.T) {
+	h := region.New("aa", regiontest.Open(t, 1, nil), nil).History
+	h.SetDatabase(databaseAt{row: 7})
+
+	_, err := h.IsIndependent(t.Context(), &state.View{MissingRow: 8})
+	require.ErrorIs(t, err, shard.ErrUnavailable)
+
+	isIndependent, err := h.IsIndependent(t.Context(), &state.View{MissingRow: 7})
+	require.NoError(t, err)
+	require.True(t, isIndependent)
 }

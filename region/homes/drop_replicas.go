@@ -63,7 +63,7 @@ func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome) error {
 
 // dropReplicasIn drops the replicas in one shard that the user's new home has completely. It returns the number of
 // conversations for which that region still lacks events. A conversation that the user has left meanwhile has no
-// replica there, and keeps the one here.
+// replica there, and keeps the one here. So does one whose missing content that region cannot store.
 func (m *Moves) dropReplicasIn(ctx context.Context, sh shard.Shard, u *logpb.UserHome) (remaining int, err error) {
 	heads, err := unneededReplicas(ctx, sh, u.GetUser())
 	if err != nil {

@@ -373,10 +373,13 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 		if v == nil || !v.NeedsReplica || len(v.HistoryStart) > 0 {
 			continue
 		}
-		if err := m.history.CheckIndependent(ctx, conv); err == nil {
-			a.Complete[conv] = v.Head
-		} else if u.GetUser() != "" { // a move waits, whereas the removal of a region copies what is incomplete
+
+		isIndependent, err := m.history.IsIndependent(ctx, v)
+		if err != nil && u.GetUser() != "" { // a move waits, whereas the removal of a region copies what is incomplete
 			return a, err
+		}
+		if isIndependent {
+			a.Complete[conv] = v.Head
 		}
 	}
 	return a, nil

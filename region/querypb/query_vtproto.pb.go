@@ -3850,6 +3850,15 @@ func (m *View) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.MissingRow != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.MissingRow))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x80
+		i--
+		dAtA[i] = 0xa0
+	}
 	if m.IsKept {
 		i--
 		if m.IsKept {
@@ -5988,6 +5997,9 @@ func (m *View) SizeVT() (n int) {
 	}
 	if m.IsKept {
 		n += 4
+	}
+	if m.MissingRow != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.MissingRow))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -15201,6 +15213,25 @@ func (m *View) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.IsKept = bool(v != 0)
+		case 4100:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MissingRow", wireType)
+			}
+			m.MissingRow = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MissingRow |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

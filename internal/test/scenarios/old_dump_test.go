@@ -151,12 +151,13 @@ func (d *oldDump) waitForStatus(in *worldtest.Region, missing uint64) {
 	})
 }
 
-func (d *oldDump) moveBoth(to string) {
+// moveBoth moves ann and amy, and waits until aa's partition has only the kept texts.
+func (d *oldDump) moveBoth(to string, kept ...string) {
 	d.t.Helper()
 	for _, user := range []string{"ann", "amy"} {
 		d.WaitUntil(user+" has moved", func(context.Context) error { return d.home.tryRehome(user, to) })
 	}
-	d.waitForRows("aa")
+	d.waitForRows("aa", kept...)
 }
 
 func TestOldDumpLosesOnlyWhatItLacks(t *testing.T) {
@@ -237,12 +238,32 @@ func TestNewerDumpHealsAfterAMoveButNotAfterAnErasure(t *testing.T) {
 func TestMissingContentMovesToARegionWithoutADatabase(t *testing.T) {
 	withOldDump(t, func(_ *testing.T, d *oldDump) {
 		d.restore(d.older)
-		d.moveBoth("cc")
+		d.moveBoth("cc", "tea first", "last")
 		amy := d.Region("cc").SignIn("amy")
 		d.requireHistory(amy, withTwoLost...)
 
 		d.restore(d.newer)
 		d.requireHistory(amy, allTexts...)
+	})
+}
+
+func TestMoveKeepsContentThatTheNewHomeReceivedAsMissing(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		d.WaitUntil("ann has moved", func(context.Context) error { return d.home.tryRehome("ann", "cc") })
+		d.restore(d.newer)
+		ann := d.Region("cc").SignIn("ann")
+		d.requireHistory(ann, allTexts...)
+
+		d.WaitUntil("amy has moved", func(context.Context) error { return d.home.tryRehome("amy", "cc") })
+		v, err := d.aa.Node().Region().ShardOf(d.room).Conversation(t.Context(), d.room)
+		require.NoError(t, err)
+		require.Empty(t, v.HistoryStart, "aa has the only copy")
+		d.requireHistory(ann, allTexts...)
+
+		_, err = d.Region("cc").Admin().Erase(t.Context(), admin.EraseRequest{User: "ann"})
+		require.NoError(t, err)
+		d.waitForRows("aa", "tea first", "", "tea by amy", "last")
 	})
 }
 

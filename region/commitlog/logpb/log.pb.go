@@ -6605,6 +6605,7 @@ type Conversation struct {
 	Imported       *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
 	Horizon        *Horizon               `protobuf:"bytes,3100,opt,name=horizon,proto3" json:"horizon,omitempty"`                          // for the decisions below the history start; from version 6 on
 	DroppedRow     uint64                 `protobuf:"varint,3700,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"` // the row in which this region last dropped its replica; from version 7 on
+	MissingRow     uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"` // the last row in which an event arrived without its content; from version 8 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -6838,6 +6839,13 @@ func (x *Conversation) GetHorizon() *Horizon {
 func (x *Conversation) GetDroppedRow() uint64 {
 	if x != nil {
 		return x.DroppedRow
+	}
+	return 0
+}
+
+func (x *Conversation) GetMissingRow() uint64 {
+	if x != nil {
+		return x.MissingRow
 	}
 	return 0
 }
@@ -8455,7 +8463,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xe1\b\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x83\t\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -8490,7 +8498,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\x121\n" +
 	"\ahorizon\x18\x9c\x18 \x01(\v2\x16.parley.log.v1.HorizonR\ahorizon\x12 \n" +
 	"\vdropped_row\x18\xf4\x1c \x01(\x04R\n" +
-	"droppedRow\"@\n" +
+	"droppedRow\x12 \n" +
+	"\vmissing_row\x18\x84  \x01(\x04R\n" +
+	"missingRow\"@\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\x12\x1c\n" +
 	"\tannounced\x18\x02 \x01(\rR\tannounced\"R\n" +

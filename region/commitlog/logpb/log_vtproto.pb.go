@@ -6830,6 +6830,15 @@ func (m *Conversation) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.MissingRow != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.MissingRow))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x80
+		i--
+		dAtA[i] = 0xa0
+	}
 	if m.DroppedRow != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.DroppedRow))
 		i--
@@ -10848,6 +10857,9 @@ func (m *Conversation) SizeVT() (n int) {
 	}
 	if m.DroppedRow != 0 {
 		n += 3 + protohelpers.SizeOfVarint(uint64(m.DroppedRow))
+	}
+	if m.MissingRow != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.MissingRow))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -30154,6 +30166,25 @@ func (m *Conversation) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.DroppedRow |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4100:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field MissingRow", wireType)
+			}
+			m.MissingRow = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.MissingRow |= uint64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

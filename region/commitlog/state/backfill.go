@@ -204,6 +204,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	if t.version >= versionDroppedRows {
 		c.droppedRow = t.s.meta.GetRows()
 	}
+	c.missingRow = 0
 	return Result{Progress: uint64(len(events))}, nil
 }
 

@@ -29,6 +29,7 @@ type conversation struct {
 	// A row has described all members and read marks to the region's own readers: see txn.describe.
 	isDescribed bool
 	droppedRow  uint64 // the latest ReplicaDropped row, or 0
+	missingRow  uint64 // see View.MissingRow
 
 	expired       event.Cursor // retention is done with the events up to here: see expire.go
 	expiredBefore int64        // later than all of these events, in Unix milliseconds
@@ -74,6 +75,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 		historyStartStamp: logpb.ToStamp(x.GetHistoryStartTs(), x.GetHistoryStartN()),
 		gaps:              toGaps(x.GetGaps()),
 		droppedRow:        x.GetDroppedRow(),
+		missingRow:        x.GetMissingRow(),
 		needsBackfill:     x.GetNeedsBackfill(),
 		latestStamp:       logpb.ToStamp(x.GetTs(), x.GetN()),
 		lastListed:        event.ID{Origin: x.GetLast().GetOrigin(), Seq: x.GetLast().GetSeq()},
@@ -121,6 +123,7 @@ func (c *conversation) encode() *logpb.Conversation {
 		SuccessorKnown: c.successorKnown,
 		HasBlocks:      c.hasBlocks,
 		DroppedRow:     c.droppedRow,
+		MissingRow:     c.missingRow,
 		Described:      c.isDescribed,
 		Topic:          c.topic,
 	}

@@ -28,6 +28,7 @@ type View struct {
 	HistoryStart      event.Cursor // events up to here are read through HistoryRegion
 	HistoryRegion     string
 	NeedsBackfill     bool         // those events are being copied here
+	MissingRow        uint64       // the last row in which an event arrived without its content, or 0
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
 	IsKept            bool         // it is an empty room, and this region is its keeper
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
@@ -187,6 +188,7 @@ func (c *conversation) view(region string) *View {
 		HistoryRegion:     c.historyRegion,
 		HistoryStartStamp: c.historyStartStamp,
 		NeedsBackfill:     c.needsBackfill,
+		MissingRow:        c.missingRow,
 		NeedsReplica:      c.membersAt(region) > 0,
 		Active:            c.lastListedAt.Stamp,
 		Zone:              c.zone,

@@ -120,6 +120,9 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err := t.addRow(row, destinations...); err != nil {
 		return err
 	}
+	if e.Stored && t.version >= VersionMissingContent {
+		c.missingRow = t.s.meta.GetRows()
+	}
 	if err := t.repairCopies(c, e, source, recipients); err != nil || e.Ref.IsZero() {
 		return err
 	}
