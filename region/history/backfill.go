@@ -102,7 +102,8 @@ func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.Vie
 		return err
 	}
 
-	page, _ = h.FindMissing(ctx, page, Query{Bytes: maxBackfillBytes}) // the rest is copied as missing
+	page, err = h.FindMissing(ctx, page, Query{Bytes: maxBackfillBytes})
+	h.logCopiedAsMissing(ctx, err)
 	return WriteBackfill(ctx, sh, c, page)
 }
 

@@ -66,7 +66,9 @@ func (h *History) ForReplica(ctx context.Context, e *event.Event) (*event.Event,
 		return nil, err
 	}
 
-	return h.FindMissingForLink(ctx, Page{Events: events}, Query{}).Events[0], nil
+	found, err := h.othersContents(ctx, e.Conv, TrimmedIDs(events), h.contentsUnlessSlow)
+	h.logCopiedAsMissing(ctx, err)
+	return withContents(events, found)[0], nil
 }
 
 // withOwnContent returns events of one conversation with the content that the region's own database has.

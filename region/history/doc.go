@@ -23,5 +23,5 @@
 //
 // # Ownership
 //
-// History has no locks. After SetDatabase it is safe for concurrent use.
+// History has no locks. After SetDatabase and SetLogger it is safe for concurrent use.
 package history

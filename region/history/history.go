@@ -2,8 +2,12 @@ package history
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
@@ -27,11 +31,24 @@ type History struct {
 	remote   Remote   // nil if the region never has links
 	database Database // nil without a database
 
+	log        *slog.Logger
+	missingLog rate.Sometimes // limits the log messages about content that is copied as missing
+
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout
 }
 
 // New returns the History of the region with a name.
 func New(name string, shards shard.Set, p *peers.Peers, remote Remote) *History {
-	return &History{name: name, shards: shards, peers: p, remote: remote}
+	return &History{
+		name:       name,
+		shards:     shards,
+		peers:      p,
+		remote:     remote,
+		log:        slog.New(slog.DiscardHandler),
+		missingLog: rate.Sometimes{Interval: time.Minute},
+	}
 }
+
+// SetLogger sets the logger. It must be called before the first read.
+func (h *History) SetLogger(log *slog.Logger) { h.log = log }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -106,8 +107,17 @@ func (h *History) FindMissing(ctx context.Context, page Page, q Query) (Page, er
 // FindMissingForLink is FindMissing for a link, whose other conversations wait meanwhile. It skips slow regions. What
 // it doesn't find is copied as missing, and IsIndependent keeps other regions from dropping it.
 func (h *History) FindMissingForLink(ctx context.Context, page Page, q Query) Page {
-	page, _ = h.findMissing(ctx, page, q, h.contentsUnlessSlow)
+	page, err := h.findMissing(ctx, page, q, h.contentsUnlessSlow)
+	h.logCopiedAsMissing(ctx, err)
 	return page
+}
+
+// logCopiedAsMissing logs the error, if any, of a search for content that a copy doesn't wait for.
+func (h *History) logCopiedAsMissing(ctx context.Context, err error) {
+	if err == nil || ctx.Err() != nil {
+		return
+	}
+	h.missingLog.Do(func() { h.log.Warn("copying events without their content, which may still exist", "err", err) })
 }
 
 // remoteContents returns the content of the events that another region has.
@@ -137,7 +147,17 @@ func (h *History) contents(
 	if err != nil {
 		return nil, err
 	}
-	missing := missingFrom(found, ids)
+
+	others, err := h.othersContents(ctx, conv, missingFrom(found, ids), read)
+	maps.Copy(found, others)
+	return found, err
+}
+
+// othersContents asks all other regions for the content of events. What it has found is valid even after an error.
+func (h *History) othersContents(
+	ctx context.Context, conv event.Conv, missing []event.ID, read remoteContents,
+) (map[event.ID]Content, error) {
+	found := make(map[event.ID]Content)
 	if len(missing) == 0 || h.remote == nil {
 		return found, nil
 	}

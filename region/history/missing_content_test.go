@@ -2,6 +2,8 @@ package history_test
 
 import (
 	"context"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -133,4 +135,30 @@ func TestDatabaseThatWasNeverRestoredMustLookForMissingContent(t *testing.T) {
 	isIndependent, err := h.IsIndependent(t.Context(), &state.View{MissingRow: 7})
 	require.NoError(t, err)
 	require.True(t, isIndependent)
+}
+
+type countingDatabase struct {
+	emptyDatabase
+	reads int
+}
+
+func (d *countingDatabase) Contents(ctx context.Context, conv event.Conv, ids []event.ID) (map[event.ID]history.Content, error) {
+	d.reads++
+	return d.emptyDatabase.Contents(ctx, conv, ids)
+}
+
+func TestCopyingAsMissingTakesOneReadAndIsLogged(t *testing.T) {
+	var database countingDatabase
+	var log strings.Builder
+	h := region.New("aa", regiontest.Open(t, 1, nil), &regionsWithContent{errOfCC: context.DeadlineExceeded}).History
+	h.SetDatabase(&database)
+	h.SetLogger(slog.New(slog.NewTextHandler(&log, nil)))
+
+	for range 3 {
+		e, err := h.ForReplica(t.Context(), &event.Event{Conv: event.NewRoom(), Origin: "aa.1", Seq: 1, Stored: true})
+		require.NoError(t, err)
+		require.True(t, e.Stored)
+	}
+	require.Equal(t, 3, database.reads)
+	require.Equal(t, 1, strings.Count(log.String(), "copying events without their content"))
 }
