@@ -13,10 +13,12 @@ const (
 	recountInterval = 10 * time.Minute
 	// pausePerPage is added to a pause for each page that will be read again, so a large room is reread less often.
 	pausePerPage = 2 * time.Second
+	// maxOlderPause bounds a pause, because only an attempt applies deletions to a former home's restored rows.
+	maxOlderPause = 30 * time.Minute
 )
 
 // olderPauses spaces the attempts at each unfinished task. A task can wait for months, for a region or an operator, and
-// each attempt may read its whole conversation over a link.
+// each attempt may read its whole conversation over a link. It has at most one entry for each row of the table.
 type olderPauses map[event.Conv]olderPause
 
 // olderPause is the time between two attempts at a task.
@@ -50,11 +52,11 @@ func (p olderPauses) runIfDue(ctx context.Context, task *olderTask, run func(con
 	if !isRepeat {
 		pause = olderPause{requested: requested, since: now}
 	}
-	length := recountInterval
+	length := min(recountInterval+time.Duration(task.pagesToRepeat)*pausePerPage, maxOlderPause)
 	if err != nil {
-		length = min(now.Sub(pause.since)/4, recountInterval)
+		length = min(length, now.Sub(pause.since)/4) // a recent error may be transient
 	}
-	pause.until = now.Add(length + time.Duration(task.pagesToRepeat)*pausePerPage)
+	pause.until = now.Add(length)
 	pause.err = err
 	p[task.Conv] = pause
 	return err

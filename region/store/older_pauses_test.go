@@ -17,9 +17,9 @@ func TestUnfinishedTaskIsRepeatedLessAndLessOften(t *testing.T) {
 		pages, attempts int
 	}{
 		"a region is down":                {shard.ErrUnavailable, 1, 160},
-		"a region is down, a large room":  {shard.ErrUnavailable, 2000, 19},
+		"a region is down, a large room":  {shard.ErrUnavailable, 2000, 70},
 		"missing content":                 {nil, 1, 142},
-		"missing content in a large room": {nil, 2000, 19},
+		"missing content in a large room": {nil, 2000, 48},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clocktest.Bubble(t, func(t *testing.T) {
@@ -48,4 +48,17 @@ func TestUnfinishedTaskIsRepeatedLessAndLessOften(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestOneErrorDoesNotPauseALargeRoom(t *testing.T) {
+	pauses := make(olderPauses)
+	fail := func(_ context.Context, task *olderTask) error {
+		task.pagesToRepeat = 2000
+		return shard.ErrUnavailable
+	}
+	succeed := func(context.Context, *olderTask) error { return nil }
+
+	require.Error(t, pauses.runIfDue(t.Context(), &olderTask{}, fail))
+	require.NoError(t, pauses.runIfDue(t.Context(), &olderTask{}, succeed))
+	require.Empty(t, pauses)
 }
