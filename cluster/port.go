@@ -85,6 +85,11 @@ func (p *port) dispatch(conn net.Conn) {
 		_ = conn.Close() // the caller connects again
 		return
 	}
+
+	// Without a region in the caller's certificate, any gRPC connection may belong to a link.
+	if to == p.grpc && transport.IdentityOf(conn).Region != p.access.Region {
+		transport.PreferBBR(conn)
+	}
 	_ = conn.SetReadDeadline(time.Time{})
 	to.deliver(&sniffedConn{Conn: conn, peeked: first})
 }

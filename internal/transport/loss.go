@@ -86,7 +86,10 @@ func (m *LossMeter) Watch(conn net.Conn, peer string) {
 	if m.conns == nil {
 		m.conns = make(map[net.Conn]*watchedConn)
 	}
-	m.conns[conn] = &watchedConn{peer: peer, counters: countersOf(conn)}
+	if m.conns[conn] == nil {
+		m.conns[conn] = &watchedConn{counters: countersOf(conn)}
+	}
+	m.conns[conn].peer = peer
 }
 
 // Sample reads the counters, forgets closed connections, and returns the losses that are going on. It should be called

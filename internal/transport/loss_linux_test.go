@@ -24,6 +24,7 @@ func TestSegmentsAreCountedOnceUntilTheConnectionCloses(t *testing.T) {
 		_, err = ends[1].Read(make([]byte, 1))
 		require.NoError(t, err)
 	}
+	meter.Watch(client, "peer") // as each relay on a connection does
 	meter.Sample()
 	meter.Sample()
 	require.Positive(t, meter.peers["peer"].samples[0].sent)

@@ -8,20 +8,18 @@ import (
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
-// Both ends of a link ask for BBR, which keeps its speed when packets are lost at random. Both also count what they
-// lose. Rows travel on the connection that their reader has dialed, so the reader learns of their loss from a greeting.
+// Both ends of a link ask for BBR, which keeps its speed when packets are lost at random: meter.dial, and the peer port
+// in package cluster. Both also count what they lose. Rows travel on the connection that their reader has dialed, so
+// the reader learns of their loss from a greeting.
 
 // PacketLoss returns the meter of the packets that this node sends to other regions.
 func (l *Links) PacketLoss() *transport.LossMeter { return &l.loss }
 
-// watchReader prepares the connection of a reader for its rows. On a detour, that connection ends in the third region.
-func (s *Service) watchReader(ctx context.Context, q *linkpb.ReadRequest) {
-	conn := rpc.ConnOf(ctx)
-	transport.PreferBBR(conn)
-
-	to := q.GetNextHop()
-	if l := s.tunnels.links.Load(); l != nil && l.allPeers()[to] != nil {
-		l.loss.Watch(conn, to)
+// watchLoss counts the loss on a call's connection, which ends in the region nextHop. On a detour, that is the third
+// region.
+func (s *Service) watchLoss(ctx context.Context, nextHop string) {
+	if l := s.tunnels.links.Load(); l != nil && l.allPeers()[nextHop] != nil {
+		l.loss.Watch(rpc.ConnOf(ctx), nextHop)
 	}
 }
 

@@ -140,6 +140,8 @@ func (p *peer) relay(clientCtx context.Context, entryPoint *linkpb.EntryPoint, h
 		cancel()
 		return nil, err
 	}
+	entryPoint.NextHop = cmp.Or(conn.route.via, entryPoint.GetRegion())
+
 	ctx, release := conn.route.bindRelay(ctx)
 	r := &Relay{peer: p, conn: conn, ctx: ctx, cancel: func() { release(); cancel() }}
 	if r.stream, err = conn.client.Travel(ctx); err == nil {

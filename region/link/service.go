@@ -10,7 +10,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
@@ -106,7 +105,7 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 	if err := s.checkReader(stream.Context(), sh, bootstrap, q); err != nil {
 		return err
 	}
-	s.watchReader(stream.Context(), q)
+	s.watchLoss(stream.Context(), q.GetNextHop())
 
 	origin, after := q.GetOrigin(), q.GetAfter()
 	if !state.SameLog(origin, bootstrap.GetOrigin()) {
@@ -190,7 +189,6 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 		return nil, err
 	}
 	clock := s.clockAtRequest()
-	transport.PreferBBR(rpc.ConnOf(ctx)) // a node that reads no rows still gets files and history
 
 	reply := &linkpb.GreetReply{
 		Region:    s.region.Name(),
@@ -372,7 +370,7 @@ func (s *Service) Travel(stream grpc.BidiStreamingServer[linkpb.RelayedFrames, l
 	if first.GetEntryPoint() == nil {
 		return status.Error(codes.InvalidArgument, "entry_point: missing from the first message")
 	}
-	transport.PreferBBR(rpc.ConnOf(stream.Context())) // relays have connections of their own
+	s.watchLoss(stream.Context(), first.GetEntryPoint().GetNextHop()) // relays have connections of their own
 
 	rc := &RoamingClient{
 		stream:  stream,

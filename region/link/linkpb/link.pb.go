@@ -2140,6 +2140,7 @@ type EntryPoint struct {
 	Node               string                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
 	Nearest            string                 `protobuf:"bytes,360,opt,name=nearest,proto3" json:"nearest,omitempty"` // the region to which the client should move, or empty
 	ReturnsCheckpoints bool                   `protobuf:"varint,870,opt,name=returns_checkpoints,json=returnsCheckpoints,proto3" json:"returns_checkpoints,omitempty"`
+	NextHop            string                 `protobuf:"bytes,4000,opt,name=next_hop,json=nextHop,proto3" json:"next_hop,omitempty"` // as in ReadRequest
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -2200,6 +2201,13 @@ func (x *EntryPoint) GetReturnsCheckpoints() bool {
 		return x.ReturnsCheckpoints
 	}
 	return false
+}
+
+func (x *EntryPoint) GetNextHop() string {
+	if x != nil {
+		return x.NextHop
+	}
+	return ""
 }
 
 var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
@@ -2379,13 +2387,14 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\bdraining\x18Z \x01(\bR\bdraining\x12\x1f\n" +
 	"\n" +
 	"checkpoint\x18\xe6\x06 \x01(\x04R\n" +
-	"checkpoint\"\x85\x01\n" +
+	"checkpoint\"\xa1\x01\n" +
 	"\n" +
 	"EntryPoint\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
 	"\anearest\x18\xe8\x02 \x01(\tR\anearest\x120\n" +
-	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints2\xee\f\n" +
+	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints\x12\x1a\n" +
+	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\xee\f\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +

@@ -2192,6 +2192,17 @@ func (m *EntryPoint) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.NextHop) > 0 {
+		i -= len(m.NextHop)
+		copy(dAtA[i:], m.NextHop)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.NextHop)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xfa
+		i--
+		dAtA[i] = 0x82
+	}
 	if m.ReturnsCheckpoints {
 		i--
 		if m.ReturnsCheckpoints {
@@ -3079,6 +3090,10 @@ func (m *EntryPoint) SizeVT() (n int) {
 	}
 	if m.ReturnsCheckpoints {
 		n += 3
+	}
+	l = len(m.NextHop)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -8454,6 +8469,38 @@ func (m *EntryPoint) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.ReturnsCheckpoints = bool(v != 0)
+		case 4000:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field NextHop", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.NextHop = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
