@@ -133,7 +133,7 @@ func (b *Builder) causes(r *Report) []Cause {
 	slices.SortStableFunc(l.charges, func(x, y *charge) int { return cmp.Compare(y.spent, x.spent) })
 	causes, ofWorst, most := []Cause{}, 0, 0.0
 	for _, c := range l.charges {
-		cause := l.cause(r, c, faults)
+		cause := l.cause(r, c)
 		if len(cause.Effects) == 0 {
 			continue
 		}
@@ -241,7 +241,7 @@ func (l *tally) addLosses(losses []loss, faults []*fault) {
 	}
 }
 
-func (l *tally) cause(r *Report, c *charge, faults []*fault) Cause {
+func (l *tally) cause(r *Report, c *charge) Cause {
 	cause := Cause{
 		Stage: c.stage, Title: c.stageTitle(), Pairs: slices.SortedFunc(maps.Keys(c.pairs), Pair.compare),
 		Consequences: []Incident{}, Traces: []string{},
@@ -251,11 +251,7 @@ func (l *tally) cause(r *Report, c *charge, faults []*fault) Cause {
 	}
 	if c.fault != nil {
 		cause.Incident = &c.fault.Incident
-		for _, f := range faults {
-			if f.root == c.fault && f != c.fault && len(cause.Consequences) < maxCauses {
-				cause.Consequences = append(cause.Consequences, f.Incident)
-			}
-		}
+		cause.Consequences = append(cause.Consequences, c.fault.consequences...)
 		cause.Title = r.faultTitle(&cause)
 	}
 	for _, what := range slices.Sorted(maps.Keys(c.bad)) {

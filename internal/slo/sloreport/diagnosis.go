@@ -140,6 +140,8 @@ func nameLostMajorities(records []slo.Incident) {
 
 // removeSymptoms returns the records that no other one explains.
 func removeSymptoms(records []slo.Incident) []slo.Incident {
+	records = slices.SortedStableFunc(slices.Values(records), compareStarts)
+
 	var faults []slo.Incident
 	for _, i := range records {
 		switch i.Kind {
@@ -148,21 +150,28 @@ func removeSymptoms(records []slo.Incident) []slo.Incident {
 			faults = append(faults, i)
 		}
 	}
+
 	// A node that missed all others during an outage was not cut off: they were down.
-	faults = slices.DeleteFunc(slices.Clone(faults), func(i slo.Incident) bool {
-		return i.Kind == slo.KindNodeCutOff && isExplained(i, faults)
+	all := newSweep(faults, spanOf)
+	faults = slices.DeleteFunc(faults, func(i slo.Incident) bool {
+		return i.Kind == slo.KindNodeCutOff && isExplained(i, all)
 	})
-	return slices.DeleteFunc(slices.Clone(records), func(i slo.Incident) bool { return isExplained(i, faults) })
+
+	confirmed := newSweep(faults, spanOf)
+	return slices.DeleteFunc(records, func(i slo.Incident) bool { return isExplained(i, confirmed) })
 }
 
+func compareStarts(a, b slo.Incident) int { return a.Start.Compare(b.Start) }
+
+func spanOf(i slo.Incident) (start, end time.Time) { return i.Start, i.End }
+
 // isExplained reports whether a record only shows one of the faults from another side.
-func isExplained(i slo.Incident, faults []slo.Incident) bool {
+func isExplained(i slo.Incident, faults *sweep[slo.Incident]) bool {
 	if i.Kind == slo.KindElection || i.Kind == slo.KindOutage {
 		return false
 	}
-	return slices.ContainsFunc(faults, func(fault slo.Incident) bool {
-		isDuring := fault.Start.Sub(i.Start) <= noticeSlack && i.Start.Before(fault.End) &&
-			i.End.Sub(fault.End) <= recoverySlack
+	return slices.ContainsFunc(faults.during(i.Start, i.Start.Add(noticeSlack)), func(fault slo.Incident) bool {
+		isDuring := i.Start.Before(fault.End) && i.End.Sub(fault.End) <= recoverySlack
 		return isDuring && explains(fault, i)
 	})
 }
@@ -180,9 +189,6 @@ func explains(fault, i slo.Incident) bool {
 		return isHere && fault.Kind != slo.KindNodeDown && fault.Node != "" && fault.Node == i.Observer
 	case slo.KindPacketLoss:
 		return isHere && (fault.Kind == slo.KindOutage || fault.Kind == slo.KindNodeCutOff)
-	case slo.KindLinkLossy:
-		isAtSender := fault.Region == i.Peer && (fault.Node == "" || fault.Node == i.Observer)
-		return fault.Kind == slo.KindPacketLoss && (isHere || isAtSender)
 	case slo.KindLinkDown, slo.KindLinkSlow, slo.KindLinkFlapping:
 		if fault.Kind == slo.KindLinkLossy { // a round trip includes both directions
 			isSameLink := (isHere && fault.Peer == i.Peer) || (fault.Region == i.Peer && fault.Peer == i.Region)

@@ -103,6 +103,21 @@ func TestRecordsOfAFaultBecomeOneIncident(t *testing.T) {
 		},
 		want: []string{"link c to a down 30-50", "link a to b losing packets 11-21", "node a3 losing packets 1-60"},
 	}, {
+		name: "lossy links to a region in which a node loses packets",
+		records: []slo.Incident{
+			observed("a1", slo.KindPacketLoss, "a3", 1, 60), observed("a2", slo.KindPacketLoss, "a3", 1, 60),
+			observed("b1", slo.KindLinkLossy, "a", 3, 15), observed("b1", slo.KindLinkLossy, "a", 40, 50),
+			observed("c1", slo.KindLinkLossy, "a", 40, 50), observed("a3", slo.KindLinkLossy, "c", 45, 55),
+		},
+		want: []string{"link b to a losing packets 40-50", "node a3 losing packets 1-60"},
+	}, {
+		name: "lossy links from a region in which two nodes lose packets",
+		records: []slo.Incident{
+			observed("a1", slo.KindPacketLoss, "a2", 1, 60),
+			observed("a2", slo.KindLinkLossy, "b", 40, 50), observed("a3", slo.KindLinkLossy, "c", 40, 50),
+		},
+		want: []string{"link a to c losing packets 40-50", "packet loss between nodes a1 and a2 1-60"},
+	}, {
 		name: "a region that loses packets",
 		records: []slo.Incident{
 			observed("a1", slo.KindPacketLoss, "a2", 10, 20), observed("a2", slo.KindPacketLoss, "a3", 10, 20),

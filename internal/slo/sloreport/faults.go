@@ -23,6 +23,8 @@ type fault struct {
 	Incident
 	end  time.Time // also if it still lasts
 	root *fault    // the fault that caused it, or itself
+
+	consequences []Incident // the first maxCauses of those whose root it is
 }
 
 // faults returns the incidents that can spend budget, the earliest first, each with the fault that caused it.
@@ -38,14 +40,37 @@ func (r *Report) faults() []*fault {
 			all = append(all, f)
 		}
 	}
-	byRank := slices.Clone(all)
-	slices.SortStableFunc(byRank, func(a, b *fault) int { return cmp.Compare(a.Rank(), b.Rank()) })
-	for n, f := range byRank {
-		if i := slices.IndexFunc(byRank[:n], func(cause *fault) bool { return cause.leadsTo(f) }); i >= 0 {
-			f.root = byRank[i].root
+
+	setRoots(all)
+	for _, f := range all {
+		if f.root != f && len(f.root.consequences) < maxCauses {
+			f.root.consequences = append(f.root.consequences, f.Incident)
 		}
 	}
 	return all
+}
+
+// setRoots gives each fault the root of the most fundamental one that leads to it. The earliest fault must be first.
+func setRoots(all []*fault) {
+	byRank := slices.Clone(all)
+	slices.SortStableFunc(byRank, func(a, b *fault) int { return cmp.Compare(a.Rank(), b.Rank()) })
+	order := make(map[*fault]int, len(all))
+	for n, f := range byRank {
+		order[f] = n
+	}
+
+	causes := newSweep(all, func(f *fault) (start, end time.Time) { return f.Start, f.end })
+	for _, f := range all {
+		for _, cause := range causes.during(f.Start.Add(-reactionTime), f.Start.Add(reactionTime)) {
+			if order[cause] < order[f.root] && cause.leadsTo(f) {
+				f.root = cause
+			}
+		}
+	}
+
+	for _, f := range byRank { // each comes after its direct cause
+		f.root = f.root.root
+	}
 }
 
 // leadsTo reports whether another fault, which is not more fundamental, is a consequence or a part of f.
