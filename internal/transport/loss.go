@@ -15,8 +15,10 @@ const (
 	lossWindow      = 20
 	minLossySamples = 5
 	minLossPercent  = 1
-	// cleanSamples samples in a row end a loss. Each needs minCleanSegments, because an idle link proves nothing.
-	cleanSamples, minCleanSegments = 4, 10
+	// A loss goes on down to these lower limits, so that one near the limits above doesn't keep ending and beginning.
+	lastingLossySamples, lastingLossPercent = 2, 0.5
+	// cleanSamples samples in a row end a loss, if it would have cost them sparedSegments. Less traffic proves nothing.
+	cleanSamples, sparedSegments = 4, 8
 	// lossMemory is how long a loss remains recent. A detour may have taken away the traffic that showed it.
 	lossMemory = time.Minute
 	// fullQueueDelay is the queuing from which lost packets are a sign of too little bandwidth, and don't count.
@@ -50,6 +52,7 @@ type watchedConn struct {
 type peerLoss struct {
 	samples []lossSample
 	latest  Loss
+	isLossy bool // at the latest sample
 }
 
 // lossSample is what all connections to a peer have sent since the previous sample.
@@ -151,7 +154,9 @@ func (m *LossMeter) addSamples(samples map[string]lossSample) (ongoing []Loss) {
 		}
 		p.samples = append(p.samples, s)
 
-		if loss, isOngoing := lossIn(p.samples); isOngoing {
+		var loss Loss
+		loss, p.isLossy = lossIn(p.samples, p.isLossy)
+		if p.isLossy {
 			loss.To = name
 			p.latest = loss
 			ongoing = append(ongoing, loss)
@@ -161,22 +166,21 @@ func (m *LossMeter) addSamples(samples map[string]lossSample) (ongoing []Loss) {
 }
 
 // lossIn judges a peer's samples, from the first one with a loss on.
-func lossIn(samples []lossSample) (loss Loss, isOngoing bool) {
+func lossIn(samples []lossSample, wasLossy bool) (loss Loss, isOngoing bool) {
 	first := slices.IndexFunc(samples, func(s lossSample) bool { return s.lost > 0 })
 	if first < 0 {
 		return Loss{}, false
 	}
 
-	var sent, lost, lossy, clean int
+	var sent, lost, lossy, clean, cleanSent int
 	for _, s := range samples[first:] {
 		sent += s.sent
 		lost += s.lost
-		if s.sent >= minCleanSegments {
-			clean++
-		}
+		clean++
+		cleanSent += s.sent
 		if s.lost > 0 {
 			lossy++
-			clean = 0
+			clean, cleanSent = 0, 0
 			loss.Until = s.at
 			loss.LacksBBR = loss.LacksBBR || s.lacksBBR
 		}
@@ -184,7 +188,14 @@ func lossIn(samples []lossSample) (loss Loss, isOngoing bool) {
 
 	loss.Since = samples[first].at
 	loss.Percent = float64(1000*lost/max(sent, 1)) / 10
-	return loss, lossy >= minLossySamples && loss.Percent >= minLossPercent && clean < cleanSamples
+
+	switch {
+	case clean >= cleanSamples && cleanSent*lost/max(sent-cleanSent, 1) >= sparedSegments:
+		return loss, false
+	case wasLossy:
+		return loss, lossy >= lastingLossySamples && loss.Percent > lastingLossPercent
+	}
+	return loss, lossy >= minLossySamples && loss.Percent >= minLossPercent
 }
 
 // Recent returns the losses of the last minute, sorted by peer.

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -52,5 +53,29 @@ func TestNotEveryRetransmissionIsALoss(t *testing.T) {
 	} {
 		_, lost := counters.lossSince(tcpCounters{})
 		require.Equal(t, want, lost, "%+v", counters)
+	}
+}
+
+func TestLossNearTheLimitRarelyBeginsAgain(t *testing.T) {
+	for segments, most := range map[int]int{200: 10, 1000: 1, 70: 40, 20: 60} { // per second, and per hour
+		var m LossMeter
+		random := rand.New(rand.NewPCG(1, 2))
+		begun, wasLossy := 0, false
+		for range 3600 {
+			s := lossSample{sent: segments}
+			for range segments {
+				if random.IntN(100) == 0 {
+					s.lost++
+				}
+			}
+
+			isLossy := len(m.addSamples(map[string]lossSample{"peer": s})) > 0
+			if isLossy && !wasLossy {
+				begun++
+			}
+			wasLossy = isLossy
+		}
+		require.LessOrEqual(t, begun, most, "%d segments a second", segments)
+		require.Positive(t, begun)
 	}
 }
