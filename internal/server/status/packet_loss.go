@@ -35,20 +35,19 @@ func (l *problemList) addNodeLoss(s *admin.Status) {
 	case 1:
 		l.add(nodes[0], lost, percent, "to or from this node", "its network interface and its host")
 	default:
-		l.add(nodes[0], lost, percent, "between this node and "+nodes[1], "the network of both")
+		l.add(nodes[0], lost, percent, "between this node and "+nodes[1], "both nodes' network interfaces")
 	}
 }
 
-// addLinkLoss adds a link's packet loss in either direction, and reports whether there is any. The link isn't blamed
-// for a node that also loses packets within the region.
-func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (isLossy bool) {
+// addLinkLoss adds a link's packet loss in either direction, and reports whether it explains the congestion that the
+// asked node may see. The link isn't blamed for a node that also loses packets within the region.
+func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (explainsCongestion bool) {
 	inRegion, atFault := lossInRegion(s)
 	isWidespread := inRegion > 0 && len(atFault) == 0
 
 	var percent float64
 	var senders, withoutBBR []string
 	count := func(localEnd, sender string, loss report.PacketLoss) {
-		isLossy = true
 		if !isWidespread && !slices.Contains(atFault, localEnd) {
 			senders = append(senders, sender)
 			percent = max(percent, loss.Percent)
@@ -59,12 +58,17 @@ func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (isLos
 	}
 
 	if link.LossPercent > 0 {
+		explainsCongestion = true
 		count(s.Asked, link.Node, report.PacketLoss{Percent: link.LossPercent, LacksBBR: link.LacksBBR})
 	}
 	for _, n := range s.Nodes {
 		for _, loss := range n.LinkLoss {
-			if loss.To == link.Region {
-				count(n.Name, n.Name, loss)
+			if loss.To != link.Region {
+				continue
+			}
+			count(n.Name, n.Name, loss)
+			if n.Name == s.Asked && loss.LacksBBR { // its requests queue behind what it sends
+				explainsCongestion = true
 			}
 		}
 	}
@@ -79,5 +83,5 @@ func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (isLos
 		l.add(link.Region, "BBR is unavailable on %s, so packet loss makes the link much slower: "+
 			"run modprobe tcp_bbr there, and restart Parley", strings.Join(withoutBBR, ", "))
 	}
-	return isLossy
+	return explainsCongestion
 }

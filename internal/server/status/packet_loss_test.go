@@ -1,6 +1,8 @@
 package status
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,7 +14,7 @@ import (
 func TestPacketLossIsBlamedOnWhatItsPathsShare(t *testing.T) {
 	s := &admin.Status{Name: "aa"}
 	for _, step := range []struct{ from, to, where, what string }{
-		{"n3", "n1", "n1", "between this node and n3"},
+		{"n3", "n1", "n1", "between this node and n3 are lost, so messages are slow: check both nodes' network interfaces"},
 		{"n2", "n3", "n3", "to or from this node"},
 		{"n1", "n2", "aa", "between its nodes"},
 	} {
@@ -53,4 +55,18 @@ func TestLinkIsNotBlamedForALossyNode(t *testing.T) {
 	var l problemList
 	l.addLinks(s)
 	require.Empty(t, l)
+}
+
+func TestOutgoingLossExplainsCongestionOnlyAtASenderWithoutBBR(t *testing.T) {
+	for _, c := range []struct {
+		sender                   string
+		lacksBBR, needsBandwidth bool
+	}{{"aa-1", true, false}, {"aa-1", false, true}, {"aa-2", true, true}} {
+		s := &admin.Status{Asked: "aa-1", Links: []admin.LinkStatus{{Region: "bb", Congested: true}}}
+		s.Nodes = []report.Node{{Name: c.sender, LinkLoss: []report.PacketLoss{{To: "bb", Percent: 2, LacksBBR: c.lacksBBR}}}}
+
+		var l problemList
+		l.addLinks(s)
+		require.Equal(t, c.needsBandwidth, strings.Contains(fmt.Sprint(l), "add bandwidth"), "%+v", c)
+	}
 }

@@ -234,10 +234,10 @@ func (l *problemList) addStorage(s *admin.Status) {
 
 func (l *problemList) addLinks(s *admin.Status) {
 	for _, link := range s.Links {
-		isLossy := l.addLinkLoss(s, link)
+		isDueToLoss := l.addLinkLoss(s, link)
 		if link.Why != "" {
 			l.add(link.Region, "%s", link.Why)
-		} else if link.Congested && !isLossy {
+		} else if link.Congested && !isDueToLoss {
 			l.add(link.Region, "the link is congested, so messages arrive late: if this lasts, add bandwidth")
 		} else if link.NotProbed != "" {
 			l.add(link.Region, "not probed: %s", link.NotProbed)
