@@ -13,9 +13,11 @@ import (
 // Closing a connection with unread data resets it. A client that is still sending then misses the response, and a proxy
 // reports status 502. So the body of a refused request is discarded first, within these limits.
 const (
-	lingerTime    = time.Second     // for the next bytes
-	maxLingerTime = 5 * time.Second // for all of them
-	lingerBytes   = 32 << 20        // the largest request of our clients
+	lingerTime     = time.Second      // for the first bytes
+	lingerRate     = 2000             // bytes that earn another second: 16 kbit/s
+	maxLingerPause = 10 * time.Second // for the next bytes
+	maxLingerTime  = 5 * time.Minute  // for all of them
+	lingerBytes    = 32 << 20         // the largest request of our clients
 )
 
 // CloseUnread closes the connection after a response that begins before its request's body was read. The HTTP server
@@ -122,13 +124,14 @@ func (w *closingWriter) sendRefusal() error {
 	return http.NewResponseController(w.ResponseWriter).Flush()
 }
 
-// discardBody reads the body until it ends, stalls or reaches a limit.
+// discardBody reads the body until it ends, stalls, trickles or reaches a limit.
 func (w *closingWriter) discardBody() {
-	end := time.Now().Add(maxLingerTime)
-	patience := func() time.Duration { return min(lingerTime, time.Until(end)) }
+	start := time.Now()
 	buffer := make([]byte, 16<<10)
 	for discarded := 0; discarded < lingerBytes; {
-		w.limitReading(patience())
+		earned := min(lingerTime+time.Duration(discarded/lingerRate)*time.Second, maxLingerTime)
+		w.limitReading(min(earned-time.Since(start), maxLingerPause))
+
 		n, err := w.body.Read(buffer)
 		if err != nil {
 			return
@@ -136,5 +139,5 @@ func (w *closingWriter) discardBody() {
 		discarded += n
 	}
 
-	<-time.After(patience()) // a proxy looks for a response once its writes block
+	<-time.After(lingerTime) // a proxy looks for a response once its writes block
 }

@@ -52,9 +52,11 @@ func TestRefusedBodyIsDiscardedWithinBounds(t *testing.T) {
 		piece       int
 		pause, want time.Duration
 	}{
-		"stalled": {"HTTP/1.1", 1, time.Minute, time.Second},
-		"slow":    {"HTTP/1.1", 1, 300 * time.Millisecond, 5 * time.Second},
-		"endless": {"HTTP/1.0", 1 << 20, 100 * time.Millisecond, 31*100*time.Millisecond + time.Second},
+		"stalled":       {"HTTP/1.1", 1, time.Minute, time.Second},
+		"stalled later": {"HTTP/1.1", 1 << 20, time.Minute, 10 * time.Second},
+		"trickling":     {"HTTP/1.1", 1, 300 * time.Millisecond, time.Second},
+		"slow":          {"HTTP/1.1", 16 << 10, 7 * time.Second, 5 * time.Minute},
+		"endless":       {"HTTP/1.0", 1 << 20, 100 * time.Millisecond, 31*100*time.Millisecond + time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clocktest.Bubble(t, func(t *testing.T) {
