@@ -1498,6 +1498,7 @@ components:
         calls: { type: boolean, description: 'The client wants `signal` frames.' }
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, description: 'For how long the client has wanted to be connected without a break, while its device was awake and online. Messages that it missed in that time count as late in SLO reports.' }
         progress: { type: boolean, description: 'The client wants `progress` frames.' }
+        no_room_receipts: { type: boolean, description: 'The client declines other members'' read marks in rooms and groups. It still receives its user''s own marks, and those of one-to-one conversations. Earlier servers ignore this field.' }
     client.ping:
       type: object
       required: [t, id]

@@ -32,6 +32,9 @@ type Config struct {
 	Device string
 	// Calls asks for the signals of other clients: see Client.Signal.
 	Calls bool
+	// NoRoomReceipts declines other members' read marks in rooms and groups. The user's own marks and those of
+	// one-to-one conversations still arrive. Earlier servers send all marks.
+	NoRoomReceipts bool
 	// Resume is where delivery continues, from Client.ResumeState of an earlier client of the same user.
 	Resume ResumeState
 	// Cursors are the events that the application has, from an earlier call of Client.Cursors, in place of Resume.

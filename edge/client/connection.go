@@ -310,15 +310,16 @@ func (l *connection) handshake(url, token string) (*wire.Welcome, error) {
 		cursorBytes = min(cursorBytes, smallHelloBytes)
 	}
 	hello := &wire.Hello{
-		ID:          c.newID(),
-		Token:       token,
-		Device:      c.cfg.Device,
-		Cursors:     c.resume(cursorBytes),
-		MergeMarks:  true,
-		Partial:     true,
-		Progress:    true,
-		Calls:       c.cfg.Calls,
-		ListeningMS: c.listeningMS(),
+		ID:             c.newID(),
+		Token:          token,
+		Device:         c.cfg.Device,
+		Cursors:        c.resume(cursorBytes),
+		MergeMarks:     true,
+		Partial:        true,
+		Progress:       true,
+		Calls:          c.cfg.Calls,
+		ListeningMS:    c.listeningMS(),
+		NoRoomReceipts: c.cfg.NoRoomReceipts,
 	}
 	msg, start := wire.AppendClient(nil, hello), time.Now()
 	welcome, err := l.exchangeHello(msg)

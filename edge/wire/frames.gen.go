@@ -3946,6 +3946,9 @@ type Hello struct {
 	ListeningMS int64
 	// The client wants `progress` frames.
 	Progress bool
+	// The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
+	// those of one-to-one conversations. Earlier servers ignore this field.
+	NoRoomReceipts bool
 }
 
 // Type returns "hello".
@@ -3982,6 +3985,9 @@ func (f *Hello) appendTo(dst []byte) []byte {
 	if f.Progress {
 		dst = appendBool(append(dst, `,"progress":`...), f.Progress)
 	}
+	if f.NoRoomReceipts {
+		dst = appendBool(append(dst, `,"no_room_receipts":`...), f.NoRoomReceipts)
+	}
 	return append(dst, '}')
 }
 
@@ -3995,6 +4001,7 @@ func (f *Hello) decode(r reader) *Error {
 	f.Calls = r.boolean("calls")
 	f.ListeningMS = r.integer("listening_ms", 0, MaxInt, 0)
 	f.Progress = r.boolean("progress")
+	f.NoRoomReceipts = r.boolean("no_room_receipts")
 	r.finishHello(f)
 	return r.err
 }

@@ -36,6 +36,7 @@ func clientFrames() []ClientFrame {
 		&Hello{ID: 1, Token: "eyJ.x.y", Device: "laptop", Cursors: []ConvCursor{{convB, nil}, {convA, curA}}},
 		&Hello{ID: 1, Token: "eyJ.x.y"},
 		&Hello{ID: 1, Token: "eyJ.x.y", MergeMarks: true},
+		&Hello{ID: 1, Token: "eyJ.x.y", NoRoomReceipts: true},
 		&Hello{ID: 1, Token: "eyJ.x.y", Progress: true},
 		&Hello{ID: 1, Token: "eyJ.x.y", RequestsOnly: true},
 		&Hello{ID: 1, Token: "eyJ.x.y", Partial: true},

@@ -553,6 +553,8 @@ export type HelloRequest = {
   listening_ms?: number;
   /** The client wants `progress` frames. */
   progress?: boolean;
+  /** The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and those of one-to-one conversations. Earlier servers ignore this field. */
+  no_room_receipts?: boolean;
 };
 
 /** Checks the connection. */

@@ -50,6 +50,12 @@ client:
           For how long the client has wanted to be connected without a break, while its device was awake and online.
           Messages that it missed in that time count as late in SLO reports.
       - { name: progress, number: 2600, type: boolean, description: The client wants `progress` frames. }
+      - name: no_room_receipts
+        number: 6
+        type: boolean
+        description: >-
+          The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
+          those of one-to-one conversations. Earlier servers ignore this field.
 
   - name: ping
     number: 14

@@ -4728,9 +4728,12 @@ type Hello struct {
 	// Messages that it missed in that time count as late in SLO reports.
 	ListeningMs *uint64 `protobuf:"varint,5,opt,name=listening_ms,json=listeningMs,proto3,oneof" json:"listening_ms,omitempty"`
 	// The client wants `progress` frames.
-	Progress      *bool `protobuf:"varint,2600,opt,name=progress,proto3,oneof" json:"progress,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Progress *bool `protobuf:"varint,2600,opt,name=progress,proto3,oneof" json:"progress,omitempty"`
+	// The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
+	// those of one-to-one conversations. Earlier servers ignore this field.
+	NoRoomReceipts *bool `protobuf:"varint,6,opt,name=no_room_receipts,json=noRoomReceipts,proto3,oneof" json:"no_room_receipts,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Hello) Reset() {
@@ -4829,6 +4832,13 @@ func (x *Hello) GetListeningMs() uint64 {
 func (x *Hello) GetProgress() bool {
 	if x != nil && x.Progress != nil {
 		return *x.Progress
+	}
+	return false
+}
+
+func (x *Hello) GetNoRoomReceipts() bool {
+	if x != nil && x.NoRoomReceipts != nil {
+		return *x.NoRoomReceipts
 	}
 	return false
 }
@@ -10294,7 +10304,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\f\n" +
 	"\n" +
-	"_time_zone\"\xba\x03\n" +
+	"_time_zone\"\xfe\x03\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1b\n" +
@@ -10306,7 +10316,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\apartial\x18\xcc\b \x01(\bH\x03R\apartial\x88\x01\x01\x12\x1a\n" +
 	"\x05calls\x18\x8a\x0f \x01(\bH\x04R\x05calls\x88\x01\x01\x12&\n" +
 	"\flistening_ms\x18\x05 \x01(\x04H\x05R\vlisteningMs\x88\x01\x01\x12 \n" +
-	"\bprogress\x18\xa8\x14 \x01(\bH\x06R\bprogress\x88\x01\x01B\t\n" +
+	"\bprogress\x18\xa8\x14 \x01(\bH\x06R\bprogress\x88\x01\x01\x12-\n" +
+	"\x10no_room_receipts\x18\x06 \x01(\bH\aR\x0enoRoomReceipts\x88\x01\x01B\t\n" +
 	"\a_deviceB\x0e\n" +
 	"\f_merge_marksB\x10\n" +
 	"\x0e_requests_onlyB\n" +
@@ -10314,7 +10325,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\b_partialB\b\n" +
 	"\x06_callsB\x0f\n" +
 	"\r_listening_msB\v\n" +
-	"\t_progress\"\x95\x01\n" +
+	"\t_progressB\x13\n" +
+	"\x11_no_room_receipts\"\x95\x01\n" +
 	"\x04Ping\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
 	"\x03rtt\x18\x02 \x03(\v2\x1b.parley.client.v1.RegionRTTR\x03rtt\x12\x17\n" +
