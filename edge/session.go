@@ -59,6 +59,7 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 			Recipient: sendqueue.Recipient{
 				Context: ctx, User: h.identity.User, Scope: h.scope, Log: log,
 				ID: welcome.Session, WantsCalls: h.hello.Calls && h.identity.Role != auth.RoleParticipant,
+				NoRoomReceipts: h.hello.NoRoomReceipts,
 			},
 			Role:      h.identity.Role,
 			Token:     h.validity,

@@ -27,7 +27,7 @@ func TestNewMemberGetsNoEventThatTheAnnouncedHeadCovers(t *testing.T) {
 			synctest.Wait()
 		}
 		alice, toAlice := connect("alice")
-		h.addLocalMemberLocked(0, alice, conv, event.Cursor(nil).With("old.1", 2))
+		h.addLocalMemberLocked(0, alice, conv, event.ConvRoom, event.Cursor(nil).With("old.1", 2))
 		_, toBob := connect("bob")
 
 		// A snapshot has raised the head to 3, and that event arrives only after Bob's join.

@@ -66,6 +66,8 @@ type localConversation struct {
 	id    event.Conv
 	shard int
 	users map[*user]struct{}
+	// isOneToOne is set for a direct conversation that is not a group.
+	isOneToOne bool
 	// mu lets Acknowledge read head without Hub.mu. Changes of head need both locks, and reads either.
 	mu   sync.Mutex
 	head event.Cursor
@@ -207,7 +209,7 @@ func (h *Hub) addConversationsLocked(shard int, a commitlog.UserConversations) {
 	}
 	u.mu.Lock()
 	for _, c := range a.Conversations {
-		h.addLocalMemberLocked(shard, u, c.ID, c.Head)
+		h.addLocalMemberLocked(shard, u, c.ID, c.Kind, c.Head)
 	}
 	u.mu.Unlock()
 	for _, s := range u.sessions {
@@ -228,7 +230,7 @@ func (h *Hub) addMembersLocked(shard int, id event.Conv, info *state.Conversatio
 			continue
 		}
 		u.mu.Lock()
-		lc := h.addLocalMemberLocked(shard, u, id, info.Head)
+		lc := h.addLocalMemberLocked(shard, u, id, info.Kind, info.Head)
 		for _, s := range u.sessions {
 			s.announceJoinLocked(lc, info, cause)
 		}
@@ -262,10 +264,13 @@ func (h *Hub) removeMembersLocked(id event.Conv, info *state.ConversationInfo) {
 
 // addLocalMemberLocked records that a user on this node is a member of a conversation whose events up to head were
 // processed. The caller holds u.mu too.
-func (h *Hub) addLocalMemberLocked(shard int, u *user, id event.Conv, head event.Cursor) *localConversation {
+func (h *Hub) addLocalMemberLocked(
+	shard int, u *user, id event.Conv, kind string, head event.Cursor,
+) *localConversation {
 	lc := h.conversations[id]
 	if lc == nil {
 		lc = &localConversation{id: id, shard: shard, head: head, users: make(map[*user]struct{}, 1)}
+		lc.isOneToOne = kind == event.ConvDM && !id.IsGroup()
 		h.conversations[id] = lc
 	}
 	lc.users[u] = struct{}{}

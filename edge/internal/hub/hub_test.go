@@ -122,7 +122,7 @@ func TestLargeRoomIsPaced(t *testing.T) {
 					}
 					u := &user{name: guest(i), conversations: make(map[event.Conv]*localConversation)}
 					u.sessions = []*Subscriber{newTestSubscriber(t, h, u.name, c, false)}
-					h.addLocalMemberLocked(0, u, conv, nil)
+					h.addLocalMemberLocked(0, u, conv, event.ConvRoom, nil)
 				}
 				for seq := range uint64(events) {
 					e := &event.Event{Conv: conv, Origin: "x.1", Seq: seq + 1, Kind: event.KindMessage}

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
@@ -31,12 +32,14 @@ type pendingReadReceipts struct {
 }
 
 // applyReadMarksLocked sends each user's read mark to all of their own sessions at once. Other members receive it at
-// the end of the batch, if the conversation is not large.
+// the end of the batch, if the conversation is not large and they want it.
 func (h *Hub) applyReadMarksLocked(marks []*logpb.ReadMark) {
 	lc := h.conversations[event.Conv(marks[0].GetConv())]
 	if lc == nil {
 		return
 	}
+
+	isWanted := lc.hasReceiptReadersLocked()
 	for _, m := range marks {
 		if m.GetThread() != nil {
 			h.sendThreadMarkLocked(lc, m.GetUser(), m.GetThread())
@@ -45,11 +48,10 @@ func (h *Hub) applyReadMarksLocked(marks []*logpb.ReadMark) {
 		if m.GetDmSettings() != nil {
 			lc.applyBlockLocked(m.GetUser(), m.GetDmSettings().GetBlocks())
 		}
-		upto := logpb.ToCursor(m.GetUpto())
 		if u := h.users[m.GetUser()]; u != nil && u.conversations[lc.id] != nil {
-			u.sendReceiptLocked(lc, sendqueue.NewOwnReceipt(lc.id, u.name, upto, newDMSettings(m, lc.head)))
+			u.sendOwnMarkLocked(lc, m)
 		}
-		if m.GetMembers() > MaxNoticeMembers || m.GetPrivate() {
+		if !isWanted || m.GetMembers() > MaxNoticeMembers || m.GetPrivate() {
 			continue
 		}
 		if lc.receipts == nil {
@@ -59,12 +61,30 @@ func (h *Hub) applyReadMarksLocked(marks []*logpb.ReadMark) {
 		if r.waiting == nil {
 			r.waiting = make(map[string]event.Cursor, len(marks))
 		}
-		r.waiting[m.GetUser()] = r.waiting[m.GetUser()].Max(upto)
+		r.waiting[m.GetUser()] = r.waiting[m.GetUser()].Max(logpb.ToCursor(m.GetUpto()))
 		if !r.isDue {
 			r.isDue = true
 			h.markedConversations = append(h.markedConversations, lc)
 		}
 	}
+}
+
+// hasReceiptReadersLocked reports whether any session on this node receives the read marks of other members.
+func (lc *localConversation) hasReceiptReadersLocked() bool {
+	if len(lc.users) > MaxNoticeMembers {
+		return false
+	}
+	for u := range lc.users {
+		if slices.ContainsFunc(u.sessions, lc.isReceiptReaderLocked) {
+			return true
+		}
+	}
+	return false
+}
+
+// isReceiptReaderLocked reports whether a member's session receives the read marks of other members.
+func (lc *localConversation) isReceiptReaderLocked(s *Subscriber) bool {
+	return s.hasAnswered[lc.shard] && (lc.isOneToOne || !s.NoRoomReceipts)
 }
 
 // sendThreadMarkLocked sends a user's mark in a thread to their own sessions.
@@ -118,8 +138,13 @@ func (lc *localConversation) sendReceiptsLocked() {
 	receipt := sendqueue.NewReceipt(lc.id, r.waiting)
 	r.waiting, r.sentAt, r.interval = nil, time.Now(), min(max(2*r.interval, minReceiptInterval), maxReceiptInterval)
 	for u := range lc.users {
-		if !receipt.IsOnlyFrom(u.name) { // the user has their own mark already
-			u.sendReceiptLocked(lc, receipt)
+		if receipt.IsOnlyFrom(u.name) { // the user has their own mark already
+			continue
+		}
+		for _, s := range u.sessions {
+			if lc.isReceiptReaderLocked(s) {
+				s.queue.PushReceipt(receipt, s.welcomed)
+			}
 		}
 	}
 }
@@ -135,8 +160,9 @@ func (r *pendingReadReceipts) resetIntervalLocked() {
 	}
 }
 
-// sendReceiptLocked sends a receipt to a user's sessions.
-func (u *user) sendReceiptLocked(lc *localConversation, r *sendqueue.Receipt) {
+// sendOwnMarkLocked sends a user's read mark to their own sessions.
+func (u *user) sendOwnMarkLocked(lc *localConversation, m *logpb.ReadMark) {
+	r := sendqueue.NewOwnReceipt(lc.id, u.name, logpb.ToCursor(m.GetUpto()), newDMSettings(m, lc.head))
 	for _, s := range u.sessions {
 		if s.hasAnswered[lc.shard] { // otherwise the pending answer of the shard has the mark
 			s.queue.PushReceipt(r, s.welcomed)

@@ -23,7 +23,7 @@ func TestSentWaitsOnlyForAnEventThatIsAboutToCome(t *testing.T) {
 				sender := newTestSubscriber(t, h, guest(0), c, false)
 				for i := range members {
 					u := &user{name: guest(i), conversations: make(map[event.Conv]*localConversation)}
-					if h.addLocalMemberLocked(0, u, conv, nil); i == 0 {
+					if h.addLocalMemberLocked(0, u, conv, event.ConvRoom, nil); i == 0 {
 						u.sessions, sender.local = []*Subscriber{sender}, u
 					}
 				}

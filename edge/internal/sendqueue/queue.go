@@ -47,6 +47,8 @@ type Recipient struct {
 	ID string
 	// WantsCalls means that the client has asked for signals.
 	WantsCalls bool
+	// NoRoomReceipts means that the client has declined the read marks of others, except in one-to-one conversations.
+	NoRoomReceipts bool
 }
 
 // Queue has the messages that wait to be written to one client. At most one goroutine writes them, and an idle queue
