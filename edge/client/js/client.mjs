@@ -51,7 +51,7 @@ export class Client {
   #sends = new Map(); // conversation -> promise of the last message
   #ended = null; // an error
 
-  constructor({ url, token, device = '', calls = false, cursors, resume, env = system }) {
+  constructor({ url, token, device = '', calls = false, noRoomReceipts = false, cursors, resume, env = system }) {
     if (resume && cursors) throw new TypeError('resume, cursors: want only one of them');
     if (resume && typeof resume.cursors !== 'object') throw new TypeError('resume: want a result of resumeState()');
     if (!token || !['string', 'function'].includes(typeof token)) throw new TypeError('token: want a string, or a function that returns one');
@@ -68,6 +68,7 @@ export class Client {
       token,
       device,
       calls,
+      noRoomReceipts,
       env,
       cursors: (bytes) => this.#delivery.hello(bytes),
       away: () => this.#session.isAway,

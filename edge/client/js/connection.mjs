@@ -71,8 +71,11 @@ export class Connection {
   // on: { state(), welcome(frame), frame(frame), answer?(frame), signedOut(message), tokenError?(error) }. token is a string, or a
   // function that returns one for each connection. cursors(bytes) returns the cursors of hello that fit, and away()
   // whether the user is inactive. fallbacks and remembered are those of Places.
-  constructor({ url, fallbacks, remembered, token, device = '', calls = false, cursors, away = () => false, on, env }) {
-    Object.assign(this, { device, calls, cursors, away, on, env });
+  constructor({
+    url, fallbacks, remembered, token, device = '', calls = false, noRoomReceipts = false, cursors, away = () => false,
+    on, env,
+  }) {
+    Object.assign(this, { device, calls, noRoomReceipts, cursors, away, on, env });
     this.getToken = typeof token === 'function' ? token : null;
     this.token = this.getToken ? '' : token; // of the latest connection
     this.tokenCall = null; // the call of getToken that the next connection waits for
@@ -327,6 +330,7 @@ export class Connection {
     const hello = {
       t: 'hello', token: this.token, device: this.device, cursors: this.cursors(this.cursorBytes), merge_marks: true,
       partial: true, progress: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening(),
+      ...(this.noRoomReceipts && { no_room_receipts: true }),
     };
     this.#call(hello, (welcome) => this.#online(welcome), (error) => this.#refused(error));
   }

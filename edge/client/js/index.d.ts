@@ -78,6 +78,8 @@ export interface Options {
   device?: string;
   /** Receive `signal` frames. */
   calls?: boolean;
+  /** Decline other members' `mark` frames in rooms and groups. Earlier servers still send them. */
+  noRoomReceipts?: boolean;
   /** Where to resume: the result of `client.resumeState()` from a previous client of the same user. */
   resume?: ResumeState;
   /** The result of `client.cursors()`, in place of `resume`. Conversations without a cursor start at their end. */
@@ -152,7 +154,7 @@ export class Client {
   close(): void;
 }
 
-export interface ConnectionOptions extends Pick<Options, 'token' | 'device' | 'calls'> {
+export interface ConnectionOptions extends Pick<Options, 'token' | 'device' | 'calls' | 'noRoomReceipts'> {
   /** The origin of a node or region. */
   url: string;
   /** Further origins, for when neither `url` nor a known region responds. */

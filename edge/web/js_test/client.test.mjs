@@ -412,3 +412,8 @@ test('a list of people has display names, and usernames with spaces between them
   t.client.add(CONV, await names);
   assert.equal((await t.socket.answer('add', { t: 'ok' })).display_names, true);
 });
+
+test('the page declines receipts in rooms', async () => {
+  const tab = await Tab.start();
+  assert.equal((await tab.again()).no_room_receipts, true);
+});

@@ -172,3 +172,10 @@ test('an upload to a room that the user has left fails', async () => {
   await online();
   await assert.rejects(client.upload(new Blob(['a']), { conv: CONV }), { code: 'not_found' });
 });
+
+test('an app gets receipts in rooms unless it declines them', async () => {
+  for (const noRoomReceipts of [undefined, true]) {
+    const { online } = await startApp({ noRoomReceipts });
+    assert.equal((await online()).no_room_receipts, noRoomReceipts);
+  }
+});

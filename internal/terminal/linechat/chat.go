@@ -98,6 +98,8 @@ func New(cfg Config) (*Chat, error) {
 		Device:      "terminal",
 		Handlers:    handlers,
 		Compression: true,
+
+		NoRoomReceipts: !cfg.Frames, // only printed frames show them
 	})
 	c.encryption = chate2e.New(c.client, chate2e.Config{Dir: cfg.KeysDir, Prefix: EncryptionCommand, Changed: changed})
 	return c, err

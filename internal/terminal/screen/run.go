@@ -49,6 +49,7 @@ type Screen struct {
 func New(cfg Config) (*Screen, error) {
 	in := newInbox()
 	cfg.Client.Handlers = in.handlers()
+	cfg.Client.NoRoomReceipts = true
 	c, err := client.New(cfg.Client)
 	if err != nil {
 		return nil, err

@@ -98,6 +98,7 @@ export class Client {
       token,
       device: 'web',
       calls: true,
+      noRoomReceipts: true,
       env,
       away,
       cursors: (bytes) => this.cursors(bytes),
