@@ -141,3 +141,15 @@ test('who scrolls far back and returns misses nothing', async () => {
   log.deliver(event('u', 12, 120));
   assert.equal(log.events.at(-1).seq, 12);
 });
+
+test('a reference follows paged and live dups, without a scan of the held events', () => {
+  let reads = 0;
+  const original = { ...event('a', 1, 1), get kind() { reads++; return 'message'; } };
+  const log = paged([original, event('b', 1, 2, { kind: 'dup', ref: 'a/1' })], false, 'a:1,b:1');
+  log.deliver(event('c', 1, 3, { kind: 'dup', ref: 'b/1' }));
+
+  reads = 0;
+  const reply = event('c', 2, 4, { ref: 'c/1', thread: 'b/1' });
+  log.deliver(reply);
+  assert.deepEqual([reply.ref, reply.thread, reads], ['a/1', 'a/1', 0]);
+});

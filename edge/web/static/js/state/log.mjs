@@ -37,6 +37,8 @@ export const entriesOf = ({ events, current }) => (current ? events.filter((even
 export class Log {
   /** @type {Set<any[]>} for each request in flight, the events that have arrived since it was sent */
   #crossings = new Set();
+  /** @type {Map<string, any>} the dups that it has held, by ID. They are rare, and stay dups */
+  #dups = new Map();
 
   // A log begins after head, with no events: they are paged when somebody looks.
   constructor(head) {
@@ -66,13 +68,21 @@ export class Log {
     return true;
   }
 
-  /** Makes an event that names a held dup name the copy that remains, as it would in a page. */
+  /** Makes an event that names a known dup name the copy that remains, as it would in a page. */
   redirect(event) {
-    if (!event.ref) return;
-    for (const dup of this.all.filter(({ kind }) => kind === 'dup').reverse()) {
-      if (event.ref === idOf(dup)) event.ref = dup.ref;
-      if (event.thread === idOf(dup)) event.thread = dup.ref;
-    }
+    if (event.ref) event.ref = this.#originalOf(event.ref);
+    if (event.thread) event.thread = this.#originalOf(event.thread);
+  }
+
+  /** Follows dups to the copy that remains. It ends even if a faulty server has sent a cycle. */
+  #originalOf(id) {
+    let original = id;
+    for (let n = this.#dups.size; n > 0 && this.#dups.has(original); n--) original = this.#dups.get(original).ref;
+    return original;
+  }
+
+  #noteDup(event) {
+    if (event.kind === 'dup') this.#dups.set(idOf(event), event);
   }
 
   /** Keeps a streamed message small. An encrypted edit replaces nothing, because it may turn out to be forged. */
@@ -127,7 +137,10 @@ export class Log {
         Object.assign(known, { in_thread: event.in_thread, hasGuessedPlace: event.hasGuessedPlace });
       }
       if (known.hasGuessedFiles) Object.assign(known, { files: event.files, hasGuessedFiles: event.hasGuessedFiles });
-    } else held.splice(at, 0, event);
+    } else {
+      held.splice(at, 0, event);
+      this.#noteDup(event);
+    }
   }
 
   // ask: the first page is asked for. What is delivered from now on may lie beyond its end.
@@ -147,6 +160,7 @@ export class Log {
   page(events, more, current = false) {
     const delivered = this.loaded ? this.late : this.events;
     const entries = entriesOf({ events, current });
+    for (const event of entries) this.#noteDup(event);
     this.late = [];
     this.events = this.loaded ? entries.concat(this.events) : entries;
     this.loaded = true;
@@ -214,6 +228,7 @@ export class Log {
   // replace holds other events than before: the last of them is followed by newer ones. end is the cursor of all events up to it.
   replace(events, more, end) {
     Object.assign(this, { events, more, end, asked: true, loaded: true, ahead: true, late: [], changes: [] });
+    for (const event of events) this.#noteDup(event);
     this.isSparse = false;
     this.backlog = null;
   }
