@@ -421,3 +421,17 @@ for (const [read, after] of [[201, 202], [100, 100]]) {
     assert.equal(thread.mark.read.get(US), after);
   });
 }
+
+test('dismissing the replies above a linked one leaves the later ones unread', async () => {
+  const room = new Room();
+  const ref = room.post();
+  room.fill(500, { ref, in_thread: true });
+  await room.open();
+  const thread = new Thread(room.client, room.c, ref, `${US}/202`);
+  await room.serve();
+  Object.assign(thread.mark, { following: true, read: new Map([[US, 100]]) });
+  room.client.threads.isSupported = true;
+
+  thread.dismiss(itemsOf(thread.log.all), room.events[194]);
+  assert.equal(thread.mark.read.get(US), 195);
+});

@@ -1,6 +1,6 @@
 // Replies: the thread of a message, which is the message and all that refers to it, also through others.
 
-import { idOf, Log } from './log.mjs';
+import { compare, idOf, Log } from './log.mjs';
 import { noteMoreReactions } from './reactions.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
@@ -190,6 +190,25 @@ export class Thread {
       if (isOthersReply && !threads.isUnread(c, event)) origins.delete(event.origin);
     }
     return origins;
+  }
+
+  /**
+   * Marks the replies up to one as read, including those above the loaded ones. Later unseen replies stay unread.
+   * @param {Item[]} items
+   * @param {ChatEvent | null} last
+   */
+  dismiss(items, last) {
+    if (!last) return;
+    const { client: { threads }, c, id, log } = this;
+    const isLater = (event) => compare(event, last) > 0;
+    if (!log.ahead && !this.unseen(items).some(({ event }) => isLater(event))) {
+      threads.markRead(c, id);
+      return;
+    }
+
+    const upto = new Map(log.events.map(({ origin, seq }) => [origin, seq]));
+    for (const { origin, seq } of log.events.filter(isLater).reverse()) upto.set(origin, seq - 1);
+    threads.readTo(c, id, new Map([...upto].filter(([, seq]) => seq > 0)));
   }
 
   /**

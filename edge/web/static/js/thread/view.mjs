@@ -27,6 +27,7 @@ export class ThreadView {
     this.items = [];
     this.wanted = null; // what is to be brought into view: {message}, or {} for the first unread reply
     this.firstNew = null; // id of the reply below the line "New replies"
+    this.lastMissed = null; // the last unseen reply above the screen
     this.list = h('ol', {});
     this.more = h('button', { class: 'link', type: 'button', onclick: () => this.thread.load() });
     this.later = h('button', { class: 'link', type: 'button', onclick: () => this.thread.next() });
@@ -36,7 +37,7 @@ export class ThreadView {
     this.missed = new MissedView({
       jump: () => this.#jumpTo(this.thread.unseen(this.items)[0]?.id),
       dismiss: () => {
-        client.threads.markRead(this.conversation, this.thread.id);
+        this.thread.dismiss(this.items, this.lastMissed);
         this.scroller.focus({ preventScroll: true });
       },
     });
@@ -230,6 +231,7 @@ export class ThreadView {
     if (this.#isLooking && !this.wanted) thread.look(this.items, visible);
     const unseen = this.wanted ? [] : thread.unseen(this.items).filter(({ id }) => boxes.has(id));
     const missed = unseen.filter(({ id }) => isAbove(id)).map(({ event }) => event);
+    this.lastMissed = missed.at(-1) ?? null;
     const reading = { missed, hasUnknown: thread.hasUnloaded(this.items) };
     this.missed.update({ member: thread.c.member, reading }, client.me);
     const below = unseen.filter(({ id }) => isBelow(id)).length;
