@@ -317,3 +317,46 @@ func TestBlockHidesTypingAndReadReceipts(t *testing.T) {
 		}
 	}
 }
+
+// contactCounter counts the queries for contacts.
+type contactCounter struct {
+	shard.Shard
+	queries *atomic.Int32
+}
+
+func (s contactCounter) Query(ctx context.Context, q shard.Query) error {
+	if q.Request().GetContacts() != nil {
+		s.queries.Add(1)
+	}
+	return s.Shard.Query(ctx, q)
+}
+
+func TestALeaveTakesOneQueryForAllWatchers(t *testing.T) {
+	t.Parallel()
+	var queries atomic.Int32
+	n := start(t, func(cfg *Config) {
+		shards := slices.Clone(cfg.Region.Shards())
+		shards[0] = shard.Shard{Client: contactCounter{shards[0], &queries}}
+		cfg.Region = region.New("us-east", shards, nil)
+	})
+	ann, _ := n.connect("ann")
+	ben, _ := n.connect("ben")
+	cyd, _ := n.connect("cyd")
+	dan, _ := n.connect("dan")
+	room := ann.room(ben, cyd, dan)
+	ann.room(dan)
+	for _, p := range []*peer{ben, cyd, dan} {
+		p.send(&wire.Watch{ID: 50, Users: []string{"ann"}})
+		require.Equal(t, wire.Online, answerOf[*wire.Presence](p).Status)
+	}
+
+	queries.Store(0)
+	ann.send(&wire.Remove{ID: 51, Conv: room, Users: []string{"ann"}})
+	for _, p := range []*peer{ben, cyd} {
+		require.Equal(t, wire.Offline, answerOf[*wire.Presence](p).Status)
+	}
+	require.EqualValues(t, 1, queries.Load())
+
+	ann.send(&wire.Ping{ID: 52, Away: true})
+	require.Equal(t, wire.Away, answerOf[*wire.Presence](dan).Status, "dan shares another room with ann")
+}

@@ -117,15 +117,20 @@ func (w *WatchList) Unwatch(users []string) {
 // It waits while maxContactQueries are in progress, or a quarter of them for this user. With shard.ErrLost, it returns
 // the contacts that do not depend on a lost shard.
 func (w *WatchList) Contacts(users []string) (map[string]state.Contact, error) {
-	if err := w.hub.contactQueries.Acquire(w.Context, w.User); err != nil {
+	return w.hub.contacts(w.Context, w.User, users)
+}
+
+// contacts is WatchList.Contacts for any user. It considers the conversations that this region has.
+func (h *Hub) contacts(ctx context.Context, user string, users []string) (map[string]state.Contact, error) {
+	if err := h.contactQueries.Acquire(ctx, user); err != nil {
 		return nil, err
 	}
-	defer w.hub.contactQueries.Release(w.User)
-	ctx, cancel := context.WithTimeout(w.Context, policy.Timeout)
+	defer h.contactQueries.Release(user)
+	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
 	defer cancel()
-	contacts, err := w.hub.cfg.Region.Directory.Contacts(ctx, w.User, users)
+	contacts, err := h.cfg.Region.Directory.Contacts(ctx, user, users)
 	if contacts != nil {
-		contacts[w.User] = state.Contact{User: w.User, Home: w.hub.cfg.Region.Name(), KnowsUser: true}
+		contacts[user] = state.Contact{User: user, Home: h.cfg.Region.Name(), KnowsUser: true}
 	}
 	return contacts, err
 }
@@ -284,50 +289,20 @@ func (w *WatchList) review(users []string) {
 	}
 	for _, user := range users {
 		if _, isContact := contacts[user]; !isContact {
-			w.Unwatch([]string{user})
-			w.sendOffline(user)
+			w.endWatch(user)
 		}
 	}
 }
 
 func (w *WatchList) reviewAll() { w.review(w.watchedUsers()) }
 
+// endWatch ends the watch of a user, who then appears offline.
+func (w *WatchList) endWatch(user string) {
+	w.Unwatch([]string{user})
+	w.sendOffline(user)
+}
+
 // sendOffline shows a user as offline.
 func (w *WatchList) sendOffline(user string) {
 	w.queue.PushPresence(&presence.Update{Status: presence.Status{User: user, State: wire.Offline}})
-}
-
-// reviewDepartedLocked is called after users have left a conversation. It ends the watches of these users in each
-// session of the remaining members whose user shares no other conversation with them. One goroutine does that for a
-// conversation, and takes all who have left meanwhile at once.
-func (h *Hub) reviewDepartedLocked(lc *localConversation, users []string) {
-	if len(users) > 0 && lc.departed == nil {
-		lc.departed = make(map[string]struct{}, len(users))
-		go h.reviewDeparted(lc) // ends with the sessions at the latest
-	}
-	for _, user := range users {
-		lc.departed[user] = struct{}{}
-	}
-}
-
-func (h *Hub) reviewDeparted(lc *localConversation) {
-	for {
-		h.mu.Lock()
-		departed := lc.departed
-		if len(departed) == 0 {
-			lc.departed = nil
-			h.mu.Unlock()
-			return
-		}
-		lc.departed = make(map[string]struct{})
-		sessions := make([]*Subscriber, 0, len(lc.users))
-		for u := range lc.users {
-			sessions = append(sessions, u.sessions...)
-		}
-		h.mu.Unlock()
-		hasStayed := func(user string) bool { _, ok := departed[user]; return !ok }
-		for _, s := range sessions {
-			s.watches.review(slices.DeleteFunc(s.watches.watchedUsers(), hasStayed))
-		}
-	}
 }
