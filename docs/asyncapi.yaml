@@ -1727,6 +1727,7 @@ components:
         in_thread: { $ref: '#/components/schemas/inThread' }
         imported: { type: boolean, description: 'History from another service, with its original time. Treat it as read.' }
         replies: { type: integer, minimum: 1, maximum: 4294967295, description: 'The number of replies in the thread that this event started. Only included in pages. Deleted replies are not counted.' }
+        effect: { $ref: '#/components/schemas/effect' }
     server.bans:
       type: object
       required: [t, re, conv, bans, more]
@@ -1991,6 +1992,12 @@ components:
       required: [id]
       properties:
         id: { $ref: '#/components/schemas/fileId' }
+    effect:
+      type: object
+      description: 'Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a client can apply it. Without it, a concurrent change may prevail: request `info` and `members`.'
+      properties:
+        member_count: { $ref: '#/components/schemas/count', description: 'The number of members after a join or leave.' }
+        joined: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'The users of a join.' }
     original:
       type: object
       description: 'The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.'

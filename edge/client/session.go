@@ -75,6 +75,9 @@ func (c *Client) endSession() {
 func (c *Client) handle(f wire.ServerFrame) {
 	switch f := f.(type) {
 	case *wire.Event:
+		if h := c.cfg.Handlers.Effect; h != nil && f.Effect != nil {
+			h(f.Event, f.Effect)
+		}
 		c.handleEvent(f.Event)
 		return
 	case *wire.Gap:

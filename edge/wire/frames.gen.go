@@ -2089,7 +2089,8 @@ func (f *Sent) decode(r reader) *Error {
 
 // Event carries an event.
 type Event struct {
-	Event *event.Event
+	Event  *event.Event
+	Effect *Effect
 }
 
 // Type returns "event".
@@ -2138,6 +2139,9 @@ func (f *Event) appendTo(dst []byte) []byte {
 	if f.Event.Imported {
 		dst = appendBool(append(dst, `,"imported":`...), f.Event.Imported)
 	}
+	if f.Effect != nil {
+		dst = appendEffect(append(dst, `,"effect":`...), *f.Effect)
+	}
 	return append(dst, '}')
 }
 
@@ -2162,7 +2166,33 @@ func (f *Event) decode(r reader) *Error {
 	f.Event.Files = objects(&r, "files", (*reader).file)
 	f.Event.Forwarded = r.optStr("forwarded", anySize)
 	f.Event.Imported = r.boolean("imported")
+	f.Effect = optObject(&r, "effect", (*reader).effect)
 	return r.err
+}
+
+// Effect confirms that a live event has changed its room as it says, so that a client can apply it.
+type Effect struct {
+	// The number of members after a join or leave.
+	MemberCount int
+	// The users of a join.
+	Joined []Member
+}
+
+func appendEffect(dst []byte, f Effect) []byte {
+	start := len(dst)
+	if f.MemberCount != 0 {
+		dst = appendInt(append(dst, `,"member_count":`...), f.MemberCount)
+	}
+	if len(f.Joined) > 0 {
+		dst = appendItems(append(dst, `,"joined":`...), f.Joined, appendMember)
+	}
+	return endObject(dst, start)
+}
+
+func (r *reader) effect() (f Effect) {
+	f.MemberCount = int(r.number("member_count"))
+	f.Joined = objects(r, "joined", (*reader).member)
+	return f
 }
 
 // Original is the message to forward. The request must repeat its latest text and all its files, and cannot have

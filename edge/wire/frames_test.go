@@ -256,6 +256,8 @@ func serverFrames() []ServerFrame {
 		&Event{Event: dup},
 		&Event{Event: withFiles},
 		&Event{Event: forwarded},
+		&Event{Event: sampleEvent(), Effect: &Effect{}},
+		&Event{Event: sampleEvent(), Effect: &Effect{MemberCount: 3, Joined: []Member{{User: "bob", Home: "eu-west", Role: "member"}}}},
 		&Sent{Re: 2, Conv: convA, ID: event.ID{Origin: "us-east.k1", Seq: 17}, Stamp: event.Stamp{TS: 1_790_000_000_123, N: 65535}},
 		&Sent{Re: 2, Conv: convA, ID: event.ID{Origin: "us-east.k1", Seq: 17}, Stamp: event.Stamp{TS: 1_790_000_000_123}, Dup: true},
 		&Sent{Re: 2, Conv: convA, ID: event.ID{Origin: "us-east.k1", Seq: 17}, Stamp: event.Stamp{TS: 1_790_000_000_123, Epoch: 1}},

@@ -882,6 +882,7 @@ export type EventFrame = {
   imported?: true;
   /** The number of replies in the thread that this event started. Only included in pages. Deleted replies are not counted. */
   replies?: number;
+  effect?: Effect;
 };
 
 /** The response to `bans`. */
@@ -1236,6 +1237,13 @@ export type File = {
 export type UploadedFile = {
   /** The ID of an uploaded file. */
   id: string;
+};
+
+export type Effect = {
+  /** The number of members after a join or leave. */
+  member_count?: number;
+  /** The users of a join. */
+  joined?: Array<Member>;
 };
 
 export type Original = {

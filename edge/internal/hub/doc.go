@@ -11,6 +11,7 @@
 //   - The announcement of a conversation precedes its first event. After a removal, no later event follows.
 //   - A request to create or join a conversation gets one response, even if its announcement never comes.
 //   - The hub changes its view of members only by rows, in their order.
+//   - A live change of a room comes with its effect only if no change that the hub has seen can override it.
 //   - A delivery never waits for a client. The events of a batch usually reach each client in one write.
 //   - A lost shard delays nothing of the other shards.
 //

@@ -71,6 +71,8 @@ type localConversation struct {
 	// mu lets Acknowledge read head without Hub.mu. Changes of head need both locks, and reads either.
 	mu   sync.Mutex
 	head event.Cursor
+	// changes decides which events are delivered with their effect.
+	changes roomChanges
 	// receipts are the read marks that members have yet to receive; nil if there were none so far.
 	receipts *pendingReadReceipts
 	// departed are former members whose watches are yet to be reviewed; nil while no goroutine does that.
@@ -146,11 +148,14 @@ func (h *Hub) applyRowLocked(shard int, row *state.Row) {
 		if c.Info != nil {
 			h.addMembersLocked(shard, c.Event.Conv, c.Info, c.Event)
 		}
-		h.deliverEventLocked(shard, row.N, c.Event)
+		h.deliverEventLocked(shard, row.N, c.Event, c.Info)
 		if c.Info != nil {
 			h.removeMembersLocked(c.Event.Conv, c.Info)
 		}
 	case *state.MembersChanged:
+		if lc := h.conversations[c.Conv()]; lc != nil {
+			lc.changes.hasUndelivered = true
+		}
 		h.addMembersLocked(shard, c.Conv(), c.Info, nil)
 		h.removeMembersLocked(c.Conv(), c.Info)
 	case *state.ReadMarksRaised:
@@ -158,13 +163,18 @@ func (h *Hub) applyRowLocked(shard int, row *state.Row) {
 	}
 }
 
-// deliverEventLocked passes a new event to the sessions of the conversation's members.
-func (h *Hub) deliverEventLocked(shard int, row uint64, e *event.Event) {
+// deliverEventLocked passes a new event to the sessions of the conversation's members. info may be nil.
+func (h *Hub) deliverEventLocked(shard int, row uint64, e *event.Event, info *state.ConversationInfo) {
 	lc := h.conversations[e.Conv]
-	// An event that the head covers already fills an old gap. Clients find it in pages.
-	if lc == nil || e.Seq <= lc.head.Get(e.Origin) {
+	if lc == nil {
 		return
 	}
+	// An event that the head covers already fills an old gap. Clients find it in pages.
+	if e.Seq <= lc.head.Get(e.Origin) {
+		lc.changes.skip(e)
+		return
+	}
+
 	previousHead := lc.head
 	lc.mu.Lock()
 	lc.head = previousHead.With(e.Origin, e.Seq)
@@ -172,6 +182,7 @@ func (h *Hub) deliverEventLocked(shard int, row uint64, e *event.Event) {
 	lc.receipts.resetIntervalLocked()
 	m := &sendqueue.Message{
 		Event:      e,
+		Effect:     lc.changes.add(e, info),
 		IsPaced:    len(lc.users) >= limits.LargeRoom,
 		Deliveries: h.shards[shard].deliveries,
 		Row:        row,
@@ -271,6 +282,7 @@ func (h *Hub) addLocalMemberLocked(
 	if lc == nil {
 		lc = &localConversation{id: id, shard: shard, head: head, users: make(map[*user]struct{}, 1)}
 		lc.isOneToOne = kind == event.ConvDM && !id.IsGroup()
+		lc.changes.others = head
 		h.conversations[id] = lc
 	}
 	lc.users[u] = struct{}{}

@@ -17,6 +17,7 @@ import (
 // that writes it encodes it for all. Its fields must not change once it is queued.
 type Message struct {
 	Event   *event.Event
+	Effect  *wire.Effect // of a live Event; may be nil
 	Frame   wire.ServerFrame
 	IsPaced bool // it belongs to a large room: the pacer writes it
 
@@ -72,10 +73,12 @@ const smallFrameBytes = 160
 // Text returns the message as JSON.
 func (m *Message) Text() []byte {
 	m.onceText.Do(func() {
-		if m.Frame != nil {
+		switch {
+		case m.Effect != nil:
+			m.text = wire.AppendServer(nil, &wire.Event{Event: m.Event, Effect: m.Effect})
+		case m.Frame != nil:
 			m.text = wire.AppendServer(make([]byte, 0, smallFrameBytes), m.Frame)
-		}
-		if m.Event != nil {
+		case m.Event != nil:
 			m.text = wire.AppendEvent(make([]byte, 0, m.Event.Size()), m.Event)
 		}
 	})

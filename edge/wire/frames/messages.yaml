@@ -142,8 +142,18 @@ server:
         description: >-
           The number of replies in the thread that this event started. Only included in pages. Deleted replies are not
           counted.
+      - { name: effect, number: 12, type: effect }
 
 objects:
+  - name: effect
+    description: >-
+      Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a client
+      can apply it. Without it, a concurrent change may prevail: request `info` and `members`.
+    doc: Effect confirms that a live event has changed its room as it says, so that a client can apply it.
+    fields:
+      - { name: member_count, number: 1, type: count, description: The number of members after a join or leave. }
+      - { name: joined, number: 2, type: array, items: member, description: The users of a join. }
+
   - name: original
     description: >-
       The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.

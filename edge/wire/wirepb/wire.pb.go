@@ -6511,7 +6511,8 @@ type Event struct {
 	Forwarded *string `protobuf:"bytes,830,opt,name=forwarded,proto3,oneof" json:"forwarded,omitempty"`
 	InThread  *bool   `protobuf:"varint,1700,opt,name=in_thread,json=inThread,proto3,oneof" json:"in_thread,omitempty"`
 	// History from another service, with its original time. Treat it as read.
-	Imported      *bool `protobuf:"varint,2600,opt,name=imported,proto3,oneof" json:"imported,omitempty"`
+	Imported      *bool   `protobuf:"varint,2600,opt,name=imported,proto3,oneof" json:"imported,omitempty"`
+	Effect        *Effect `protobuf:"bytes,12,opt,name=effect,proto3,oneof" json:"effect,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6677,6 +6678,13 @@ func (x *Event) GetImported() bool {
 		return *x.Imported
 	}
 	return false
+}
+
+func (x *Event) GetEffect() *Effect {
+	if x != nil {
+		return x.Effect
+	}
+	return nil
 }
 
 // The response to `bans`.
@@ -8779,6 +8787,62 @@ func (x *FileID) GetId() string {
 	return ""
 }
 
+// Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a
+// client can apply it. Without it, a concurrent change may prevail: request `info` and `members`.
+type Effect struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of members after a join or leave.
+	MemberCount *uint64 `protobuf:"varint,1,opt,name=member_count,json=memberCount,proto3,oneof" json:"member_count,omitempty"`
+	// The users of a join.
+	Joined        []*Member `protobuf:"bytes,2,rep,name=joined,proto3" json:"joined,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Effect) Reset() {
+	*x = Effect{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Effect) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Effect) ProtoMessage() {}
+
+func (x *Effect) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Effect.ProtoReflect.Descriptor instead.
+func (*Effect) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+}
+
+func (x *Effect) GetMemberCount() uint64 {
+	if x != nil && x.MemberCount != nil {
+		return *x.MemberCount
+	}
+	return 0
+}
+
+func (x *Effect) GetJoined() []*Member {
+	if x != nil {
+		return x.Joined
+	}
+	return nil
+}
+
 // The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.
 type Original struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8790,7 +8854,7 @@ type Original struct {
 
 func (x *Original) Reset() {
 	*x = Original{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8802,7 +8866,7 @@ func (x *Original) String() string {
 func (*Original) ProtoMessage() {}
 
 func (x *Original) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8815,7 +8879,7 @@ func (x *Original) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Original.ProtoReflect.Descriptor instead.
 func (*Original) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Original) GetConv() string {
@@ -8845,7 +8909,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8857,7 +8921,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8870,7 +8934,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -8904,7 +8968,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8916,7 +8980,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8929,7 +8993,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Bookmark) GetConv() string {
@@ -8960,7 +9024,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8972,7 +9036,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8985,7 +9049,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -9020,7 +9084,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9032,7 +9096,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9045,7 +9109,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -9074,7 +9138,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9086,7 +9150,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9099,7 +9163,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -9126,7 +9190,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9138,7 +9202,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9151,7 +9215,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -9188,7 +9252,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9200,7 +9264,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9213,7 +9277,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Room) GetId() string {
@@ -9284,7 +9348,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9296,7 +9360,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9309,7 +9373,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Member) GetUser() string {
@@ -9345,7 +9409,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9357,7 +9421,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9370,7 +9434,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -9400,7 +9464,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9412,7 +9476,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9425,7 +9489,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -9457,7 +9521,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9469,7 +9533,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9482,7 +9546,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -9538,7 +9602,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9550,7 +9614,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9563,7 +9627,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Place) GetName() string {
@@ -9595,7 +9659,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9607,7 +9671,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9620,7 +9684,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Preview) GetId() string {
@@ -9662,7 +9726,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9674,7 +9738,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9687,7 +9751,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -9715,7 +9779,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9727,7 +9791,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9740,7 +9804,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -9768,7 +9832,7 @@ type ConvCursor struct {
 
 func (x *ConvCursor) Reset() {
 	*x = ConvCursor{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9780,7 +9844,7 @@ func (x *ConvCursor) String() string {
 func (*ConvCursor) ProtoMessage() {}
 
 func (x *ConvCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9793,7 +9857,7 @@ func (x *ConvCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConvCursor.ProtoReflect.Descriptor instead.
 func (*ConvCursor) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *ConvCursor) GetConv() string {
@@ -9821,7 +9885,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9833,7 +9897,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9846,7 +9910,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -10517,7 +10581,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03dup\x18\a \x01(\bH\x00R\x03dup\x88\x01\x01\x12\x19\n" +
 	"\x05epoch\x18F \x01(\x04H\x01R\x05epoch\x88\x01\x01B\x06\n" +
 	"\x04_dupB\b\n" +
-	"\x06_epoch\"\xd8\x04\n" +
+	"\x06_epoch\"\x9a\x05\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -10538,7 +10602,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05files\x18\xf2\x02 \x03(\v2\x16.parley.client.v1.FileR\x05files\x12\"\n" +
 	"\tforwarded\x18\xbe\x06 \x01(\tH\x06R\tforwarded\x88\x01\x01\x12!\n" +
 	"\tin_thread\x18\xa4\r \x01(\bH\aR\binThread\x88\x01\x01\x12 \n" +
-	"\bimported\x18\xa8\x14 \x01(\bH\bR\bimported\x88\x01\x01B\a\n" +
+	"\bimported\x18\xa8\x14 \x01(\bH\bR\bimported\x88\x01\x01\x125\n" +
+	"\x06effect\x18\f \x01(\v2\x18.parley.client.v1.EffectH\tR\x06effect\x88\x01\x01B\a\n" +
 	"\x05_textB\a\n" +
 	"\x05_dataB\x06\n" +
 	"\x04_refB\t\n" +
@@ -10550,7 +10615,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"_forwardedB\f\n" +
 	"\n" +
 	"_in_threadB\v\n" +
-	"\t_imported\"p\n" +
+	"\t_importedB\t\n" +
+	"\a_effect\"p\n" +
 	"\x04Bans\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x120\n" +
@@ -10803,7 +10869,11 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"\b_preview\"\x18\n" +
 	"\x06FileID\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"0\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"s\n" +
+	"\x06Effect\x12&\n" +
+	"\fmember_count\x18\x01 \x01(\x04H\x00R\vmemberCount\x88\x01\x01\x120\n" +
+	"\x06joined\x18\x02 \x03(\v2\x18.parley.client.v1.MemberR\x06joinedB\x0f\n" +
+	"\r_member_count\"0\n" +
 	"\bOriginal\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x10\n" +
 	"\x03ref\x18\x02 \x01(\tR\x03ref\"@\n" +
@@ -10907,7 +10977,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 110)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 111)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -11001,24 +11071,25 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*RecordSet)(nil),        // 89: parley.client.v1.RecordSet
 	(*File)(nil),             // 90: parley.client.v1.File
 	(*FileID)(nil),           // 91: parley.client.v1.FileID
-	(*Original)(nil),         // 92: parley.client.v1.Original
-	(*BannedUser)(nil),       // 93: parley.client.v1.BannedUser
-	(*Bookmark)(nil),         // 94: parley.client.v1.Bookmark
-	(*QuietHours)(nil),       // 95: parley.client.v1.QuietHours
-	(*PushSubscription)(nil), // 96: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 97: parley.client.v1.PushKeys
-	(*MemberMark)(nil),       // 98: parley.client.v1.MemberMark
-	(*Room)(nil),             // 99: parley.client.v1.Room
-	(*Member)(nil),           // 100: parley.client.v1.Member
-	(*FoundMessage)(nil),     // 101: parley.client.v1.FoundMessage
-	(*Wait)(nil),             // 102: parley.client.v1.Wait
-	(*Limits)(nil),           // 103: parley.client.v1.Limits
-	(*Place)(nil),            // 104: parley.client.v1.Place
-	(*Preview)(nil),          // 105: parley.client.v1.Preview
-	(*LevelOfConv)(nil),      // 106: parley.client.v1.LevelOfConv
-	(*Span)(nil),             // 107: parley.client.v1.Span
-	(*ConvCursor)(nil),       // 108: parley.client.v1.ConvCursor
-	(*RegionRTT)(nil),        // 109: parley.client.v1.RegionRTT
+	(*Effect)(nil),           // 92: parley.client.v1.Effect
+	(*Original)(nil),         // 93: parley.client.v1.Original
+	(*BannedUser)(nil),       // 94: parley.client.v1.BannedUser
+	(*Bookmark)(nil),         // 95: parley.client.v1.Bookmark
+	(*QuietHours)(nil),       // 96: parley.client.v1.QuietHours
+	(*PushSubscription)(nil), // 97: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 98: parley.client.v1.PushKeys
+	(*MemberMark)(nil),       // 99: parley.client.v1.MemberMark
+	(*Room)(nil),             // 100: parley.client.v1.Room
+	(*Member)(nil),           // 101: parley.client.v1.Member
+	(*FoundMessage)(nil),     // 102: parley.client.v1.FoundMessage
+	(*Wait)(nil),             // 103: parley.client.v1.Wait
+	(*Limits)(nil),           // 104: parley.client.v1.Limits
+	(*Place)(nil),            // 105: parley.client.v1.Place
+	(*Preview)(nil),          // 106: parley.client.v1.Preview
+	(*LevelOfConv)(nil),      // 107: parley.client.v1.LevelOfConv
+	(*Span)(nil),             // 108: parley.client.v1.Span
+	(*ConvCursor)(nil),       // 109: parley.client.v1.ConvCursor
+	(*RegionRTT)(nil),        // 110: parley.client.v1.RegionRTT
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	45,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -11116,16 +11187,16 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	50,  // 92: parley.client.v1.FromServer.blocks:type_name -> parley.client.v1.Blocks
 	88,  // 93: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
 	91,  // 94: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	92,  // 95: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	95,  // 96: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	96,  // 97: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	108, // 98: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	109, // 99: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	102, // 100: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	93,  // 95: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	96,  // 96: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	97,  // 97: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	109, // 98: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	110, // 99: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	103, // 100: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
 	84,  // 101: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
 	51,  // 102: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
 	86,  // 103: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	100, // 104: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	101, // 104: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
 	65,  // 105: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
 	65,  // 106: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
 	87,  // 107: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
@@ -11136,35 +11207,37 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	81,  // 112: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
 	62,  // 113: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
 	90,  // 114: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	93,  // 115: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	106, // 116: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	95,  // 117: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	94,  // 118: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	94,  // 119: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	70,  // 120: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	98,  // 121: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	85,  // 122: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	99,  // 123: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	100, // 124: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	98,  // 125: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
-	101, // 126: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	55,  // 127: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	103, // 128: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	104, // 129: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	104, // 130: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	105, // 131: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	105, // 132: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	81,  // 133: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	65,  // 134: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	65,  // 135: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	97,  // 136: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	65,  // 137: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	107, // 138: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	139, // [139:139] is the sub-list for method output_type
-	139, // [139:139] is the sub-list for method input_type
-	139, // [139:139] is the sub-list for extension type_name
-	139, // [139:139] is the sub-list for extension extendee
-	0,   // [0:139] is the sub-list for field type_name
+	92,  // 115: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
+	94,  // 116: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	107, // 117: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	96,  // 118: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	95,  // 119: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	95,  // 120: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	70,  // 121: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	99,  // 122: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	85,  // 123: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	100, // 124: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	101, // 125: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	99,  // 126: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
+	102, // 127: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	55,  // 128: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	104, // 129: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	105, // 130: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	105, // 131: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	106, // 132: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	106, // 133: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	81,  // 134: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	65,  // 135: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	65,  // 136: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	101, // 137: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
+	98,  // 138: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	65,  // 139: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	108, // 140: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	141, // [141:141] is the sub-list for method output_type
+	141, // [141:141] is the sub-list for method input_type
+	141, // [141:141] is the sub-list for extension type_name
+	141, // [141:141] is the sub-list for extension extendee
+	0,   // [0:141] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -11328,19 +11401,20 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[95].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[99].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[96].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[103].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[105].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[104].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[106].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   110,
+			NumMessages:   111,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

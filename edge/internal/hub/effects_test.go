@@ -1,0 +1,26 @@
+package hub
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+func TestClientsAskOnceAfterAChangeThatWasNotDelivered(t *testing.T) {
+	join := func(seq uint64) *event.Event {
+		return &event.Event{Kind: event.KindJoin, Origin: "x.1", Seq: seq, Before: event.Cursor(nil).With("x.1", seq-1)}
+	}
+	var c roomChanges
+	c.skip(join(2))
+	require.Nil(t, c.add(join(5), &state.ConversationInfo{}))
+	require.NotNil(t, c.add(join(6), &state.ConversationInfo{}))
+}
+
+func TestLeaveFromAnEarlierVersionHasNoEffect(t *testing.T) {
+	c := roomChanges{others: event.Cursor(nil).With("x.1", 1)}
+	withoutBefore := &event.Event{Kind: event.KindLeave, Origin: "x.1", Seq: 2}
+	require.Nil(t, c.add(withoutBefore, &state.ConversationInfo{}))
+}
