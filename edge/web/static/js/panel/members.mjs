@@ -50,6 +50,11 @@ function memberList(client, c) {
   let firstPage = c.people;
   /** @type {Lookup<Member>} */
   const lookup = new Lookup(client, async () => {
+    if (pages === 1) {
+      await client.directory.listMembers(c);
+      return { results: c.listed };
+    }
+
     /** @type {Member[]} */
     const results = [];
     for (let n = 0, more = true; n < pages && more; n++) {
@@ -57,7 +62,6 @@ function memberList(client, c) {
       results.push(...page.members);
       more = page.more;
     }
-    if (pages === 1) c.people = results;
     return { results };
   });
   const title = h('h3', {});
@@ -72,7 +76,10 @@ function memberList(client, c) {
     lookup.reload();
   });
   const update = () => {
-    if (firstPage !== c.people && pages > 1) lookup.reload();
+    if (firstPage !== c.people) {
+      if (pages > 1) lookup.reload();
+      else client.signals.watch(c.listed.map(({ user }) => user).filter((user) => user !== client.me)); // newcomers
+    }
     firstPage = c.people;
     /** @type {Member[]} */
     const all = pages > 1 && !c.isEncrypted && lookup.results.length > 0 ? lookup.results : c.people;

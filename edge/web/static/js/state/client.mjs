@@ -8,6 +8,7 @@ import { Activity } from './activity.mjs';
 import { Blocks } from './blocks.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
+import { Effects, lacksMembers } from './effects.mjs';
 import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
 import { Files } from './files.mjs';
@@ -31,6 +32,7 @@ const MOST = 600; // events held of a conversation whose past is not in view; be
 const KEPT = 300; // so many stay
 const SCROLLED = 5000; // events held of one that the user has scrolled back and left
 const LISTED = 200; // members that one answer lists
+const SMALL = 20; // members up to which a newcomer is watched at once, rather than when their status is shown
 const NEARBY = 50; // of the list, as many others of direct conversations are watched
 const OBSERVED_EVERY = 16; // ms in which changes are collected for onChange
 const ROOM_CHANGES = new Set(['rename', 'topic', 'role', 'setting']);
@@ -77,6 +79,7 @@ export class Client {
     this.store = store;
     this.encrypted = new Encrypted(this, env.loadEncryption);
     this.directory = new Directory(this);
+    this.effects = new Effects();
     this.pages = new Pages(this);
     this.sender = new Sender(this);
     this.marks = new Marks(this);
@@ -474,13 +477,25 @@ export class Client {
     this.onEvent(c, event);
     if (isNews && (event.kind === 'message' || event.kind === 'call_missed')) this.on.message?.(c, event);
     this.signals.onMessage(c, event.from);
-    const left = event.kind === 'leave' && event.text.split(' ').includes(this.me);
-    const isConfirmation = event.kind === 'setting' && event.text?.startsWith('confirmed ');
-    const changed = (ROOM_CHANGES.has(event.kind) && !isConfirmation) || (event.kind === 'delete' && !c.counter.isExact);
-    const isOfMembers = event.kind === 'join' || event.kind === 'leave';
-    if (left || changed || (c.id === this.open && isOfMembers)) this.directory.refresh(c);
-    else if (isOfMembers) c.isCountStale = true;
+    if (event.kind === 'join' || event.kind === 'leave') this.#membersChanged(c, event);
+    else if (ROOM_CHANGES.has(event.kind)) this.#roomChanged(c, event);
+    else if (event.kind === 'delete' && !c.counter.isExact) this.directory.refresh(c);
     if (mine) this.sender.flush();
+  }
+
+  /** Applies a join or leave, or asks for its result. */
+  #membersChanged(c, event) {
+    const isApplied = this.effects.take(c, event, this.me);
+    const hasLeft = event.kind === 'leave' && event.text.split(' ').includes(this.me);
+    if (c.id !== this.open && !hasLeft) c.isCountStale = !isApplied;
+    else if (!isApplied || (!c.asking && lacksMembers(c))) this.directory.refresh(c);
+    else if (c.count <= SMALL) this.#watch(c.listed);
+  }
+
+  /** Applies another change of a room, or asks for its result. */
+  #roomChanged(c, event) {
+    const isConfirmation = event.kind === 'setting' && event.text?.startsWith('confirmed ');
+    if (!isConfirmation && !this.effects.take(c, event, this.me)) this.directory.refresh(c);
   }
 
   /** Reports whether a message reaches the user by @here alone: it has arrived live, while they are active. */
@@ -515,6 +530,7 @@ export class Client {
 
   // restart continues c after head. Earlier events were not sent, and must be read from the history.
   restart(c, head) {
+    if (!Cursor.covers(c.log.cursor, head)) c.isListedStale = true;
     c.log = new Log(Cursor.format(Cursor.max(c.log.cursor, head)));
     if (this.thread?.c === c) this.thread.restart();
     if (c.id === this.open) this.pages.show(c);

@@ -30,6 +30,7 @@ export class Conversation {
     this.isEncrypted = isEncrypted(frame.id);
     this.isGroup = false;
     this.isCountStale = false; // members have joined or left while it wasn't open
+    this.isListedStale = true; // `listed` may have missed changes
     this.obstacle = null; // why the user can't write in this encrypted conversation: {text, action?, run?}
     this.addedBy = new Map(); // user -> who added that member to this encrypted room, by its signed records
     this.access = new Map(); // user -> why that member can't read this encrypted conversation
@@ -41,7 +42,7 @@ export class Conversation {
     this.last = null; // the event that the list shows
     this.counter = new Unread();
     this.reading = new Reading(this);
-    /** @type {any[]} the members according to the server: of a room once it has been opened, 200 at most */
+    /** @type {any[]} the members according to the server: of a room once it has been opened, its first page */
     this.listed = [];
     this.threads = new Map(); // first message -> ThreadMark
     this.pins = []; // the pinned messages, once it has been opened

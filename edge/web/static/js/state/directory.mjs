@@ -42,7 +42,7 @@ export class Directory {
   async find(id) {
     try {
       if (!this.client.get(id) && this.client.connection.switching) await this.client.connection.switching;
-      return this.client.get(id) ?? this.take(await this.client.connection.request({ t: 'info', conv: id }));
+      return this.client.get(id) ?? await this.#info(id);
     } catch {
       return null;
     }
@@ -77,8 +77,8 @@ export class Directory {
   async #listPage() {
     const { client } = this;
     try {
-      const { conversations, more } = await client.connection.request({ t: 'list', after: this.last, limit: LISTED, partial: true });
-      this.list(conversations, more);
+      const request = client.connection.request({ t: 'list', after: this.last, limit: LISTED, partial: true });
+      await client.effects.during(request, ({ conversations, more }) => this.list(conversations, more));
       client.on.changed();
     } catch (error) {
       if (error.retry_ms === undefined) throw error;
@@ -111,9 +111,10 @@ export class Directory {
       return;
     }
     c.asking = 'once';
+    c.isListedStale = true;
     try {
       await this.#describe(c);
-      if (!c.direct && c.id === client.open) c.people = (await client.membersOf(c)).members;
+      if (!c.direct && c.id === client.open) await this.listMembers(c);
     } catch (error) {
       if (error.code === 'not_found') c.member = false;
       else if (error.retry_ms !== undefined) client.after(() => this.refresh(c), error.retry_ms);
@@ -124,9 +125,26 @@ export class Directory {
     client.on.changed();
   }
 
+  /**
+   * Requests the first page of a room's members.
+   * @param {Conversation} c
+   */
+  listMembers(c) {
+    return this.client.effects.during(this.client.membersOf(c), ({ members }) => {
+      c.people = members;
+      c.isListedStale = false;
+    });
+  }
+
+  /** @param {string} conv */
+  #info(conv) {
+    const { effects, connection } = this.client;
+    return effects.during(connection.request({ t: 'info', conv }), (frame) => this.take(frame));
+  }
+
   /** @param {Conversation} c */
   async #describe(c) {
-    this.take(await this.client.connection.request({ t: 'info', conv: c.id }));
+    await this.#info(c.id);
     c.counter.isCut = false;
   }
 
