@@ -32,6 +32,7 @@ type conversation struct {
 	hasMemberChanges bool               // members have changed since the server sent their number
 	isCountCut       bool               // the server may count more unread messages if it is asked
 	lastOwnChange    *event.Event       // the last join or leave that names this user, in order
+	confirmed        wire.Event         // the latest change with an effect, which arrives before its delivery
 
 	events []*event.Event // in order
 	known  map[event.ID]bool

@@ -67,6 +67,7 @@ type outcomeMsg struct {
 func (i *inbox) handlers() client.Handlers {
 	return client.Handlers{
 		Event:        func(e *event.Event) { i.put(e) },
+		Effect:       func(e *event.Event, x *wire.Effect) { i.put(&wire.Event{Event: e, Effect: x}) },
 		State:        func(st client.State) { i.put(st) },
 		Conversation: func(about *wire.Conversation) { i.put(about) },
 		Violation:    func(v client.Violation) { i.put(v) },

@@ -245,6 +245,10 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 		}
 		m.people.want(namedIn(msg)...)
 		return m.handleEvent(msg)
+	case *wire.Event:
+		if c := m.conversations[msg.Event.Conv]; c != nil {
+			c.confirmed = *msg
+		}
 	case answerMsg: // of a transfer
 		return msg(m)
 	case *wire.Profile:
@@ -296,8 +300,11 @@ func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 	c.noteDeletion(e)
 	m.noteArrival(c, e)
 	m.moveInOrder(e.Conv)
+	if e.ServerMade() || e.ChangesRoom() {
+		m.applyRoomChange(c, e)
+	}
 	if e.ServerMade() {
-		c.hasMemberChanges, c.roster.isCurrent, c.sealed.checkedAt = true, false, 0
+		c.sealed.checkedAt = 0
 		switch {
 		case c == m.currentConversation() && c.hasLeft:
 			m.showNote("You're no longer a member of %s.", m.title(c.conv))
@@ -307,19 +314,6 @@ func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 			m.showNote("You were added back to %s.", m.title(c.conv))
 		case e.From != m.user:
 			cmd = m.announceAddition(e)
-		}
-	}
-	if e.ChangesRoom() {
-		c.hasMemberChanges = true // the server is asked, because a later change may apply
-		if c.info != nil {
-			about := *c.info
-			switch e.Kind {
-			case event.KindRename:
-				about.Name = e.Text
-			case event.KindTopic:
-				about.Topic = e.Text
-			}
-			c.info = &about
 		}
 	}
 	m.trim(c)
