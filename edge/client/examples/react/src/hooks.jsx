@@ -61,7 +61,11 @@ export function useConversations(client) {
     }
     reload();
     const mark = ({ from }) => from === client.connection.welcome?.user && reload();
-    return listen(client, { welcome: reload, conversation: reload, event: reload, mark });
+    function event({ kind, text = '' }) {
+      const isOfMembers = ['join', 'leave', 'role'].includes(kind); // the list shows no members
+      if (!isOfMembers || text.split(' ').includes(client.connection.welcome?.user)) reload();
+    }
+    return listen(client, { welcome: reload, conversation: reload, event, mark });
   }, [client]);
   return conversations;
 }
