@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"strconv"
@@ -27,6 +28,10 @@ type Parley struct {
 	OnRefused func()
 	// Binary makes the connections use protobuf frames instead of JSON.
 	Binary bool
+	// TLS is for https URLs. If it is nil, clients trust the system's certificate authorities.
+	TLS *tls.Config
+
+	offersCompression bool // as browsers do, which then compress every frame
 }
 
 // answerWithin bounds the wait for the answer to a single request.
@@ -57,10 +62,12 @@ func (p *Parley) dial(
 		return nil, err
 	}
 	d := websocket.Dialer{
-		ReadBufferSize:   4 << 10,
-		WriteBufferSize:  1 << 10,
-		WriteBufferPool:  &writeBuffers,
-		HandshakeTimeout: answerWithin,
+		ReadBufferSize:    4 << 10,
+		WriteBufferSize:   1 << 10,
+		WriteBufferPool:   &writeBuffers,
+		HandshakeTimeout:  answerWithin,
+		TLSClientConfig:   p.TLS,
+		EnableCompression: p.offersCompression,
 	}
 	if p.Binary {
 		d.Subprotocols = []string{wire.SubprotocolProto}
@@ -104,6 +111,11 @@ type parleyConn struct {
 	closed      atomic.Bool
 	answers     chan wire.ServerFrame // to a request other than a message
 
+	// Optional, and set before the sign-in.
+	hello          wire.Hello // its options
+	onEvent        func(position)
+	onConversation func()
+
 	// Owned by the goroutine that sends.
 	frame []byte
 	keys  string // of this connection's messages
@@ -128,7 +140,9 @@ type position struct {
 
 // signIn sends hello and returns the welcome. No other goroutine may read yet.
 func (c *parleyConn) signIn(cursors []wire.ConvCursor) (*wire.Welcome, error) {
-	if err := c.write(wire.AppendClient(nil, &wire.Hello{ID: 1, Token: c.token, Cursors: cursors})); err != nil {
+	hello := c.hello
+	hello.ID, hello.Token, hello.Cursors = 1, c.token, cursors
+	if err := c.write(wire.AppendClient(nil, &hello)); err != nil {
 		return nil, err
 	}
 	msg, err := c.next()
@@ -168,6 +182,8 @@ var (
 	eventSeq    = []byte(`","seq":`)
 	isEvent     = []byte(`{"t":"event",`)
 	isSent      = []byte(`{"t":"sent",`)
+	isMark      = []byte(`{"t":"mark",`)
+	isTyping    = []byte(`{"t":"typing",`)
 	isPresence  = []byte(`{"t":"presence","user":"`)
 	quote       = []byte(`"`)
 	comma       = []byte(`,`)
@@ -207,7 +223,7 @@ func (c *parleyConn) readFrame() error {
 		return err
 	}
 	switch {
-	case bytes.HasPrefix(msg, isSent):
+	case bytes.HasPrefix(msg, isSent), bytes.HasPrefix(msg, isMark), bytes.HasPrefix(msg, isTyping):
 		return nil
 	case bytes.HasPrefix(msg, isPresence):
 		user, _, _ := bytes.Cut(msg[len(isPresence):], quote)
@@ -218,6 +234,9 @@ func (c *parleyConn) readFrame() error {
 		if _, text, ok := bytes.Cut(msg, messageText); ok { // other events, such as joins, do not count
 			text, _, _ = bytes.Cut(text, quote)
 			c.receive(text)
+		}
+		if c.onEvent != nil {
+			c.onEvent(c.last)
 		}
 		c.checkCaughtUp()
 		return nil
@@ -245,6 +264,9 @@ func (c *parleyConn) readFrame() error {
 	case *wire.OK, *wire.Invitation:
 		c.answers <- f
 	case *wire.Conversation:
+		if c.onConversation != nil {
+			c.onConversation()
+		}
 		if f.Re != 0 {
 			c.answers <- f
 		}
@@ -271,11 +293,14 @@ func (c *parleyConn) checkCaughtUp() {
 }
 
 // Send sends a text, which must need no escapes in JSON.
-func (c *parleyConn) Send(room string, text []byte) error {
+func (c *parleyConn) Send(room string, text []byte) error { return c.write(c.sendFrame(room, text)) }
+
+// sendFrame returns the frame of a new message, which is valid until the next call.
+func (c *parleyConn) sendFrame(room string, text []byte) []byte {
 	c.sent++
 	c.frame = fmt.Appendf(c.frame[:0], `{"t":"send","id":%d,"conv":"%s","key":"%s-%d","text":"%s"}`,
 		c.sent+firstMessage, room, c.keys, c.sent, text)
-	return c.write(c.frame)
+	return c.frame
 }
 
 // firstMessage is above the ids of other requests.

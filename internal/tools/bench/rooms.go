@@ -69,6 +69,16 @@ func (o *Rooms) messages() int { return int(o.Rate * o.Duration.Seconds()) }
 
 func (o *Rooms) quiet() time.Duration { return cmp.Or(o.Quiet, 30*time.Second) }
 
+// sender returns the connection that sends message i. Rooms and their members take turns.
+func (o *Rooms) sender(i int) int {
+	rooms := o.Connections / o.Members
+	senders := o.senders
+	if senders == 0 {
+		senders = o.Members
+	}
+	return i%rooms*o.Members + i/rooms%senders
+}
+
 // duplicateTime is how long a run waits for duplicates of its last messages.
 const duplicateTime = 100 * time.Millisecond
 
@@ -140,16 +150,6 @@ func (r *roomsRun) endpoint(conn int) int {
 		return conn
 	}
 	return conn/r.Members + conn%r.Members%r.Span
-}
-
-// sender returns the connection that sends message i. Rooms and their members take turns.
-func (r *roomsRun) sender(i int) int {
-	rooms := r.Connections / r.Members
-	senders := r.senders
-	if senders == 0 {
-		senders = r.Members
-	}
-	return i%rooms*r.Members + i/rooms%senders
 }
 
 func (r *roomsRun) connect(ctx context.Context, service Service) error {

@@ -8,6 +8,9 @@ import (
 	"sync"
 )
 
+// ShortPayload is the size of a typical chat message: about 12 words, of which the first is its number.
+const ShortPayload = 71
+
 const (
 	// numberDigits is the length of the number at the beginning of each text.
 	numberDigits = 10
