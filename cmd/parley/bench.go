@@ -10,8 +10,18 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/tools/bench"
 	"github.com/parley-chat/parley/internal/tools/bench/workload"
 )
+
+const webHelp = `Simulate users who each have a room open in the web client. A sender signals typing three times
+before each message. Every member sends a read mark a second after a message, watches the presence
+of the others, and pings every 15 seconds. To raise --rate, raise --connections with it, so that
+users still have time to type.
+
+Without --url, it starts two regions as parley init configures them, and adds TLS for clients,
+PostgreSQL, encryption at rest and standbys. It then also reports what a message costs: CPU time,
+Raft entries, SQL transactions and client traffic.`
 
 func newBench() *cobra.Command {
 	c := &cobra.Command{
@@ -26,13 +36,21 @@ printing results.
 
 Without --url, it starts nodes as processes on this machine, waits until their shards and leaders are
 balanced, and also measures their CPU time, memory and disk use.`,
-		Example: `  parley bench rooms
+		Example: `  parley bench web
+  parley bench rooms
+  parley bench rooms --init --payload 71 --rate 2000
   parley bench rooms --nodes 3 --rate 2000 --duration 1m --html rooms.html
   parley bench rooms --nodes 9 --shards 12 --replicas 3
   parley bench rooms --url https://us-east.example.net --secret-file secret`,
 	}
 	const duration, payload = 30 * time.Second, 256
+	web := newWorkload("Type, send and read as the web client does, in rooms that span two regions", workload.Config{
+		Name: "web", Rate: 20, Duration: duration, Connections: 300, Members: 10, Payload: bench.ShortPayload,
+		Init: true, Regions: 2,
+	})
+	web.Long = webHelp
 	c.AddCommand(
+		web,
 		newWorkload("Send messages in rooms of ten members", workload.Config{
 			Name: "rooms", Rate: 500, Duration: duration, Connections: 200, Members: 10, Payload: payload,
 		}),
@@ -132,6 +150,7 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 
 // addNodeFlags adds the flags that select or configure the nodes under test.
 func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
+	f.StringVar(&cfg.Server, "server", "", "start the nodes with the parley binary at `PATH` (default: this one)")
 	if cfg.Name == "homes" { // it needs regions with a short period, so it always starts its own
 		f.StringVar(&cfg.WAN, "wan", "true", "one-way delay between the regions, or true for realistic ones")
 		f.IntVar(&cfg.Regions, "regions", 3, "number of regions to start, with one node each")
@@ -143,6 +162,19 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		"`URL` of a node, region or load balancer; repeat to spread the connections (default: start local nodes)")
 	f.StringVar(&cfg.SecretFile, "secret-file", "", "with --url: `FILE` that contains the token signing secret")
 	switch cfg.Name {
+	case "web":
+		f.IntVar(&cfg.Nodes, "nodes", 3, "without --url: number of nodes to start in each region: 1, 3 or 5")
+		f.IntVar(&cfg.Shards, "shards", config.Defaults().Log.Shards, "without --url: the nodes' log.shards")
+		f.BoolVar(&cfg.Search, "search", true, "without --url: index messages for search")
+		f.BoolVar(&cfg.Database, "database", true, "without --url: start PostgreSQL, which must be installed")
+		f.DurationVar(&cfg.Idle, "idle", 0,
+			"without --url: how long to measure with idle clients first, to also report costs without that work")
+		f.StringVar(&cfg.ProfileDir, "profiles", "", "without --url: write a CPU profile of each node to `DIR`")
+		return
+	case "rooms":
+		f.BoolVar(&cfg.Init, "init", false,
+			"configure the nodes with parley init and TLS, and report costs per message and the search index's lag")
+		f.StringVar(&cfg.ProfileDir, "profiles", "", "with --init: write a CPU profile of each node to `DIR`")
 	case "regions":
 		f.StringVar(&cfg.WAN, "wan", "40ms", "without --url: one-way delay between the regions")
 		f.IntVar(&cfg.Regions, "regions", 3, "without --url: number of regions to start, with one node each")

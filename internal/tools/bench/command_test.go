@@ -14,8 +14,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/parleytest"
+	"github.com/parley-chat/parley/internal/test/programtest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/internal/tools/bench"
+	"github.com/parley-chat/parley/internal/tools/bench/workload"
 	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
@@ -30,6 +32,7 @@ type report struct {
 		BusiestCPUSeconds float64 `json:"busiest_cpu_seconds"`
 		BusiestDiskBytes  int     `json:"busiest_disk_bytes"`
 	} `json:"server"`
+	Deployment *workload.DeploymentUsage `json:"deployment"`
 }
 
 // runBench runs parley bench with flags that are separated by spaces.
@@ -92,6 +95,21 @@ func TestCommand(t *testing.T) {
 		require.Positive(t, r.Server.PeakResidentBytes)
 	})
 
+	t.Run("web clients type in two regions", func(t *testing.T) {
+		r, err := runBench(t, program, "web --nodes 1 --shards 1 --database=false --members 3"+messages)
+		require.NoError(t, err)
+		require.EqualValues(t, 180, r.Delivered)
+		require.Len(t, r.Pairs, 4)
+		require.Greater(t, r.Deployment.PerMessage.ClientFrames, 3.0)
+		require.Greater(t, r.Deployment.PerMessage.ClientBytes, 3.0*bench.ShortPayload)
+		require.Positive(t, r.Deployment.PerMessage.RaftEntries)
+	})
+
+	t.Run("the nodes run the binary in --server", func(t *testing.T) {
+		_, err := runBench(t, program, "rooms --init --server "+filepath.Join(dir, "missing"))
+		require.ErrorContains(t, err, "missing: no such file")
+	})
+
 	t.Run("a running node gets the load, and a page shows it", func(t *testing.T) {
 		nodes, err := localnode.New(t.Context(), "one")
 		require.NoError(t, err)
@@ -118,6 +136,9 @@ func TestCommand(t *testing.T) {
 			"rooms --replicas 3":                "--nodes 1: want at least 3",
 			"rooms --nodes 4 --replicas 2":      "--replicas 2: want 3 or 5",
 			"rooms --shards 0":                  "--shards 0: want 1 to 64",
+			"rooms --profiles p":                "--profiles requires --init",
+			"rooms --init --replicas 3":         "want no --url or --replicas",
+			"web --nodes 2":                     "--nodes 2: want 1, 3 or 5",
 			"storm --kill":                      "--kill requires --nodes 3",
 		} {
 			_, err := runBench(t, program, flags)
@@ -125,6 +146,23 @@ func TestCommand(t *testing.T) {
 			require.ErrorContains(t, err, want)
 		}
 	})
+}
+
+func TestWebMeasuresTheNodesAndTheDatabase(t *testing.T) {
+	slowtest.Mark(t, "check-simulation")
+	programtest.Need(t, "initdb")
+	dir := t.TempDir()
+	program, err := parleytest.Build(dir)
+	require.NoError(t, err)
+
+	r, err := runBench(t, program, "web --connections 30 --rate 2 --duration 10s --idle 1s --profiles "+dir)
+	require.NoError(t, err)
+	require.Positive(t, r.Deployment.PerMessage.NodeCPUMillis)
+	require.Positive(t, r.Deployment.PerMessage.DatabaseCPUMillis)
+	require.Positive(t, r.Deployment.PerMessage.SQLTransactions)
+	require.InDelta(t, 1+3+10, r.Deployment.WithoutIdle.ClientFrames, 5, "a message, typing signals and marks")
+	require.Less(t, *r.Deployment.IndexLagSeconds, 10.0)
+	require.FileExists(t, filepath.Join(dir, "node-6.pprof"))
 }
 
 func TestPlacementSpreadsTheShardsBeforeTheLoad(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,23 +24,35 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/tools/dev"
 	"github.com/parley-chat/parley/internal/tools/localnode"
+	"github.com/parley-chat/parley/internal/tools/pgserver"
 )
 
 // localNodes are nodes that a benchmark has started.
 type localNodes struct {
 	processes
+	binary     string
 	dir        string
 	secret     []byte
 	secretFile string
 	urls       []string
-	regions    []string // the region of each URL; nil if all are in one region
+	regions    []string // the regions that the URLs are in, in turn; nil if all are in one region
 	running    []*exec.Cmd
+
+	// With Config.Init.
+	admins   []string         // the admin URL of each node
+	tls      *tls.Config      // for clients
+	database *pgserver.Server // nil without Config.Database
 }
 
 // startNodes starts the nodes of one region, each as a process. With a delay between regions, it starts all regions
-// in one process instead.
+// in one process instead, and with Config.Init a deployment.
 func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
-	b = &localNodes{}
+	b = &localNodes{binary: cfg.Server}
+	if b.binary == "" {
+		if b.binary, err = os.Executable(); err != nil {
+			return nil, err
+		}
+	}
 	if b.dir, err = os.MkdirTemp("", "parley-bench-"); err != nil {
 		return nil, err
 	}
@@ -48,6 +61,10 @@ func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 			err = errors.Join(err, b.stop())
 		}
 	}()
+	if cfg.Init {
+		return b, b.startDeployment(ctx, cfg)
+	}
+
 	b.secretFile = filepath.Join(b.dir, "secret")
 	if b.secret, err = dev.ReadOrCreateSecret(b.secretFile); err != nil {
 		return b, err
@@ -64,24 +81,17 @@ func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 	if err != nil {
 		return b, err
 	}
-	var starting sync.WaitGroup
-	errs := make([]error, cfg.Nodes)
-	for i, n := range nodes {
+	var files []string
+	for _, n := range nodes {
 		file := filepath.Join(b.dir, n.Name+".yaml")
 		if err := os.WriteFile(file, nodeConfig(cfg, n, nodes, b.secretFile), 0o600); err != nil {
 			return b, err
 		}
 		b.urls = append(b.urls, "http://"+n.Edge)
-		b.running, b.dataDirs = append(b.running, nil), append(b.dataDirs, filepath.Join(b.dir, "data-"+n.Name))
-		starting.Go(func() { b.running[i], errs[i] = startProcess(ctx, "serve", "--config", file) })
+		b.dataDirs = append(b.dataDirs, filepath.Join(b.dir, "data-"+n.Name))
+		files = append(files, file)
 	}
-	starting.Wait()
-	for _, p := range b.running {
-		if p != nil {
-			b.pids = append(b.pids, p.Process.Pid)
-		}
-	}
-	if err := errors.Join(errs...); err != nil || len(nodes) == 1 {
+	if err := b.serve(ctx, files); err != nil || len(nodes) == 1 {
 		return b, err
 	}
 	first := &admin.Client{URL: "http://" + nodes[0].Admin}
@@ -91,10 +101,28 @@ func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 	return b, waitForBalance(ctx, first)
 }
 
+// serve starts a node for each configuration file, and waits until all serve clients.
+func (b *localNodes) serve(ctx context.Context, files []string) error {
+	var starting sync.WaitGroup
+	b.running = make([]*exec.Cmd, len(files))
+	errs := make([]error, len(files))
+	for i, file := range files {
+		starting.Go(func() { b.running[i], errs[i] = b.startProcess(ctx, "serve", "--config", file) })
+	}
+	starting.Wait()
+
+	for _, p := range b.running {
+		if p != nil {
+			b.pids = append(b.pids, p.Process.Pid)
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // startRegions starts regions with a delay between them.
 func (b *localNodes) startRegions(ctx context.Context, cfg *Config) error {
 	file := filepath.Join(b.dir, "ready")
-	p, err := startProcess(ctx, "dev", "--nodes", "1", "--port", "0", "--wan", cfg.WAN,
+	p, err := b.startProcess(ctx, "dev", "--nodes", "1", "--port", "0", "--wan", cfg.WAN,
 		"--regions", strconv.Itoa(cfg.Regions), "--shards", strconv.Itoa(cfg.Shards),
 		"--homes-period", cmp.Or(cfg.Period, config.Defaults().Homes.Period).String(),
 		"--data", filepath.Join(b.dir, "data"), "--ready-file", file)
@@ -138,13 +166,9 @@ func nodeConfig(cfg *Config, n localnode.Node, nodes []localnode.Node, secretFil
 	return text
 }
 
-// startProcess runs this binary with other arguments, and waits until it serves clients.
-func startProcess(ctx context.Context, args ...string) (*exec.Cmd, error) {
-	binary, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	p := localnode.Command(ctx, binary, args...)
+// startProcess runs the binary under test, and waits until it serves clients.
+func (b *localNodes) startProcess(ctx context.Context, args ...string) (*exec.Cmd, error) {
+	p := localnode.Command(ctx, b.binary, args...)
 	var output bytes.Buffer
 	p.Stderr = &output
 	out, err := p.StdoutPipe()
@@ -177,5 +201,10 @@ func (b *localNodes) stop() error {
 			_ = p.Wait()
 		}
 	}
-	return os.RemoveAll(b.dir)
+
+	err := os.RemoveAll(b.dir)
+	if b.database != nil {
+		err = errors.Join(err, b.database.Remove())
+	}
+	return err
 }

@@ -23,7 +23,8 @@ type Report struct {
 	Payload         int     `json:"payload,omitempty"`
 	Nodes           int     `json:"nodes,omitempty"` // number of nodes that the benchmark has started
 	*bench.Result
-	Server *ServerUsage `json:"server,omitempty"`
+	Server     *ServerUsage     `json:"server,omitempty"`
+	Deployment *DeploymentUsage `json:"deployment,omitempty"`
 }
 
 // ServerUsage is the resource usage of the service on this machine.
@@ -111,6 +112,12 @@ func (r *Report) WriteTable(out io.Writer) error {
 		if r.Nodes > 1 {
 			fmt.Fprintf(out, "Busiest node: %.1f s of CPU time, %d MB of disk\n",
 				s.BusiestCPUSeconds, s.BusiestDiskBytes>>20)
+		}
+	}
+	if r.Deployment != nil {
+		fmt.Fprintln(out)
+		for _, f := range r.Deployment.Figures() {
+			fmt.Fprintf(out, "%10.2f  %s\n", f.Value, f.Name)
 		}
 	}
 	return nil

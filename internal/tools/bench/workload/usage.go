@@ -126,7 +126,7 @@ func (p *processes) report(cfg *Config, result *bench.Result) *ServerUsage {
 		ResidentBytes:     p.measured.resident,
 		PeakResidentBytes: p.measured.peak,
 	}
-	if cfg.Idle > 0 {
+	if cfg.Idle > 0 && !cfg.Init {
 		s.IdleCoresPerRegion = p.idleCores / float64(cfg.Regions)
 		s.CPUMicrosPerMessage = (cpu - p.idleCores*seconds) * 1e6 / float64(result.Sent)
 	}

@@ -35,17 +35,23 @@ type Config struct {
 	SecretFile string
 
 	// Nodes to start, without URLs.
+	Server     string // their binary; "" for this one
 	Nodes      int
 	Shards     int           // log.shards
 	Replicas   int           // log.replicas
 	WAN        string        // the delay between regions; "" for a single region
-	Regions    int           // with WAN
+	Regions    int           // with WAN or Init
 	Period     time.Duration // with WAN: homes.period; 0 for its default
 	Search     bool
 	Kill       bool          // in a storm, the node that has all clients fails
 	Reconnects int           // limits.reconnects_per_second; 0 means no limit
 	QueueDelay time.Duration // limits.queue_delay
-	Idle       time.Duration // how long to measure the nodes before the first client; 0 for not at all
+	Idle       time.Duration // how long to measure the nodes before the load; 0 for not at all
+
+	// A deployment: the nodes to start get their configuration from parley init, and Nodes is per region.
+	Init       bool
+	Database   bool   // adds PostgreSQL and encryption at rest
+	ProfileDir string // for CPU profiles of the nodes; "" for none
 }
 
 // loads are the workloads, by name.
@@ -53,6 +59,7 @@ var loads = map[string]func(*run, context.Context) (*bench.Result, error){
 	"rooms":    (*run).rooms,
 	"fanout":   (*run).rooms,
 	"regions":  (*run).rooms,
+	"web":      (*run).web,
 	"event":    (*run).event,
 	"homes":    (*run).homes,
 	"resume":   (*run).resume,
@@ -69,6 +76,14 @@ func (c *Config) Check() error {
 		return errors.New("--url requires --secret-file, to sign users in")
 	case len(c.URLs) == 0 && c.SecretFile != "":
 		return errors.New("--secret-file requires --url: without it, the command generates its own secret")
+	case len(c.URLs) > 0 && (c.Server != "" || c.ProfileDir != ""):
+		return errors.New("--server and --profiles apply to nodes that the command starts: want no --url")
+	case c.Name == "rooms" && c.Init && (len(c.URLs) > 0 || c.Replicas != 0):
+		return errors.New("--init starts nodes that store every shard: want no --url or --replicas")
+	case c.ProfileDir != "" && !c.Init:
+		return errors.New("--profiles requires --init")
+	case c.Init && c.Nodes != 1 && c.Nodes != 3 && c.Nodes != 5:
+		return fmt.Errorf("--nodes %d: want 1, 3 or 5", c.Nodes)
 	case c.Replicas != 0 && c.Replicas != 3 && c.Replicas != 5:
 		return fmt.Errorf("--replicas %d: want 3 or 5, or 0 for every shard on every node", c.Replicas)
 	case c.Replicas > 0 && c.Nodes < c.Replicas:
@@ -120,8 +135,9 @@ type run struct {
 	Config
 
 	service  *bench.Parley
-	regions  []string // the region of each URL; nil if all are in one region
+	regions  []string // the regions that the URLs are in, in turn; nil if all are in one region
 	servers  *processes
+	meter    *meter // nil unless the run has started a deployment
 	progress func(bench.Progress)
 }
 
@@ -131,12 +147,13 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		fmt.Fprintf(progress, "%6.1fs  %8d sent  %9d received  p50 %.1f ms, p99 %.1f ms\n",
 			p.Elapsed.Seconds(), p.Sent, p.Delivered, p.Second.P50, p.Second.P99)
 	}}
+	r.service = &bench.Parley{Binary: r.Binary}
 	var secret []byte
 	if len(cfg.URLs) > 0 {
 		if secret, err = auth.ReadSecret(cfg.SecretFile); err != nil {
 			return nil, fmt.Errorf("--secret-file: %w", err)
 		}
-		if cfg.Name == "regions" {
+		if cfg.Name == "regions" || cfg.Name == "web" {
 			r.regions = cfg.URLs
 		}
 	} else {
@@ -148,18 +165,24 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		defer func() { err = errors.Join(err, own.stop()) }()
 		secret, r.SecretFile = own.secret, own.secretFile
 		r.URLs, r.regions, r.servers = own.urls, own.regions, &own.processes
+		if cfg.Init {
+			r.service.TLS = own.tls
+			r.meter = &meter{cfg: &cfg, nodes: own}
+		} else if err := own.measureIdle(ctx, cfg.Idle, progress); err != nil {
+			return nil, err
+		}
 	}
-	r.service = &bench.Parley{URLs: r.URLs, Binary: r.Binary, Token: func(user string) (string, error) {
+
+	r.service.URLs = r.URLs
+	r.service.Token = func(user string) (string, error) {
 		return auth.Issue(auth.Key{Secret: secret}, user, "", time.Now().Add(24*time.Hour))
-	}}
-	if err := r.servers.measureIdle(ctx, cfg.Idle, progress); err != nil {
-		return nil, err
 	}
 	result, err := loads[cfg.Name](r, ctx)
 	if err != nil {
 		return nil, err
 	}
-	return &Report{
+
+	report := &Report{
 		Workload:        cfg.Name,
 		Rate:            cfg.Rate,
 		DurationSeconds: cfg.Duration.Seconds(),
@@ -169,7 +192,11 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		Nodes:           len(r.servers.pids),
 		Result:          result,
 		Server:          r.servers.report(&cfg, result),
-	}, nil
+	}
+	if r.meter != nil {
+		report.Deployment, err = r.meter.report(result)
+	}
+	return report, err
 }
 
 // measuredRooms returns the load that sends messages in rooms, with the run's callbacks.
@@ -182,15 +209,33 @@ func (r *run) measuredRooms() *bench.Rooms {
 func (r *run) rooms(ctx context.Context) (*bench.Result, error) {
 	load := r.measuredRooms()
 	load.Regions = r.regions
+	if r.meter != nil {
+		r.meter.attach(ctx, load)
+		r.countRejections(load) // a deployment sheds load
+	}
+	return load.Run(ctx, r.service)
+}
+
+func (r *run) web(ctx context.Context) (*bench.Result, error) {
+	load := &bench.Web{Rooms: *r.measuredRooms()}
+	load.Regions = r.regions
+	if r.meter != nil {
+		r.meter.attach(ctx, &load.Rooms)
+	}
 	return load.Run(ctx, r.service)
 }
 
 func (r *run) overload(ctx context.Context) (*bench.Result, error) {
+	load := r.measuredRooms()
+	r.countRejections(load)
+	return load.Run(ctx, r.service)
+}
+
+// countRejections lets a load continue when the service rejects messages.
+func (r *run) countRejections(load *bench.Rooms) {
 	var rejected atomic.Int64
 	r.service.OnRefused = func() { rejected.Add(1) }
-	load := r.measuredRooms()
 	load.Refused = rejected.Load
-	return load.Run(ctx, r.service)
 }
 
 func (r *run) resume(ctx context.Context) (*bench.Result, error) {

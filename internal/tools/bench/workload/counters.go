@@ -1,0 +1,135 @@
+package workload
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+	"golang.org/x/sync/errgroup"
+)
+
+// readTimeout limits the wait for the nodes' counters, and for a profile that is complete.
+const readTimeout = 30 * time.Second
+
+// counters is the work that a deployment has done since its start.
+type counters struct {
+	Cost
+	indexed float64 // messages in the smallest search index
+	at      time.Time
+}
+
+// readCounters reads the counters from the operating system, the nodes' metrics and the database.
+func (b *localNodes) readCounters(ctx context.Context) (counters, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	u, err := b.usage()
+	if err != nil {
+		return counters{}, err
+	}
+	c := counters{at: u.at, indexed: math.Inf(1)}
+	for _, cpu := range u.cpu {
+		c.NodeCPUMillis += 1000 * cpu.Seconds()
+	}
+
+	var reading errgroup.Group
+	metrics := make([]map[string]float64, len(b.admins))
+	for i, url := range b.admins {
+		reading.Go(func() (err error) {
+			metrics[i], err = sumMetrics(ctx, url)
+			return err
+		})
+	}
+	if err := reading.Wait(); err != nil {
+		return c, err
+	}
+
+	for _, sums := range metrics {
+		c.RaftEntries += sums["parley_shard_applied_index"]
+		c.ClientFrames += sums["parley_frames_received_total"]
+		c.ClientBytes += sums["parley_sent_bytes_total"]
+		c.indexed = min(c.indexed, sums["parley_search_messages"])
+	}
+	votersPerRegion := len(b.admins) / max(len(b.regions), 1)
+	c.RaftEntries /= float64(votersPerRegion)
+	if b.database == nil {
+		return c, nil
+	}
+
+	cpu, err := b.database.CPUTime()
+	if err != nil {
+		return c, err
+	}
+	c.DatabaseCPUMillis = 1000 * cpu.Seconds()
+	transactions, err := b.database.WriteTransactions(ctx)
+	c.SQLTransactions = float64(transactions)
+	return c, err
+}
+
+// sumMetrics returns a node's counters and gauges by name, summed over their labels.
+func sumMetrics(ctx context.Context, adminURL string) (map[string]float64, error) {
+	text, err := download(ctx, adminURL+"/metrics")
+	if err != nil {
+		return nil, err
+	}
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(bytes.NewReader(text))
+	if err != nil {
+		return nil, err
+	}
+
+	sums := make(map[string]float64)
+	for name, family := range families {
+		for _, m := range family.GetMetric() {
+			sums[name] += m.GetCounter().GetValue() + m.GetGauge().GetValue()
+		}
+	}
+	return sums, nil
+}
+
+// writeProfiles records a CPU profile of each node, and writes them to a directory.
+func (b *localNodes) writeProfiles(ctx context.Context, dir string, d time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, d+readTimeout)
+	defer cancel()
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return err
+	}
+
+	var recording errgroup.Group
+	for i, url := range b.admins {
+		recording.Go(func() error {
+			profile, err := download(ctx, fmt.Sprintf("%s/debug/pprof/profile?seconds=%.0f", url, max(d.Seconds(), 1)))
+			if err != nil {
+				return err
+			}
+			return os.WriteFile(filepath.Join(dir, fmt.Sprintf("node-%d.pprof", i+1)), profile, 0o600)
+		})
+	}
+	return recording.Wait()
+}
+
+func download(ctx context.Context, url string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Accept-Encoding", "identity") // compression would count as the node's work
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s: %s", url, response.Status)
+	}
+	return io.ReadAll(response.Body)
+}
