@@ -328,6 +328,38 @@ bench-peers: ## compare Parley with Centrifugo and NATS JetStream (PEERS="-rates
 	$(BUILD) -o $(TOOLS)/parley ./cmd/parley
 	PATH="$(TOOLS):$$PATH" peers $(PEERS)
 
+# The options of make bench-web and make bench-index: see docs/reference/measurements.md.
+OLD        ?= $(TOOLS)/optimized-$(lastword $(RELEASED))
+NEW        ?= $(TOOLS)/parley
+ROUNDS     ?= 3
+DURATION   ?= 20s
+RATES      ?=
+PROFILES   ?=
+BENCHFLAGS ?=
+
+# With GOGC, nodes wouldn't tune their garbage collector as they do in production.
+COMPARE = env -u GOGC go run ./internal/tools/bench/compare -old $(abspath $(OLD)) -new $(abspath $(NEW)) \
+  -rounds $(ROUNDS) -profiles '$(PROFILES)'
+INDEX_RATES := 1000,2000,4000
+
+.PHONY: bench-web
+bench-web: $(OLD) $(NEW) ## compare the cost of a realistic message with the last release (4 minutes; needs PostgreSQL)
+	@$(COMPARE) -rates $(or $(RATES),20) web --duration $(DURATION) --idle 10s $(BENCHFLAGS)
+
+.PHONY: bench-index
+bench-index: $(OLD) $(NEW) ## compare the search index's lag under load with the last release (7 minutes)
+	@$(COMPARE) -rates $(or $(RATES),$(INDEX_RATES)) rooms --init --payload 71 --duration $(DURATION) $(BENCHFLAGS)
+
+.PHONY: $(TOOLS)/parley
+$(TOOLS)/parley:
+	$(BUILD) -o $@ ./cmd/parley
+
+# A commit as it is released. The binaries of the upgrade tests lack profile-guided optimization.
+$(TOOLS)/optimized-%:
+	rm -rf $@.src && git clone -q . $@.src && git -C $@.src checkout -q $*
+	cd $@.src && $(BUILD) -o $@ ./cmd/parley
+	rm -rf $@.src
+
 .PHONY: pgo
 pgo: ## record cmd/parley/cpu.pgo, the profile for profile-guided optimization
 	$(BUILD) -o $(TOOLS)/parley ./cmd/parley

@@ -6,6 +6,7 @@
 //	dev/devtest       starts them within a test
 //	bench             the load generator
 //	bench/workload    parley bench: its workloads
+//	bench/compare     compares two binaries
 //	bench/peers       compares Parley with other systems; a module of its own
 //	drill             parley drill: causes faults while users chat
 //	localnode         runs nodes as local processes
