@@ -262,6 +262,7 @@ func (w *writer) awaitWritten(ctx context.Context) error {
 	}
 
 	for delays := retry.New(5*time.Millisecond, time.Second); w.writtenUpTo.Load() < end; {
+		w.pacer.hurry.Send()
 		if !delays.Wait(ctx) {
 			return fmt.Errorf("wait for the database to catch up: %w", ctx.Err())
 		}

@@ -31,6 +31,7 @@
 //
 // The leader of each shard writes the shard's rows, the records that they have changed, and its new position in one
 // transaction (writer.go, records.go). The log then trims the content that the database has had for log.keep.
+// A busy shard writes once per Config.WriteInterval (pacer.go), unless it has a backlog.
 //
 // A restore first brings back the records that end access, such as revocations. Each conversation follows, and then the
 // other records (restore.go). state/database.go explains what happens when the restored data is older than what the log

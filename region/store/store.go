@@ -32,6 +32,8 @@ type Config struct {
 	KeepContent time.Duration
 	// MaxBacklogBytes is the size of a shard's backlog at which the shard refuses new messages; 0 means no limit.
 	MaxBacklogBytes uint64
+	// WriteInterval is how long a busy shard collects rows for one transaction; 0 means that it never waits.
+	WriteInterval time.Duration
 	// Timeout bounds each operation on the database, such as a transaction; 0 means defaultTimeout. All nodes must have
 	// the same, so it is only for tests.
 	Timeout time.Duration

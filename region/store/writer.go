@@ -36,6 +36,7 @@ type writer struct {
 	shard            shard.Shard
 	log              *slog.Logger
 	olderEventsAdded job.Signal
+	pacer            *pacer
 
 	isLeader      atomic.Bool   // this node writes the shard
 	writtenUpTo   atomic.Uint64 // last row written
@@ -67,6 +68,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 			shard:            shard,
 			log:              s.cfg.Logger.With("shard", i),
 			olderEventsAdded: job.NewSignal(),
+			pacer:            newPacer(s.cfg.WriteInterval),
 		}
 		writers = append(writers, w)
 		s.running.Go(func() {
@@ -124,6 +126,10 @@ func (w *writer) checkBacklogSize(ctx context.Context) {
 	bytes, err := w.shard.BytesAfter(ctx, w.writtenUpTo.Load())
 	if err != nil {
 		return
+	}
+
+	if bytes >= w.s.cfg.MaxBacklogBytes/4 {
+		w.pacer.hurry.Send()
 	}
 
 	isFull := bytes >= w.s.cfg.MaxBacklogBytes
@@ -262,6 +268,11 @@ func (w *writer) follow(ctx context.Context) error {
 			w.noteProgress()
 			continue
 		}
+
+		end, err := w.shard.LastRow(ctx)
+		if err != nil {
+			return err
+		}
 		next, err := w.advance(ctx, at, bootstrap.GetOrigin(), b.Upto, b.Tenure)
 		if err != nil {
 			return err
@@ -272,6 +283,10 @@ func (w *writer) follow(ctx context.Context) error {
 		at = next
 		w.noteProgress()
 		w.writtenUpTo.Store(at.row)
+
+		if at.row >= end {
+			w.pacer.pause(ctx)
+		}
 	}
 }
 

@@ -20,6 +20,7 @@ func databasePart(n *Node) part {
 				Region:          n.cfg.Region,
 				KeepContent:     n.cfg.Log.Keep,
 				MaxBacklogBytes: uint64(n.cfg.Store.UnflushedBytes),
+				WriteInterval:   store.WriteInterval,
 				Place:           n.placeOf(storage.Database),
 				OnUnavailable:   n.beginDatabaseOutage,
 				Keyring:         n.keyring,
