@@ -15,12 +15,14 @@
 //   - A session gets a signal at most once.
 //   - Registrations expire with their stream. Streams are renewed every few minutes and start with all registrations.
 //
-// # Calls
+// # Signals
 //
-// The signals of a call travel like typing: from the sender's node to each user's owner, and on to the nodes that have
-// the user's sessions. The server keeps no call state, so a crash or a failover loses only signals, which clients
-// resend. The commit log contains only the start and the end of the call (edge/internal/request/calls.go), and package
-// notify rings when it reads the start.
+// A signal travels from the sender's node to each user's owner, and on to the nodes that have the user's sessions. In a
+// small region, a typing signal for several users goes straight to all nodes instead, which takes fewer messages.
+//
+// The server keeps no call state, so a crash or a failover loses only signals, which clients resend. The commit log
+// contains only the start and the end of a call (edge/internal/request/calls.go), and package notify rings when it
+// reads the start.
 //
 // # Left to others
 //

@@ -16,6 +16,8 @@ const (
 	// maxLastSeen bounds the offline users whose last-seen time an owner remembers. Beyond that it evicts arbitrary
 	// entries.
 	maxLastSeen = 1 << 16
+	// maxBroadcastNodes is the size of a region up to which a signal may go to all of its nodes.
+	maxBroadcastNodes = 8
 )
 
 // owner combines what all nodes have registered about the users whom this node owns.
@@ -23,6 +25,7 @@ type owner struct {
 	log *slog.Logger
 
 	mu            sync.Mutex
+	nodes         []string // of the region
 	registrants   map[*registrant]struct{}
 	users         map[string]*ownedUser
 	delayed       map[string]*ownedUser // users with shownUntil set
@@ -88,6 +91,7 @@ func (o *owner) setNodes(nodes []string) {
 		present[name] = struct{}{}
 	}
 	o.mu.Lock()
+	o.nodes = nodes
 	o.settlingUntil = time.Now().Add(downgradeDelay)
 	var removed []*registrant
 	for r := range o.registrants {
@@ -277,6 +281,34 @@ func (o *owner) signal(s *presencepb.Signal) {
 			o.log.Debug("signal dropped: the queue is full", "node", r.node, "kind", s.GetKind())
 		}
 	}
+}
+
+// broadcast sends a signal for some users to every node of the region, whoever owns them. It sends nothing and returns
+// false if that may take more messages than the path through the owners, or if a node has no stream to this one.
+func (o *owner) broadcast(users []string, s *presencepb.Signal) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if len(o.nodes) > min(len(users)+1, maxBroadcastNodes) || slices.ContainsFunc(o.nodes, o.lacksStreamLocked) {
+		return false
+	}
+
+	s = addressedTo(users, s)
+	for r := range o.registrants {
+		if !r.outbox.signal(s) {
+			o.log.Debug("signal dropped: the queue is full", "node", r.node, "kind", s.GetKind())
+		}
+	}
+	return true
+}
+
+// lacksStreamLocked reports whether a node has no stream to this one.
+func (o *owner) lacksStreamLocked(node string) bool {
+	for r := range o.registrants {
+		if r.node == node {
+			return false
+		}
+	}
+	return true
 }
 
 // locateAll returns the states of some users.

@@ -196,10 +196,15 @@ func (tr *Tracker) publisherLocked(home, user string) *publisher {
 
 // Signal sends a signal to all sessions of users, wherever they are. users maps each home region to user names.
 func (tr *Tracker) Signal(users map[string][]string, s *presencepb.Signal) {
+	isBroadcast := tr.broadcast(users[tr.cfg.Region], s)
+
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	to := make(map[*publisher][]string)
 	for home, names := range users {
+		if isBroadcast && home == tr.cfg.Region {
+			continue
+		}
 		for _, user := range names {
 			p := tr.publisherLocked(home, user)
 			to[p] = append(to[p], user)
@@ -210,6 +215,19 @@ func (tr *Tracker) Signal(users map[string][]string, s *presencepb.Signal) {
 			p.log.Debug("signal dropped: the queue is full", "kind", s.GetKind())
 		}
 	}
+}
+
+// broadcast tries to send a signal to users of this region without their owners, and reports whether it has. The
+// signals of a call, which have a payload, always take the same path so that they stay in order.
+func (tr *Tracker) broadcast(users []string, s *presencepb.Signal) bool {
+	if len(users) < 2 || s.GetPayload() != "" {
+		return false
+	}
+
+	tr.mu.Lock()
+	isServedHere := tr.servingRegionLocked(tr.cfg.Region) == tr.cfg.Region
+	tr.mu.Unlock()
+	return isServedHere && tr.owner.broadcast(users, s)
 }
 
 // CountDropped counts signals that the host has dropped.

@@ -177,7 +177,7 @@ func TestSignalReachesEachNodeOnce(t *testing.T) {
 		}
 		pass(time.Second)
 		for range 2 {
-			w.find("us-east-3").Tracker.Signal(map[string][]string{"us-east": {"ann", "ben", "off"}, "eu-west": {"cem", "dee"}}, &presencepb.Signal{Kind: "typing", From: "eve"})
+			w.find("us-east-3").Tracker.Signal(map[string][]string{"us-east": {"ann", "ben", "off"}, "eu-west": {"cem", "dee"}}, &presencepb.Signal{Kind: "typing", From: "eve", Payload: "through the owners"})
 			pass(time.Second)
 			var told []string
 			for _, s := range w.find("us-east-1").heard() {
