@@ -48,6 +48,7 @@ type Hub struct {
 	unsubscriptions     []commitlog.Subscription // by shard; see subscription.go
 	isLost              []bool                   // by shard; see outage.go
 	outageOver          chan struct{}            // closed when no shard is lost any more; nil while none is
+	moves               uint64                   // counts the rows that have changed a home; see audience.go
 }
 
 // user is a user with a session on this node.
@@ -75,6 +76,8 @@ type localConversation struct {
 	changes roomChanges
 	// receipts are the read marks that members have yet to receive; nil if there were none so far.
 	receipts *pendingReadReceipts
+	// audience is nil unless someone on this node has typed since the members last changed.
+	audience *audience
 	// departed are former members whose watches are yet to be reviewed; nil while no goroutine does that.
 	departed map[string]struct{}
 }
@@ -133,6 +136,7 @@ func (h *Hub) Apply(shard int, b commitlog.Batch) {
 			h.mu.Lock()
 			since = time.Now()
 		}
+		h.discardAudiencesLocked(row)
 		h.applyRowLocked(shard, row)
 	}
 	h.sendReceiptsLocked()

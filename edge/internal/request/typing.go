@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/presence/presencepb"
-	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
@@ -48,15 +47,15 @@ func typing(_ context.Context, s *Session, f *wire.Typing) (wire.ServerFrame, er
 func signalTyping(s *Session, conv event.Conv) error {
 	ctx, cancel := context.WithTimeout(s.Context, typingInterval)
 	defer cancel()
-	members, err := s.Region.ShardOf(conv).Members(ctx, conv, s.User, "", hub.MaxNoticeMembers)
-	if err != nil || members.More {
+	members, err := s.Hub.Audience(ctx, conv, s.User)
+	if err != nil || len(members) == 0 {
 		return err
 	}
-	if blocked, err := isBlocked(ctx, s, conv, members.List); blocked || err != nil {
+	if blocked, err := isBlocked(ctx, s, conv, members); blocked || err != nil {
 		return err
 	}
 	others := make(map[string][]string)
-	for _, m := range members.List {
+	for _, m := range members {
 		if m.User != s.User {
 			others[m.Home] = append(others[m.Home], m.User)
 		}
@@ -79,7 +78,8 @@ func (n *Node) DeliverTyping(signal *presencepb.Signal) {
 	}
 }
 
-// isBlocked reports whether one of the two users of a direct conversation has blocked the other.
+// isBlocked reports whether one of the two users of a direct conversation has blocked the other. It asks the leader
+// each time, because the block may be in their other conversation, which the hub need not follow.
 func isBlocked(ctx context.Context, s *Session, conv event.Conv, members []event.Member) (bool, error) {
 	plain, _ := conv.DirectPair()
 	if len(members) != 2 || event.Direct(members[0].User, members[1].User) != plain {
