@@ -40,6 +40,11 @@ type request struct {
 // space returns the request's share of pendingSpace.
 func (r *request) space() int64 { return min(max(r.size, minRequestBytes), maxPendingBytes) }
 
+// hasReadMarks reports whether the request raises read marks, for which no client awaits a response.
+func (r *request) hasReadMarks() bool {
+	return r.command.GetReadMark() != nil || len(r.command.GetReadMarks()) > 0
+}
+
 // finish returns the result of a request and releases its space.
 func (s *Shard) finish(r *request, result state.Result, err error) {
 	s.pendingSpace.Release(r.space())

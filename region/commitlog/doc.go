@@ -9,7 +9,8 @@
 //     once the leader has synced it too. A leader whose write fails steps down.
 //   - A voter whose disk hangs for Config.LeaderTimeout fails its requests and stops leading: see hung_disk.go.
 //   - Commands wait for a batch only while the node is busy, for a tick of up to 5 ms, or 25 ms while it
-//     is saturated. They wait for a second tick if their shard still has an entry in flight.
+//     is saturated. They wait for a second tick if their shard still has an entry in flight. Only read marks
+//     also wait on an idle node, for up to 20 ms, and no other command waits behind them meanwhile.
 //   - A Feed returns all rows after a position, in order, and reports its progress at least once a second. Feeds and
 //     writers do not wait for each other.
 //   - Every command that Append accepts gets a result, also when the log is closed.

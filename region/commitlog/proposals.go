@@ -20,6 +20,9 @@ const (
 	// maxEntryCommands and maxEntryBytes bound an entry.
 	maxEntryCommands = 256
 	maxEntryBytes    = 512 << 10
+	// markWait is how long read marks wait for those of other nodes, which all send theirs at the same moments. Any
+	// other request takes them along earlier.
+	markWait = 20 * time.Millisecond
 )
 
 // proposals has the unanswered requests of a Leader. The caller of Append proposes its request, and the state machine
@@ -34,6 +37,7 @@ type proposals struct {
 	inflight           []inflightEntry // in the order of the log
 	isHeld             bool            // the next tick calls release
 	isOverdue          bool            // a tick has passed without releasing them
+	hasMarkTimer       bool            // releaseMarks will be called
 	hasProposedUpgrade bool            // see entryVersion
 }
 
@@ -60,6 +64,11 @@ func (l *Leader) propose(r request) bool {
 	}
 	p.waiting = append(p.waiting, r)
 	switch shouldWait := l.shard.tick.arrive(); {
+	case r.hasReadMarks() && !r.isAwaited:
+		if !p.hasMarkTimer {
+			p.hasMarkTimer = true
+			time.AfterFunc(markWait, l.releaseMarks)
+		}
 	case !shouldWait || r.isAwaited:
 		l.proposeWaitingLocked()
 	case !p.isHeld:
@@ -67,6 +76,14 @@ func (l *Leader) propose(r request) bool {
 		l.shard.tick.hold(l.release)
 	}
 	return true
+}
+
+// releaseMarks proposes the read marks that are still waiting after markWait.
+func (l *Leader) releaseMarks() {
+	l.proposals.mu.Lock()
+	defer l.proposals.mu.Unlock()
+	l.proposals.hasMarkTimer = false
+	l.proposeWaitingLocked()
 }
 
 // release proposes the requests that have waited for the tick. If the shard's last entry is still in flight, a further

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -45,7 +46,8 @@ type readMarkKey struct {
 }
 
 // MarkWriter collects the read marks of a node's users. The marks of half a second go to the log in one command,
-// which writes one row for each conversation.
+// which writes one row for each conversation. All nodes write at the same moments, so that a shard's leader can put
+// their commands into one entry, and other regions replicate that in one entry too.
 type MarkWriter struct {
 	region *region.Region
 	log    *slog.Logger
@@ -80,7 +82,7 @@ func (w *MarkWriter) add(key readMarkKey, m readMark) {
 	}
 	if w.pending == nil {
 		w.pending = make(map[readMarkKey]readMark, 1)
-		w.timer = time.AfterFunc(markDelay, w.flush)
+		w.timer = time.AfterFunc(clock.UntilSharedTick(markDelay), w.flush)
 	}
 	m.upto = w.pending[key].upto.Max(m.upto)
 	w.pending[key] = m

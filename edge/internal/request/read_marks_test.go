@@ -81,3 +81,16 @@ func TestEqualReadMarksAreWrittenOnce(t *testing.T) {
 		{a, "eve", true}: 7,
 	}, written)
 }
+
+func TestNodesWriteReadMarksAtTheSameMoment(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		written := make(chan time.Time, 2)
+		for range 2 {
+			w := &MarkWriter{write: func(map[readMarkKey]readMark) { written <- time.Now() }}
+			w.add(readMarkKey{user: "ann"}, readMark{})
+			time.Sleep(markDelay / 3) // virtual time
+		}
+		first := <-written
+		require.Equal(t, first, <-written)
+	})
+}

@@ -18,3 +18,10 @@ func UntilTick(d time.Duration) time.Duration {
 	}
 	return until
 }
+
+// UntilSharedTick returns the time until the wall clock is next at a multiple of d. All nodes whose clocks agree reach
+// it together, so what they send then can be processed in one batch.
+func UntilSharedTick(d time.Duration) time.Duration {
+	now := time.Now()
+	return now.Truncate(d).Add(d).Sub(now)
+}
