@@ -22,6 +22,7 @@ func (h *Hub) Users() []string {
 func (h *Hub) SendToMembers(
 	users []string, conv event.Conv, m *sendqueue.Message, isFor func(*sendqueue.Recipient) bool,
 ) (lost int) {
+	defer h.cfg.Queues.Flush()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, name := range users {
@@ -30,7 +31,7 @@ func (h *Hub) SendToMembers(
 			continue
 		}
 		for _, s := range u.sessions {
-			if s.welcomed && (isFor == nil || isFor(s.Recipient)) && !s.queue.Offer(m) {
+			if s.welcomed && (isFor == nil || isFor(s.Recipient)) && !s.queue.PushSignal(m) {
 				lost++
 			}
 		}

@@ -68,6 +68,10 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 // commitMessage passes the event of a frame to the commit log, and responds once that has decided. The time since start
 // counts toward the node's load.
 func commitMessage(ctx context.Context, s *Session, f *wire.Send, x *logpb.Event, receivedAt, start time.Time) {
+	if f.Kind == event.KindMessage {
+		s.typingBatch.cancel(f.Conv, s.User)
+	}
+
 	pending := s.Overload.AddSend(f.Conv, len(f.Text)+len(f.Data))
 	err := s.Region.ShardOf(f.Conv).Append(ctx, &logpb.Command{PostEvent: x}, func(r state.Result, err error) {
 		pending.Done()

@@ -54,13 +54,16 @@ func signalTyping(s *Session, conv event.Conv) error {
 	if blocked, err := isBlocked(ctx, s, conv, members); blocked || err != nil {
 		return err
 	}
+
 	others := make(map[string][]string)
 	for _, m := range members {
 		if m.User != s.User {
 			others[m.Home] = append(others[m.Home], m.User)
 		}
 	}
-	s.Presence.Signal(others, &presencepb.Signal{Kind: wire.TypeTyping, From: s.User, Conv: conv[:]})
+
+	signal := &presencepb.Signal{Kind: wire.TypeTyping, From: s.User, Conv: conv[:]}
+	s.typingBatch.add(typingNotice{conv: conv, from: s.User, send: func() { s.Presence.Signal(others, signal) }})
 	return nil
 }
 

@@ -32,8 +32,8 @@ type deferred struct {
 	sent []*Queue // have had a sent frame since the timer was started, which runs while there are any
 }
 
-// Flush writes what PushEvent and PushReceipt have queued, with one write for each client. It writes to ready sockets
-// on the caller's goroutine, so the caller should hold no lock. It never waits for a client.
+// Flush writes what PushEvent, PushReceipt and PushSignal have queued, with one write for each client. It writes to
+// ready sockets on the caller's goroutine, so the caller should hold no lock. It never waits for a client.
 func (g *Group) Flush() {
 	var own [maxInlineWrites]*Queue
 	d := &g.deferred

@@ -142,6 +142,13 @@ func (q *Queue) Offer(m *Message) bool {
 	return !q.isFullLocked() && q.pushLocked(m)
 }
 
+// PushSignal is Offer without a goroutine for the write. Group.Flush must follow.
+func (q *Queue) PushSignal(m *Message) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return !q.isFullLocked() && q.deferLocked(m)
+}
+
 // PushEvent is Offer for a message that a replay sends otherwise. Group.Flush must follow. If the queue is full, the
 // function of OnSpace is called later.
 func (q *Queue) PushEvent(m *Message) bool {
