@@ -67,7 +67,7 @@ type localConversation struct {
 	id    event.Conv
 	shard int
 	users map[*user]struct{}
-	// isOneToOne is set for a direct conversation that is not a group.
+	// isOneToOne is set for a direct conversation that is not a group. It never changes.
 	isOneToOne bool
 	// mu lets Acknowledge read head without Hub.mu. Changes of head need both locks, and reads either.
 	mu   sync.Mutex

@@ -176,6 +176,14 @@ func (s *Subscriber) IsMember(conv event.Conv) bool {
 	return s.local.conversations[conv] != nil
 }
 
+// IsInRoom is IsMember, but returns false unless the conversation is a room or a group.
+func (s *Subscriber) IsInRoom(conv event.Conv) bool {
+	s.local.mu.Lock()
+	defer s.local.mu.Unlock()
+	lc := s.local.conversations[conv]
+	return lc != nil && !lc.isOneToOne
+}
+
 // HasPositions reports whether the session is behind or ahead of the hub in a conversation.
 func (s *Subscriber) HasPositions() bool {
 	s.hub.mu.Lock()

@@ -26,6 +26,8 @@ var readMarkFrames = []declaration{
 const (
 	// markDelay is how long read marks are collected before they are written to the log.
 	markDelay = 500 * time.Millisecond
+	// minDelayedMarks is how many marks a node must have collected, all of them in rooms, to skip every second write.
+	minDelayedMarks = 8
 	// maxMarksPerCommand is how many marks one command has.
 	maxMarksPerCommand = 500
 )
@@ -33,7 +35,8 @@ const (
 // markRead handles a read mark from the client.
 func markRead(_ context.Context, s *Session, f *wire.Mark) (wire.ServerFrame, error) {
 	if s.checkKnownMember(f.Conv) == nil { // the log checks it too
-		s.Marks.add(readMarkKey{f.Conv, s.User, f.RoomOnly}, readMark{upto: f.Upto, session: s.Context})
+		m := readMark{upto: f.Upto, session: s.Context, isInRoom: s.Subscriber != nil && s.Subscriber.IsInRoom(f.Conv)}
+		s.Marks.add(readMarkKey{f.Conv, s.User, f.RoomOnly}, m)
 	}
 	return nil, nil // a mark has no response
 }
@@ -62,8 +65,9 @@ type MarkWriter struct {
 
 // readMark is a user's read mark and the context of the session that sent it.
 type readMark struct {
-	upto    event.Cursor
-	session context.Context // the mark is retried while it lasts
+	upto     event.Cursor
+	session  context.Context // the mark is retried while it lasts
+	isInRoom bool            // otherwise someone may be watching for the receipt
 }
 
 // NewMarkWriter returns a MarkWriter for a region. Close must follow.
@@ -73,7 +77,7 @@ func NewMarkWriter(r *region.Region, log *slog.Logger) *MarkWriter {
 	return w
 }
 
-// add adds a read mark, to be written after markDelay at the latest.
+// add adds a read mark, to be written after markDelay at the latest, or twice that in a room.
 func (w *MarkWriter) add(key readMarkKey, m readMark) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -82,10 +86,35 @@ func (w *MarkWriter) add(key readMarkKey, m readMark) {
 	}
 	if w.pending == nil {
 		w.pending = make(map[readMarkKey]readMark, 1)
-		w.timer = time.AfterFunc(clock.UntilSharedTick(markDelay), w.flush)
+		w.timer = time.AfterFunc(clock.UntilSharedTick(markDelay), w.tick)
 	}
 	m.upto = w.pending[key].upto.Max(m.upto)
 	w.pending[key] = m
+}
+
+// tick writes the pending marks, unless they can wait for the next tick.
+func (w *MarkWriter) tick() {
+	w.mu.Lock()
+	wait := clock.UntilSharedTick(2 * markDelay)
+	isDelayed := wait <= markDelay && w.canWaitLocked()
+	if isDelayed {
+		w.timer = time.AfterFunc(wait, w.flush)
+	}
+	w.mu.Unlock()
+
+	if !isDelayed {
+		w.flush()
+	}
+}
+
+// canWaitLocked reports whether the node is busy, and all pending marks are in rooms.
+func (w *MarkWriter) canWaitLocked() bool {
+	for _, m := range w.pending {
+		if !m.isInRoom {
+			return false
+		}
+	}
+	return len(w.pending) >= minDelayedMarks
 }
 
 // flush writes the pending marks.

@@ -94,3 +94,23 @@ func TestNodesWriteReadMarksAtTheSameMoment(t *testing.T) {
 		require.Equal(t, first, <-written)
 	})
 }
+
+func TestOnlyReadMarksInRoomsWaitLongerOnABusyNode(t *testing.T) {
+	for _, c := range []struct {
+		inRooms, direct int
+		want            time.Duration
+	}{
+		{minDelayedMarks, 0, 2 * markDelay},
+		{minDelayedMarks, 1, markDelay},
+		{1, 0, markDelay},
+	} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			start, written := time.Now(), make(chan time.Duration, 1)
+			w := &MarkWriter{write: func(map[readMarkKey]readMark) { written <- time.Since(start) }}
+			for i := range c.inRooms + c.direct {
+				w.add(readMarkKey{user: guest(i)}, readMark{isInRoom: i < c.inRooms})
+			}
+			require.Equal(t, c.want, <-written, "%+v", c)
+		})
+	}
+}
