@@ -51,6 +51,7 @@ func (b *batch) put(e *event.Event, d *document) error {
 	m := &recentMessage{key: keyOf(e)}
 	if d != nil {
 		m.document = d.encode()
+		m.signature = signatureOf(d)
 	}
 
 	isCurrent, err := b.removeOutdated(m)

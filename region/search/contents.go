@@ -20,8 +20,9 @@ type contents struct {
 
 // recentMessage is a message that is in no segment yet. It never changes.
 type recentMessage struct {
-	key      messageKey
-	document []byte // encoded
+	key       messageKey
+	signature signature
+	document  []byte // encoded
 }
 
 // loadContents reads the contents of an index.
@@ -65,7 +66,16 @@ func (c *contents) addStored(key, value []byte) error {
 	if len(key) != 1+segmentBytes+keyBytes {
 		return errDamaged
 	}
-	c.recent = append(c.recent, &recentMessage{key: messageKey(key[1+segmentBytes:]), document: bytes.Clone(value)})
+	var d document
+	if err := d.decode(value); err != nil {
+		return err
+	}
+
+	c.recent = append(c.recent, &recentMessage{
+		key:       messageKey(key[1+segmentBytes:]),
+		signature: signatureOf(&d),
+		document:  bytes.Clone(value),
+	})
 	c.recentBytes += len(value)
 	return nil
 }

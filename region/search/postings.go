@@ -48,24 +48,34 @@ func beginsShort(list []byte) bool {
 func appendPostings(dst []posting, list []byte, filter *tagFilter) ([]posting, error) {
 	var ordinal uint32
 	for len(list) > 0 {
-		var p posting
-		if beginsShort(list) {
-			p = posting{ordinal: uint32(list[0]), words: uint32(list[1]), at: uint32(list[2]), tag: tagOf(list[3:])}
-			list = list[shortBytes:]
-		} else {
-			var err error
-			if p, list, err = cutPosting(list); err != nil {
-				return nil, err
-			}
+		n, distance := skipShort(list, filter)
+		p, rest, err := cutPosting(list[n:])
+		if err != nil {
+			return nil, err
 		}
+		list = rest
+		ordinal += distance + p.ordinal
 
-		ordinal += p.ordinal
 		if filter.has(p.tag) {
 			p.ordinal = ordinal
 			dst = append(dst, p)
 		}
 	}
 	return dst, nil
+}
+
+// skipShort returns the length and the total distance of the first short postings that don't pass a filter. It never
+// skips the last posting. A search by a user with few conversations spends most of its time here.
+func skipShort(list []byte, filter *tagFilter) (n int, distance uint32) {
+	const continuationBits = 0x808080 << 40
+	for ; n+8 <= len(list); n += shortBytes {
+		fields := binary.BigEndian.Uint64(list[n : n+8])
+		if fields&continuationBits != 0 || filter.has(uint32(fields>>16)%(1<<(8*tagBytes))) {
+			break
+		}
+		distance += uint32(fields >> 56)
+	}
+	return n, distance
 }
 
 // appendListWithout copies a list without the postings of the removed ordinals, which are sorted.
@@ -105,6 +115,11 @@ func appendListWithout(dst, list []byte, removed []uint32) ([]byte, error) {
 
 // cutPosting decodes the first posting of a list, with the distance as its ordinal.
 func cutPosting(list []byte) (p posting, rest []byte, err error) {
+	if beginsShort(list) {
+		p = posting{ordinal: uint32(list[0]), words: uint32(list[1]), at: uint32(list[2]), tag: tagOf(list[3:])}
+		return p, list[shortBytes:], nil
+	}
+
 	var numbers [3]uint32
 	for i := range numbers {
 		number, n := binary.Uvarint(list)

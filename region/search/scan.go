@@ -30,13 +30,14 @@ func placeIn(sortKey []byte) []byte {
 type scan struct {
 	*contents
 
-	ctx      context.Context // of one request
-	q        *query
-	isRanked bool
-	scope    *scope
-	clauses  []clause // the rarest first
-	texts    [][]byte // the encoded document of a match contains all of these
-	limits   limits
+	ctx       context.Context // of one request
+	q         *query
+	isRanked  bool
+	scope     *scope
+	clauses   []clause  // the rarest first
+	texts     [][]byte  // the encoded document of a match contains all of these
+	signature signature // the signature of a match covers this one
+	limits    limits
 	// isThorough means that reading the long lists of a prefix is worth it.
 	isThorough bool
 
@@ -74,6 +75,9 @@ func (x *index) newScan(ctx context.Context, q *query, isRanked bool, convs []*s
 	for _, c := range s.clauses {
 		if c.isWord {
 			s.texts = append(s.texts, []byte(c.text))
+		}
+		if c.isWord && (!c.isPrefix || len(c.text) >= signatureBytes) {
+			s.signature.add(c.text)
 		}
 	}
 
@@ -175,7 +179,7 @@ func (s *scan) isBeyondPage(rank byte, latest int64) bool {
 // addRecent adds the hits among the recent messages.
 func (s *scan) addRecent() error {
 	for _, m := range slices.Backward(s.recent) {
-		if !s.scope.filter.has(tagOf(m.key.conv())) {
+		if !m.signature.covers(s.signature) || !s.scope.filter.has(tagOf(m.key.conv())) {
 			continue
 		}
 
