@@ -106,12 +106,21 @@ func (b *batch) ownRecent() {
 	}
 }
 
+// fillsSegment reports whether the recent messages should become a segment.
+func (b *batch) fillsSegment() bool {
+	size := b.x.limits.recent
+	if b.nextSegment == 0 {
+		size -= b.x.headStart
+	}
+	return len(b.recent) >= knob.IndexedRows.Or(size) || b.recentBytes >= maxRecentBytes
+}
+
 // commit writes the changes with the position after them.
 func (b *batch) commit(m meta) error {
 	if err := b.writeRemovals(); err != nil {
 		return err
 	}
-	if len(b.recent) >= knob.IndexedRows.Or(b.x.limits.recent) || b.recentBytes >= maxRecentBytes {
+	if b.fillsSegment() {
 		if err := b.seal(); err != nil {
 			return err
 		}

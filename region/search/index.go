@@ -59,6 +59,10 @@ type index struct {
 	contents atomic.Pointer[contents]
 	damage   atomic.Pointer[error] // what a reader or Pebble has found damaged, or nil
 
+	// headStart makes the first segment smaller. Otherwise equally busy shards would all write their segments at once,
+	// and delay each other's new messages.
+	headStart int
+
 	inUse  context.Context // ends before the index is closed, and with it a purge
 	endUse context.CancelFunc
 }

@@ -159,6 +159,9 @@ func (ix *indexer) update(ctx context.Context) error {
 		return errors.Join(err, x.close())
 	}
 
+	const phases, stride = 16, 5 // spreads any number of shards
+	x.headStart = x.limits.recent / phases * (ix.number * stride % phases)
+
 	ix.mu.Lock()
 	ix.index = x
 	ix.mu.Unlock()
