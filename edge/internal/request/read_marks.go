@@ -30,6 +30,8 @@ const (
 	minDelayedMarks = 8
 	// maxMarksPerCommand is how many marks one command has.
 	maxMarksPerCommand = 500
+	// markResultTimeout is how long a write, and so a shutdown, waits for the results of its commands.
+	markResultTimeout = time.Second
 )
 
 // markRead handles a read mark from the client.
@@ -143,7 +145,7 @@ func (w *MarkWriter) Close() {
 	w.writing.Wait()
 }
 
-// writeMarks writes read marks to the log, to all shards in parallel.
+// writeMarks writes read marks to the log, to all shards in parallel, and waits for the results.
 func (w *MarkWriter) writeMarks(marks map[readMarkKey]readMark) {
 	keysByShard := make([][]readMarkKey, len(w.region.Shards()))
 	for key := range marks {
@@ -154,15 +156,24 @@ func (w *MarkWriter) writeMarks(marks map[readMarkKey]readMark) {
 	for _, shardKeys := range keysByShard {
 		writing.Go(func() {
 			for keys := range slices.Chunk(shardKeys, maxMarksPerCommand) {
-				w.appendMarks(keys, marks)
+				done := w.appendMarks(keys, marks)
+				writing.Go(func() {
+					select {
+					case <-done:
+					case <-time.After(markResultTimeout):
+					}
+				})
 			}
 		})
 	}
 	writing.Wait()
 }
 
-// appendMarks writes read marks of one shard as one command.
-func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readMark) {
+// appendMarks writes read marks of one shard as one command. The channel is closed when that has a result.
+func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readMark) <-chan struct{} {
+	done := make(chan struct{})
+	finish := sync.OnceFunc(func() { close(done) })
+
 	cmd := &logpb.Command{ReadMarks: groupMarks(keys, marks)}
 	if len(keys) == 1 {
 		cmd = &logpb.Command{ReadMark: cmd.GetReadMarks()[0]}
@@ -179,6 +190,7 @@ func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readM
 	ctx, cancel := context.WithTimeout(context.Background(), policy.Timeout)
 	defer cancel()
 	err := w.region.ShardOf(keys[0].conv).Append(ctx, cmd, func(r state.Result, err error) {
+		defer finish()
 		switch {
 		case err != nil:
 			retryLater(err)
@@ -195,9 +207,13 @@ func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readM
 			w.log.Debug("read mark rejected", "conversation", keys[0].conv, "err", r.Refusal)
 		}
 	})
-	if err != nil && !errors.Is(err, context.Canceled) {
-		retryLater(err)
+	if err != nil {
+		finish()
+		if !errors.Is(err, context.Canceled) {
+			retryLater(err)
+		}
 	}
+	return done
 }
 
 // groupMarks returns the read marks for a command. Most members who read a conversation have read it up to the same
