@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -18,6 +19,8 @@ const (
 	burstWrites = 32
 	// burstRefill is the number of intervals after which it may write one more.
 	burstRefill = 10
+	// lastWriteTimeout is how long Close waits for the rows that writers have collected.
+	lastWriteTimeout = time.Second
 )
 
 // pacer makes a busy writer collect rows until the next tick, because most of the cost of a transaction is the same for
@@ -47,4 +50,30 @@ func (p *pacer) pause(ctx context.Context) {
 	case <-p.hurry:
 	case <-ctx.Done():
 	}
+}
+
+// isBusy reports whether the writer may have collected rows. It may have gained one write since its pause began.
+func (p *pacer) isBusy() bool { return p.interval > 0 && p.burst.Tokens() < 2 }
+
+// writeCollected lets busy writers catch up, for at most lastWriteTimeout.
+func (s *Store) writeCollected() {
+	writers := s.writers.Load()
+	if writers == nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(s.ctx, lastWriteTimeout)
+	defer cancel()
+	var writing sync.WaitGroup
+	for _, w := range *writers {
+		if !w.isLeader.Load() || !w.pacer.isBusy() {
+			continue
+		}
+		writing.Go(func() {
+			if err := w.awaitWritten(ctx); err != nil {
+				w.log.Info("leaving the last rows to the next leader", "err", err)
+			}
+		})
+	}
+	writing.Wait()
 }

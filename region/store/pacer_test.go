@@ -49,5 +49,10 @@ func TestBusyWriterCollectsRowsAndDrainsThemWithoutAPause(t *testing.T) {
 
 		us.say(room, "ann", "for a backfill that waits")
 		require.NoError(t, w.awaitWritten(t.Context()))
+
+		before := w.writtenUpTo.Load()
+		us.say(room, "ann", "just before the shutdown")
+		require.NoError(t, st.Close())
+		require.Greater(t, w.writtenUpTo.Load(), before)
 	})
 }

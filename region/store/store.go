@@ -170,6 +170,7 @@ func parse(url string) (*pgxpool.Config, error) {
 
 // Close ends the store. The writer of the next leader continues from the position in the database.
 func (s *Store) Close() error {
+	s.writeCollected()
 	s.cancel()
 	s.running.Wait()
 	s.pool.Close()
