@@ -2,11 +2,15 @@ package hub
 
 import (
 	"context"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
+
+// maxFeedSilence is how long a feed counts as current after a batch. The leader sends one at least every second.
+const maxFeedSilence = 1500 * time.Millisecond
 
 // audience is the result of Hub.Audience for one conversation. It is stored before the leader is asked, so a row that
 // arrives during the query discards it too. Hub.mu guards it.
@@ -34,7 +38,8 @@ func (h *Hub) Audience(ctx context.Context, conv event.Conv, user string) ([]eve
 
 // loadAudience is Audience with the query that asks the leader.
 func (h *Hub) loadAudience(conv event.Conv, user string, ask func() ([]event.Member, error)) ([]event.Member, error) {
-	if !h.HasFeed(conv.Shard(len(h.shards))) {
+	shard := conv.Shard(len(h.shards))
+	if !h.HasFeed(shard) || time.Since(h.LastBatchAt(shard)) > maxFeedSilence {
 		return ask()
 	}
 

@@ -2,6 +2,7 @@ package hub
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -15,15 +16,18 @@ import (
 func TestAudienceIsKeptUntilItMayHaveChanged(t *testing.T) {
 	move := &state.Row{Change: &state.RecordChanged{Record: &logpb.UserHome{User: "ann", Home: "far", Moves: 1}}}
 	for name, change := range map[string]func(*joiner){
-		"a join":      func(j *joiner) { j.receiveJoin("") },
-		"a snapshot":  (*joiner).receiveReplica,
-		"a move":      func(j *joiner) { j.hub.Apply(0, commitlog.Batch{Rows: []*state.Row{move}}) },
-		"a lost feed": func(j *joiner) { j.hub.shards[0].feed = nil },
+		"a join":        func(j *joiner) { j.receiveJoin("") },
+		"a snapshot":    (*joiner).receiveReplica,
+		"a move":        func(j *joiner) { j.hub.Apply(0, commitlog.Batch{Rows: []*state.Row{move}}) },
+		"missed rows":   func(j *joiner) { j.hub.discardDerived(0) },
+		"a silent feed": func(j *joiner) { j.hub.shards[0].lastBatchAt.Store(time.Now().Add(-2 * maxFeedSilence)) },
+		"a lost feed":   func(j *joiner) { j.hub.shards[0].feed = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			clocktest.Bubble(t, func(t *testing.T) {
 				j := newJoiner(t)
 				j.hub.shards[0].feed = &commitlog.Feed{}
+				j.hub.shards[0].lastBatchAt.Store(time.Now())
 				j.receiveReplica()
 				asks := func(user string, meanwhile func(*joiner)) (hasAsked bool) {
 					want := []event.Member{{User: "ann"}, {User: "bob"}}

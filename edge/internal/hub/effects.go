@@ -16,12 +16,19 @@ type roomChanges struct {
 	others event.Cursor
 	// hasUndelivered means that the room has changed without a live event. The next join or leave makes clients ask.
 	hasUndelivered bool
+	// isUnknown means that rows were missed. No event has an effect until the hub learns the room's head again.
+	isUnknown bool
+	// members is the number of members in the latest row that had it; 0 before that.
+	members int
 }
 
 // add records a live event, and returns its effect. That is nil if it changes nothing, or if clients must ask.
-func (c *roomChanges) add(e *event.Event, info *state.ConversationInfo) *wire.Effect {
-	if !isRoomChange(e) {
+func (c *roomChanges) add(e *event.Event, info *state.ConversationInfo, localRegion string) *wire.Effect {
+	if c.isUnknown || !isRoomChange(e) {
 		return nil
+	}
+	if info != nil {
+		c.members = info.Members
 	}
 
 	isPlain := isPlainChange(e, info)
@@ -37,7 +44,10 @@ func (c *roomChanges) add(e *event.Event, info *state.ConversationInfo) *wire.Ef
 		c.hasUndelivered = false
 		return nil
 	}
-	if !isPlain || !isLatest {
+
+	// Snapshots merge names, roles and settings without a row. Only this region's events are sure to follow them.
+	mayHaveLost := !e.ServerMade() && event.RegionOf(e.Origin) != localRegion
+	if !isPlain || !isLatest || mayHaveLost {
 		return nil
 	}
 	return newEffect(e, info)
@@ -49,6 +59,14 @@ func (c *roomChanges) skip(e *event.Event) {
 		c.others = c.others.With(e.Origin, max(e.Seq, c.others.Get(e.Origin)))
 		c.hasUndelivered = true
 	}
+}
+
+// skipMembers records a change of members without an event. If nobody has come or gone, only a home has changed.
+func (c *roomChanges) skipMembers(info *state.ConversationInfo) {
+	if len(info.Left) > 0 || info.Members != c.members {
+		c.hasUndelivered = true
+	}
+	c.members = info.Members
 }
 
 // isRoomChange reports whether an event may change a room's description or members.

@@ -38,6 +38,7 @@ type Config struct {
 // their sessions.
 type Hub struct {
 	cfg            Config
+	regionName     string
 	shards         []*shardReader
 	contactQueries *share.Pool // see maxContactQueries
 
@@ -87,6 +88,7 @@ func New(cfg Config) *Hub {
 	shards := cfg.Region.Shards()
 	h := &Hub{
 		cfg:             cfg,
+		regionName:      cfg.Region.Name(),
 		contactQueries:  share.NewPool(maxContactQueries, maxContactQueries/4),
 		users:           make(map[string]*user),
 		conversations:   make(map[event.Conv]*localConversation),
@@ -115,7 +117,22 @@ func (h *Hub) Run(ctx context.Context, shard int) {
 			h.cfg.OnRow(row)
 		}
 		h.unsubscribe(shard)
-	}, h.cfg.OnRowsMissed)
+	}, func() {
+		h.discardDerived(shard)
+		h.cfg.OnRowsMissed()
+	})
+}
+
+// discardDerived discards the audiences and room changes that missed rows of a shard may have outdated.
+func (h *Hub) discardDerived(shard int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.moves++ // discards the audiences of all shards, since a move concerns them all
+	for _, lc := range h.conversations {
+		if lc.shard == shard {
+			lc.changes = roomChanges{isUnknown: true}
+		}
+	}
 }
 
 // maxHubTurn is how long a batch keeps Hub.mu before other shards and sessions get their turn.
@@ -158,7 +175,7 @@ func (h *Hub) applyRowLocked(shard int, row *state.Row) {
 		}
 	case *state.MembersChanged:
 		if lc := h.conversations[c.Conv()]; lc != nil {
-			lc.changes.hasUndelivered = true
+			lc.changes.skipMembers(c.Info)
 		}
 		h.addMembersLocked(shard, c.Conv(), c.Info, nil)
 		h.removeMembersLocked(c.Conv(), c.Info)
@@ -186,7 +203,7 @@ func (h *Hub) deliverEventLocked(shard int, row uint64, e *event.Event, info *st
 	lc.receipts.resetIntervalLocked()
 	m := &sendqueue.Message{
 		Event:      e,
-		Effect:     lc.changes.add(e, info),
+		Effect:     lc.changes.add(e, info, h.regionName),
 		IsPaced:    len(lc.users) >= limits.LargeRoom,
 		Deliveries: h.shards[shard].deliveries,
 		Row:        row,
@@ -288,6 +305,9 @@ func (h *Hub) addLocalMemberLocked(
 		lc.isOneToOne = kind == event.ConvDM && !id.IsGroup()
 		lc.changes.others = head
 		h.conversations[id] = lc
+	}
+	if lc.changes.isUnknown {
+		lc.changes = roomChanges{others: head, hasUndelivered: true}
 	}
 	lc.users[u] = struct{}{}
 	h.cfg.Overload.ResizeRoom(id, len(lc.users))
