@@ -31,9 +31,10 @@ func typing(_ context.Context, s *Session, f *wire.Typing) (wire.ServerFrame, er
 		return nil, nil // typing has no response
 	}
 	if s.order.tryBegin() {
+		n := s.typingBatch.expect(f.Conv, s.User)
 		go func() {
 			defer s.order.end(turn{})
-			if err := signalTyping(s, f.Conv); err != nil {
+			if err := signalTyping(s, n); err != nil {
 				s.Log.Debug("cannot send a typing notice", "err", err)
 			}
 		}()
@@ -44,7 +45,10 @@ func typing(_ context.Context, s *Session, f *wire.Typing) (wire.ServerFrame, er
 }
 
 // signalTyping sends a notice to the nodes of the other members, unless the conversation is large or blocked.
-func signalTyping(s *Session, conv event.Conv) error {
+func signalTyping(s *Session, n *typingNotice) error {
+	defer s.typingBatch.add(n)
+	conv := n.conv
+
 	ctx, cancel := context.WithTimeout(s.Context, typingInterval)
 	defer cancel()
 	members, err := s.Hub.Audience(ctx, conv, s.User)
@@ -63,7 +67,7 @@ func signalTyping(s *Session, conv event.Conv) error {
 	}
 
 	signal := &presencepb.Signal{Kind: wire.TypeTyping, From: s.User, Conv: conv[:]}
-	s.typingBatch.add(typingNotice{conv: conv, from: s.User, send: func() { s.Presence.Signal(others, signal) }})
+	n.send = func() { s.Presence.Signal(others, signal) }
 	return nil
 }
 

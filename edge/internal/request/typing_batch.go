@@ -22,20 +22,38 @@ type typingBatch struct {
 	mu        sync.Mutex
 	isTicking bool // a timer will call tick
 	waiting   []typingNotice
+	expected  []*typingNotice // their recipients are being looked up
 }
 
-// typingNotice is a notice whose sender and recipients have been checked.
+// typingNotice is a notice that a user is typing.
 type typingNotice struct {
 	conv event.Conv
 	from string
-	send func() // doesn't block
+	send func() // doesn't block; nil until the sender and recipients have been checked
 }
 
-// add sends a notice, at the next tick at the latest.
-func (b *typingBatch) add(n typingNotice) {
+// expect returns a notice that cancel can drop from now on. The caller must pass it to add.
+func (b *typingBatch) expect(conv event.Conv, from string) *typingNotice {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.waiting = append(b.waiting, n)
+	n := &typingNotice{conv: conv, from: from}
+	b.expected = append(b.expected, n)
+	return n
+}
+
+// add sends an expected notice, at the next tick at the latest, unless it was canceled or has nothing to send.
+func (b *typingBatch) add(n *typingNotice) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	i := slices.Index(b.expected, n)
+	if i < 0 {
+		return
+	}
+	b.expected = slices.Delete(b.expected, i, i+1)
+	if n.send == nil {
+		return
+	}
+	b.waiting = append(b.waiting, *n)
 
 	switch {
 	case !b.isTicking:
@@ -50,6 +68,7 @@ func (b *typingBatch) cancel(conv event.Conv, from string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.waiting = slices.DeleteFunc(b.waiting, func(n typingNotice) bool { return n.conv == conv && n.from == from })
+	b.expected = slices.DeleteFunc(b.expected, func(n *typingNotice) bool { return n.conv == conv && n.from == from })
 }
 
 func (b *typingBatch) tick() {

@@ -32,7 +32,11 @@ func TestBusyNodeSendsTypingNoticesTogether(t *testing.T) {
 		var b typingBatch
 		conv := event.NewRoom()
 		sent := make(chan string, 2*maxTypingBatch)
-		add := func(user string) { b.add(typingNotice{conv: conv, from: user, send: func() { sent <- user }}) }
+		add := func(user string) {
+			n := b.expect(conv, user)
+			n.send = func() { sent <- user }
+			b.add(n)
+		}
 		takeAfter := func(d time.Duration) (users []string) {
 			time.Sleep(d) // virtual time
 			synctest.Wait()
@@ -59,4 +63,12 @@ func TestBusyNodeSendsTypingNoticesTogether(t *testing.T) {
 		add("eve")
 		require.Equal(t, []string{"eve"}, takeAfter(0), "the node is quiet again")
 	})
+}
+
+func TestMessageCancelsATypingNoticeThatIsBeingChecked(t *testing.T) {
+	var b typingBatch
+	n := b.expect(event.NewRoom(), "ann")
+	b.cancel(n.conv, "ann")
+	n.send = func() { t.Error("the notice follows its message") }
+	b.add(n)
 }
