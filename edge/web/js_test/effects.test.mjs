@@ -102,3 +102,9 @@ test('members that were missed in a gap are requested', async () => {
   await join('zoe', 501);
   assert.ok(requests().includes('info'));
 });
+
+test('a large room watches its first member from another region', async () => {
+  const { change, requests } = await openRoom(50);
+  await change('join', 'zoe', { member_count: 51, joined: [{ ...member('zoe'), home: 'eu-west' }] });
+  assert.deepEqual(requests(), ['watch']);
+});

@@ -78,7 +78,7 @@ function memberList(client, c) {
   const update = () => {
     if (firstPage !== c.people) {
       if (pages > 1) lookup.reload();
-      else client.signals.watch(c.listed.map(({ user }) => user).filter((user) => user !== client.me)); // newcomers
+      else client.watchMembers(c.listed); // newcomers
     }
     firstPage = c.people;
     /** @type {Member[]} */

@@ -8,7 +8,7 @@ import { Activity } from './activity.mjs';
 import { Blocks } from './blocks.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
-import { Effects, lacksMembers } from './effects.mjs';
+import { Effects, lacksMembers, LISTED } from './effects.mjs';
 import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
 import { Files } from './files.mjs';
@@ -31,7 +31,6 @@ import { Threads } from './threads.mjs';
 const MOST = 600; // events held of a conversation whose past is not in view; beyond,
 const KEPT = 300; // so many stay
 const SCROLLED = 5000; // events held of one that the user has scrolled back and left
-const LISTED = 200; // members that one answer lists
 const SMALL = 20; // members up to which a newcomer is watched at once, rather than when their status is shown
 const NEARBY = 50; // of the list, as many others of direct conversations are watched
 const OBSERVED_EVERY = 16; // ms in which changes are collected for onChange
@@ -248,7 +247,7 @@ export class Client {
       if (!staysMarked) this.notify.markUnread(c, false);
       this.directory.refresh(c);
       this.pins.load(c);
-      if (c.direct) this.#watch(c.listed); // nothing announces one that this tab has created
+      if (c.direct) this.watchMembers(c.listed); // nothing announces one that this tab has created
     }
     this.on.changed();
   }
@@ -382,7 +381,7 @@ export class Client {
   // membersOf lists the next members of c after a user, and whether there are more.
   async membersOf(c, after) {
     const page = await this.request({ t: 'members', conv: c.id, after, limit: LISTED });
-    this.#watch(page.members);
+    this.watchMembers(page.members);
     return page;
   }
 
@@ -405,7 +404,7 @@ export class Client {
   }
 
   // watch requests the status of members, and its changes.
-  #watch(members) {
+  watchMembers(members) {
     this.signals.watch(members.map(({ user }) => user).filter((user) => user !== this.me));
   }
 
@@ -427,7 +426,7 @@ export class Client {
       this.pages.show(c);
     }
     const near = this.list().filter((c) => c.direct).slice(0, NEARBY);
-    this.#watch([...this.get(this.open)?.listed ?? [], ...near.flatMap((c) => c.listed)]);
+    this.watchMembers([...this.get(this.open)?.listed ?? [], ...near.flatMap((c) => c.listed)]);
     this.#notifyListeners(welcome);
     retryFailedLoads();
     this.sender.flush();
@@ -485,11 +484,16 @@ export class Client {
 
   /** Applies a join or leave, or asks for its result. */
   #membersChanged(c, event) {
+    const homes = new Set(c.listed.map(({ home }) => home));
     const isApplied = this.effects.take(c, event, this.me);
     const hasLeft = event.kind === 'leave' && event.text.split(' ').includes(this.me);
     if (c.id !== this.open && !hasLeft) c.isCountStale = !isApplied;
     else if (!isApplied || (!c.asking && lacksMembers(c))) this.directory.refresh(c);
-    else if (c.count <= SMALL) this.#watch(c.listed);
+    else if (c.count <= SMALL) this.watchMembers(c.listed);
+    else { // the notice about an unreachable region needs a watched member there
+      const fromNewHomes = c.listed.filter(({ home }) => !homes.has(home));
+      if (fromNewHomes.length > 0) this.watchMembers(fromNewHomes);
+    }
   }
 
   /** Applies another change of a room, or asks for its result. */
@@ -525,7 +529,7 @@ export class Client {
   #announced(known, frame) {
     const c = this.directory.take(frame);
     if (known && !Cursor.covers(c.log.cursor, c.head)) this.restart(c, c.head);
-    if (c.direct) this.#watch(c.listed);
+    if (c.direct) this.watchMembers(c.listed);
   }
 
   // restart continues c after head. Earlier events were not sent, and must be read from the history.

@@ -5,7 +5,7 @@
 /** @typedef {{user: string, home: string, role?: string}} Member */
 /** @typedef {{kind: string, text?: string, effect?: {member_count?: number, joined?: Member[]}}} Change */
 
-const LISTED = 200; // members on the first page
+export const LISTED = 200; // members on the first page
 
 /** @type {Map<string, object>} what a setting changes in a conversation, by its first word */
 const SETTINGS = new Map(Object.entries({
