@@ -206,7 +206,10 @@ export class Thread {
       return;
     }
 
-    const upto = new Map(log.events.map(({ origin, seq }) => [origin, seq]));
+    // An origin may have all of its replies above the loaded ones.
+    const positions = (events) => events.map(({ origin, seq }) => [origin, seq]);
+    const above = log.ahead ? positions(c.log.events.filter((event) => !isLater(event))) : c.log.cursor;
+    const upto = new Map([...(log.more ? above : []), ...positions(log.events)]);
     for (const { origin, seq } of log.events.filter(isLater).reverse()) upto.set(origin, seq - 1);
     threads.readTo(c, id, new Map([...upto].filter(([, seq]) => seq > 0)));
   }
