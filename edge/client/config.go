@@ -75,7 +75,8 @@ type Handlers struct {
 	// Event receives each event, in the order of its origin.
 	Event func(*event.Event)
 	// Effect receives a live change of a room that the application can apply without calling Info or Members. Event
-	// receives the same pointer afterward, unless a page has had the event first. Apply the effect then.
+	// receives the same pointer afterward: apply the effect in that call. If a page has already delivered the event,
+	// Event is not called again.
 	Effect func(*event.Event, *wire.Effect)
 	// Conversation receives each conversation of the user after a welcome, and each one that the server announces
 	// later.

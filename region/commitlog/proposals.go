@@ -21,7 +21,7 @@ const (
 	maxEntryCommands = 256
 	maxEntryBytes    = 512 << 10
 	// markWait is how long read marks wait for those of other nodes, which all send theirs at the same moments. Any
-	// other request takes them along earlier.
+	// other request ends the wait.
 	markWait = 20 * time.Millisecond
 )
 

@@ -80,11 +80,11 @@ function canApply(c, { kind, text = '' }, me) {
   if (kind === 'rename' || kind === 'topic') return true;
   if (kind === 'setting') return SETTINGS.has(words[0]);
   if (c.isEncrypted || words.includes(me)) return false;
-  return kind === 'role' || !words.some((user) => c.owner(user)); // nothing may announce an owner's successor
+  return kind === 'role' || !words.some((user) => c.owner(user)); // only the server knows an owner's successor
 }
 
 /**
- * It is idempotent.
+ * Applies a change to a conversation. Applying it twice gives the same result.
  * @param {Conversation} c
  * @param {Change} change
  */
