@@ -41,11 +41,12 @@ func (c Cost) per(n float64) Cost { return Cost{}.plus(1/n, c) }
 
 // DeploymentUsage has the figures that need Config.Init.
 type DeploymentUsage struct {
+	// PerMessage is the cost of an accepted message. Its CPU time omits the backlog of a search index that lags.
 	PerMessage Cost `json:"per_message"`
 	// WithoutIdle leaves out what the deployment does while its clients are connected but silent. It needs Config.Idle.
 	WithoutIdle *Cost `json:"per_message_without_idle,omitempty"`
-	// IndexLagSeconds is how many seconds of the load the slowest search index lacks after the last delivery. It is
-	// missing without search.
+	// IndexLagSeconds is how many seconds of accepted messages the slowest search index lacks after the last delivery.
+	// It is missing without search.
 	IndexLagSeconds *float64 `json:"index_lag_seconds,omitempty"`
 }
 
@@ -86,7 +87,7 @@ type meter struct {
 
 	idleFrom, idleTo counters
 	from, to         counters
-	warmupMessages   int64 // sent before from
+	warmupMessages   int64 // accepted before from
 	profiling        errgroup.Group
 	err              error
 }
@@ -119,7 +120,11 @@ func (m *meter) attach(ctx context.Context, load *bench.Rooms) {
 	load.Progress = func(p bench.Progress) {
 		inner.Progress(p)
 		if m.warmupMessages == 0 && p.Elapsed >= warmupTime && p.Elapsed < m.cfg.Duration/2 {
-			m.warmupMessages, m.from = p.Sent, read()
+			m.warmupMessages = p.Sent
+			if load.Refused != nil {
+				m.warmupMessages -= load.Refused()
+			}
+			m.from = read()
 		}
 	}
 
@@ -136,7 +141,8 @@ func (m *meter) report(result *bench.Result) (*DeploymentUsage, error) {
 		return nil, fmt.Errorf("measure the nodes: %w", m.err)
 	}
 
-	messages := float64(max(result.Sent-m.warmupMessages, 1))
+	accepted := result.Sent - result.Refused
+	messages := float64(max(accepted-m.warmupMessages, 1))
 	used := m.to.plus(-1, m.from.Cost)
 	u := &DeploymentUsage{PerMessage: used.per(messages)}
 
@@ -145,8 +151,9 @@ func (m *meter) report(result *bench.Result) (*DeploymentUsage, error) {
 		u.WithoutIdle = new(used.plus(-m.to.at.Sub(m.from.at).Seconds(), idle).per(messages))
 	}
 	if m.cfg.Search {
-		missing := float64(result.Sent-result.Refused) - m.to.indexed
-		u.IndexLagSeconds = new(max(missing, 0) / m.cfg.Rate)
+		missing := float64(accepted) - m.to.indexed
+		acceptedRate := float64(max(accepted, 1)) / m.cfg.Duration.Seconds()
+		u.IndexLagSeconds = new(max(missing, 0) / acceptedRate)
 	}
 	return u, nil
 }

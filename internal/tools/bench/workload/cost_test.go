@@ -9,12 +9,12 @@ import (
 	"github.com/parley-chat/parley/internal/tools/bench"
 )
 
-func TestCostLeavesOutTheWarmupAndTheIdleWork(t *testing.T) {
+func TestCostLeavesOutWarmupIdleWorkAndRejectedMessages(t *testing.T) {
 	at := func(second int64, n float64) counters {
 		return counters{Cost: Cost{n, n, n, n, n, n}, at: time.Unix(second, 0), indexed: 60}
 	}
 	m := &meter{
-		cfg:            &Config{Idle: 4 * time.Second, Rate: 8, Search: true},
+		cfg:            &Config{Idle: 4 * time.Second, Rate: 16, Duration: 11 * time.Second, Search: true},
 		idleFrom:       at(0, 100),
 		idleTo:         at(4, 132),
 		from:           at(7, 1000),
@@ -22,9 +22,9 @@ func TestCostLeavesOutTheWarmupAndTheIdleWork(t *testing.T) {
 		warmupMessages: 24,
 	}
 
-	u, err := m.report(&bench.Result{Sent: 88, Refused: 4})
+	u, err := m.report(&bench.Result{Sent: 176, Refused: 88})
 	require.NoError(t, err)
 	require.Equal(t, Cost{5, 5, 5, 5, 5, 5}, u.PerMessage)
 	require.Equal(t, Cost{4, 4, 4, 4, 4, 4}, *u.WithoutIdle)
-	require.Equal(t, 3.0, *u.IndexLagSeconds)
+	require.Equal(t, 3.5, *u.IndexLagSeconds)
 }
