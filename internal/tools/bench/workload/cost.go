@@ -104,7 +104,10 @@ func (m *meter) attach(ctx context.Context, load *bench.Rooms) {
 	load.Began = func() {
 		if m.cfg.Idle > 0 {
 			retry.Sleep(ctx, warmupTime)
-			m.err = m.nodes.waitForRegions(ctx)
+		}
+		m.err = m.nodes.waitForRegions(ctx) // the standbys are still copying the new users
+
+		if m.cfg.Idle > 0 {
 			m.idleFrom = read()
 			retry.Sleep(ctx, m.cfg.Idle)
 		}
