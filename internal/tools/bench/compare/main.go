@@ -91,7 +91,7 @@ func describeBuild(binary string) (string, error) {
 func (c *comparison) compareAt(ctx context.Context, rate string) error {
 	var all [2]runs
 	for round := range c.rounds {
-		for side := range sides {
+		for _, side := range sideOrder(round) {
 			name := fmt.Sprintf("%s-%s-%d", sides[side], rate, round+1)
 			fmt.Fprintf(os.Stderr, "%s per second, round %d: %s\n", rate, round+1, sides[side])
 			report, err := c.measure(ctx, c.binaries[side], rate, name)
@@ -105,6 +105,10 @@ func (c *comparison) compareAt(ctx context.Context, rate string) error {
 	fmt.Fprintf(os.Stdout, "\nparley bench %s --rate %s\n", strings.Join(c.workload, " "), rate)
 	return writeTable(os.Stdout, all[0], all[1])
 }
+
+// sideOrder returns the sides in the order in which a round runs them. It alternates, so that a drift in the machine's
+// speed doesn't always favor the same side.
+func sideOrder(round int) [2]int { return [2]int{round % 2, 1 - round%2} }
 
 // measure runs the workload once. name is the directory of the run's profiles.
 func (c *comparison) measure(ctx context.Context, server, rate, name string) (*workload.Report, error) {
