@@ -95,7 +95,7 @@ type meter struct {
 // attach adds the meter to the callbacks of a load.
 func (m *meter) attach(ctx context.Context, load *bench.Rooms) {
 	read := func() counters {
-		c, err := m.nodes.readCounters(ctx)
+		c, err := m.nodes.readCounters(ctx, m.cfg.Search)
 		m.err = errors.Join(m.err, err)
 		return c
 	}

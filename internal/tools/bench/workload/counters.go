@@ -19,6 +19,14 @@ import (
 // readTimeout limits the wait for the nodes' counters, and for a profile that is complete.
 const readTimeout = 30 * time.Second
 
+// The metrics that counters come from.
+const (
+	entriesMetric = "parley_shard_applied_index"
+	framesMetric  = "parley_frames_received_total"
+	bytesMetric   = "parley_sent_bytes_total"
+	indexedMetric = "parley_search_messages"
+)
+
 // counters is the work that a deployment has done since its start.
 type counters struct {
 	Cost
@@ -27,7 +35,7 @@ type counters struct {
 }
 
 // readCounters reads the counters from the operating system, the nodes' metrics and the database.
-func (b *localNodes) readCounters(ctx context.Context) (counters, error) {
+func (b *localNodes) readCounters(ctx context.Context, hasSearch bool) (counters, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
@@ -40,11 +48,16 @@ func (b *localNodes) readCounters(ctx context.Context) (counters, error) {
 		c.NodeCPUMillis += 1000 * cpu.Seconds()
 	}
 
+	names := []string{entriesMetric, framesMetric, bytesMetric}
+	if hasSearch {
+		names = append(names, indexedMetric)
+	}
+
 	var reading errgroup.Group
 	metrics := make([]map[string]float64, len(b.admins))
 	for i, url := range b.admins {
 		reading.Go(func() (err error) {
-			metrics[i], err = sumMetrics(ctx, url)
+			metrics[i], err = sumMetrics(ctx, url, names)
 			return err
 		})
 	}
@@ -53,10 +66,10 @@ func (b *localNodes) readCounters(ctx context.Context) (counters, error) {
 	}
 
 	for _, sums := range metrics {
-		c.RaftEntries += sums["parley_shard_applied_index"]
-		c.ClientFrames += sums["parley_frames_received_total"]
-		c.ClientBytes += sums["parley_sent_bytes_total"]
-		c.indexed = min(c.indexed, sums["parley_search_messages"])
+		c.RaftEntries += sums[entriesMetric]
+		c.ClientFrames += sums[framesMetric]
+		c.ClientBytes += sums[bytesMetric]
+		c.indexed = min(c.indexed, sums[indexedMetric])
 	}
 	votersPerRegion := len(b.admins) / max(len(b.regions), 1)
 	c.RaftEntries /= float64(votersPerRegion)
@@ -74,8 +87,8 @@ func (b *localNodes) readCounters(ctx context.Context) (counters, error) {
 	return c, err
 }
 
-// sumMetrics returns a node's counters and gauges by name, summed over their labels.
-func sumMetrics(ctx context.Context, adminURL string) (map[string]float64, error) {
+// sumMetrics returns the named counters and gauges of a node, summed over their labels. It fails if one is missing.
+func sumMetrics(ctx context.Context, adminURL string, names []string) (map[string]float64, error) {
 	text, err := download(ctx, adminURL+"/metrics")
 	if err != nil {
 		return nil, err
@@ -87,7 +100,11 @@ func sumMetrics(ctx context.Context, adminURL string) (map[string]float64, error
 	}
 
 	sums := make(map[string]float64)
-	for name, family := range families {
+	for _, name := range names {
+		family, ok := families[name]
+		if !ok {
+			return nil, fmt.Errorf("%s/metrics: %s is missing", adminURL, name)
+		}
 		for _, m := range family.GetMetric() {
 			sums[name] += m.GetCounter().GetValue() + m.GetGauge().GetValue()
 		}
