@@ -110,6 +110,12 @@ func TestCommand(t *testing.T) {
 		require.ErrorContains(t, err, "missing: no such file")
 	})
 
+	t.Run("--profiles is checked before the nodes start", func(t *testing.T) {
+		_, err := runBench(t, program, "rooms --init --members 3 --profiles "+program+messages)
+		require.ErrorContains(t, err, "--profiles: mkdir")
+		require.NotContains(t, err.Error(), "starting nodes")
+	})
+
 	t.Run("a running node gets the load, and a page shows it", func(t *testing.T) {
 		nodes, err := localnode.New(t.Context(), "one")
 		require.NoError(t, err)

@@ -3,6 +3,7 @@ package workload
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -112,13 +113,22 @@ func sumMetrics(ctx context.Context, adminURL string, names []string) (map[strin
 	return sums, nil
 }
 
+// createWritableDir creates a directory unless it exists, and checks that it accepts files.
+func createWritableDir(dir string) error {
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return err
+	}
+	probe, err := os.CreateTemp(dir, "probe-")
+	if err != nil {
+		return err
+	}
+	return errors.Join(probe.Close(), os.Remove(probe.Name()))
+}
+
 // writeProfiles records a CPU profile of each node, and writes them to a directory.
 func (b *localNodes) writeProfiles(ctx context.Context, dir string, d time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, d+readTimeout)
 	defer cancel()
-	if err := os.MkdirAll(dir, 0o750); err != nil {
-		return err
-	}
 
 	var recording errgroup.Group
 	for i, url := range b.admins {

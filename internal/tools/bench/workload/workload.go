@@ -143,6 +143,12 @@ type run struct {
 
 // Run runs a workload whose configuration has passed Check. It writes a line to progress each second.
 func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err error) {
+	if cfg.ProfileDir != "" {
+		if err := createWritableDir(cfg.ProfileDir); err != nil {
+			return nil, fmt.Errorf("--profiles: %w", err)
+		}
+	}
+
 	r := &run{Config: cfg, servers: &processes{}, progress: func(p bench.Progress) {
 		fmt.Fprintf(progress, "%6.1fs  %8d sent  %9d received  p50 %.1f ms, p99 %.1f ms\n",
 			p.Elapsed.Seconds(), p.Sent, p.Delivered, p.Second.P50, p.Second.P99)
