@@ -121,8 +121,10 @@ func freePorts(ctx context.Context, n int) (int, error) {
 
 // runCommand runs a command of the binary under test.
 func (b *localNodes) runCommand(ctx context.Context, args ...string) error {
+	ctx, cancel := context.WithTimeout(ctx, b.timeout)
+	defer cancel()
 	if output, err := localnode.Command(ctx, b.binary, args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("parley %s: %w: %s", args[0], err, output)
+		return fmt.Errorf("parley %s: %w: %s", args[0], cmp.Or(ctx.Err(), err), output)
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/goccy/go-yaml"
 
@@ -27,10 +28,14 @@ import (
 	"github.com/parley-chat/parley/internal/tools/pgserver"
 )
 
+// startTimeout limits each setup command, and the wait for a process to serve clients.
+const startTimeout = 3 * time.Minute
+
 // localNodes are nodes that a benchmark has started.
 type localNodes struct {
 	processes
 	binary     string
+	timeout    time.Duration // startTimeout, except in tests
 	dir        string
 	secret     []byte
 	secretFile string
@@ -47,7 +52,7 @@ type localNodes struct {
 // startNodes starts the nodes of one region, each as a process. With a delay between regions, it starts all regions
 // in one process instead, and with Config.Init a deployment.
 func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
-	b = &localNodes{binary: cfg.Server}
+	b = &localNodes{binary: cfg.Server, timeout: startTimeout}
 	if b.binary == "" {
 		if b.binary, err = os.Executable(); err != nil {
 			return nil, err
@@ -178,10 +183,20 @@ func (b *localNodes) startProcess(ctx context.Context, args ...string) (*exec.Cm
 	if err := p.Start(); err != nil {
 		return nil, err
 	}
+
+	deadline := time.AfterFunc(b.timeout, func() {
+		_ = p.Process.Kill()
+		_ = out.Close() // a child of the process may hold the pipe open
+	})
+	defer deadline.Stop()
+
 	lines := bufio.NewReader(out)
 	for line := ""; line == "" || (args[0] == "dev" && !strings.HasPrefix(line, "Ctrl-C")); {
 		if line, err = lines.ReadString('\n'); err != nil {
 			_ = p.Wait()
+			if !deadline.Stop() {
+				return nil, fmt.Errorf("parley %s: not ready after %s: %s", strings.Join(args, " "), b.timeout, &output)
+			}
 			return nil, fmt.Errorf("parley %s exited: %s", strings.Join(args, " "), output.String())
 		}
 	}
