@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/tools/bench"
 	"github.com/parley-chat/parley/internal/tools/bench/workload"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 const webHelp = `Simulate users who each have a room open in the web client. A sender signals typing three times
@@ -103,7 +104,10 @@ func newWorkload(short string, cfg workload.Config) *cobra.Command {
 			if err := cfg.Check(); err != nil {
 				return &usageError{err}
 			}
-			r, err := workload.Run(cmd.Context(), cfg, cmd.ErrOrStderr())
+
+			ctx, stop := localnode.CancelOnHangup(cmd.Context())
+			defer stop()
+			r, err := workload.Run(ctx, cfg, cmd.ErrOrStderr())
 			if r == nil {
 				return err
 			}

@@ -1,13 +1,16 @@
 package bench_test
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/goccy/go-yaml"
@@ -114,6 +117,27 @@ func TestCommand(t *testing.T) {
 		_, err := runBench(t, program, "rooms --init --members 3 --profiles "+program+messages)
 		require.ErrorContains(t, err, "--profiles: mkdir")
 		require.NotContains(t, err.Error(), "starting nodes")
+	})
+
+	t.Run("SIGHUP stops the nodes and removes their data", func(t *testing.T) {
+		_, stop := signal.NotifyContext(t.Context(), syscall.SIGHUP) // so that the command doesn't inherit nohup
+		defer stop()
+		temp := t.TempDir()
+		command := exec.CommandContext(t.Context(), program, "bench", "rooms", "--connections", "10", "--rate", "10")
+		command.Env = append(os.Environ(), "TMPDIR="+temp)
+		progress, err := command.StderrPipe()
+		require.NoError(t, err)
+		require.NoError(t, command.Start())
+
+		for lines := bufio.NewScanner(progress); !strings.Contains(lines.Text(), " sent "); {
+			require.True(t, lines.Scan())
+		}
+		require.NoError(t, command.Process.Signal(syscall.SIGHUP))
+		require.Error(t, command.Wait())
+
+		left, err := os.ReadDir(temp)
+		require.NoError(t, err)
+		require.Empty(t, left)
 	})
 
 	t.Run("a running node gets the load, and a page shows it", func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"time"
 
@@ -94,4 +95,13 @@ func Command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	c.WaitDelay = 10 * time.Second
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	return c
+}
+
+// CancelOnHangup returns a context that SIGHUP cancels, except under nohup. A terminal that closes doesn't signal the
+// processes of Command, so their parent must survive to end them.
+func CancelOnHangup(ctx context.Context) (context.Context, context.CancelFunc) {
+	if signal.Ignored(syscall.SIGHUP) {
+		return context.WithCancel(ctx)
+	}
+	return signal.NotifyContext(ctx, syscall.SIGHUP)
 }

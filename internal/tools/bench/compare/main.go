@@ -41,6 +41,9 @@ func main() {
 }
 
 func run(ctx context.Context) error {
+	ctx, stop := localnode.CancelOnHangup(ctx)
+	defer stop()
+
 	var c comparison
 	flag.StringVar(&c.binaries[0], "old", "", "path to the baseline's binary")
 	flag.StringVar(&c.binaries[1], "new", "", "path to the binary to compare with it")
