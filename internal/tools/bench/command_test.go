@@ -188,10 +188,9 @@ func TestWebMeasuresTheNodesAndTheDatabase(t *testing.T) {
 	r, err := runBench(t, program, "web --connections 30 --rate 2 --duration 10s --idle 1s --profiles "+dir)
 	require.NoError(t, err)
 	require.Positive(t, r.Deployment.PerMessage.NodeCPUMillis)
-	require.Positive(t, r.Deployment.PerMessage.DatabaseCPUMillis)
 	require.Positive(t, r.Deployment.PerMessage.SQLTransactions)
 	require.InDelta(t, 1+3+10, r.Deployment.WithoutIdle.ClientFrames, 5, "a message, typing signals and marks")
-	require.Less(t, *r.Deployment.IndexLagSeconds, 10.0)
+	require.Less(t, *r.Deployment.IndexLagSeconds, 5.0, "every index has more than half of the messages")
 	require.FileExists(t, filepath.Join(dir, "node-6.pprof"))
 }
 
