@@ -38,9 +38,9 @@ type address struct {
 
 // A node with a port in its address has its other ports at these offsets, so consecutive ports don't collide.
 const (
-	adminOffset  = 1000
-	peerOffset   = 2000
-	gossipOffset = 3000
+	AdminOffset  = 1000
+	PeerOffset   = 2000
+	GossipOffset = 3000
 )
 
 // parseRegions parses arguments of the form REGION=ADDRESS,..., and the values of --url.
@@ -102,7 +102,7 @@ var hostName = regexp.MustCompile(`^([a-z0-9][a-z0-9_-]{0,62}\.)*[a-z][a-z0-9_-]
 func parseAddress(text string) (address, error) {
 	a := address{text: text, host: text}
 	if host, port, err := net.SplitHostPort(text); err == nil && !strings.Contains(text, "/") {
-		const highest = 65535 - gossipOffset
+		const highest = 65535 - GossipOffset
 		if a.port, err = strconv.Atoi(port); err != nil || a.port < 1 || a.port > highest {
 			return a, fmt.Errorf("want a port from 1 to %d, such as 8080", highest)
 		}

@@ -133,7 +133,7 @@ func newNode(a address, publicURL string, sibling *Node) *Node {
 	n.AvailabilityZone = a.zone
 	admin, peer := defaultAdminPort, defaultPeerPort
 	if a.port != 0 {
-		admin, peer, n.gossipPort = a.port+adminOffset, a.port+peerOffset, a.port+gossipOffset
+		admin, peer, n.gossipPort = a.port+AdminOffset, a.port+PeerOffset, a.port+GossipOffset
 	}
 	n.Admin.Listen = n.listenLocally(admin)
 	n.Peer.Listen, n.Peer.Advertise = n.listen(peer), hostPort(n.Host, peer)
@@ -199,7 +199,7 @@ func readNodes(dir string) ([]*Node, error) {
 		if peer := portOf(n.Peer.Listen); peer == defaultPeerPort {
 			n.gossipPort = cmp.Or(n.gossipPort, defaultGossipPort)
 		} else {
-			n.gossipPort = cmp.Or(n.gossipPort, peer-peerOffset+gossipOffset)
+			n.gossipPort = cmp.Or(n.gossipPort, peer-PeerOffset+GossipOffset)
 		}
 		for _, other := range nodes {
 			if other.Region == n.Region && other.Node == n.Node {

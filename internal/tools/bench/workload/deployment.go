@@ -27,9 +27,6 @@ import (
 	"github.com/parley-chat/parley/region/keyring"
 )
 
-// parley init gives a node four ports at this distance. The first is for clients, and the second for operators.
-const portsPerNode, portDistance = 4, 1000
-
 // serverName is the name in the certificate that nodes show their clients.
 const serverName = "localhost"
 
@@ -79,7 +76,7 @@ func (b *localNodes) startDeployment(ctx context.Context, cfg *Config) error {
 		files = append(files, filepath.Join(dir, setup.ConfigFile))
 		b.dataDirs = append(b.dataDirs, filepath.Join(dir, "data"))
 		b.urls = append(b.urls, "https://"+loopback(firstPort+i))
-		b.admins = append(b.admins, "http://"+loopback(firstPort+i+portDistance))
+		b.admins = append(b.admins, "http://"+loopback(firstPort+i+setup.AdminOffset))
 
 		if len(regions) > 1 {
 			settings["standby"] = regions[(i+1)%len(regions)]
@@ -99,9 +96,10 @@ func loopback(port int) string { return fmt.Sprint("127.0.0.1:", port) }
 
 // freePorts returns the first of n consecutive client ports whose nodes would find all their ports unused.
 func freePorts(ctx context.Context, n int) (int, error) {
+	offsets := []int{0, setup.AdminOffset, setup.PeerOffset, setup.GossipOffset}
 	areFree := func(first int) bool {
-		for i := range n * portsPerNode {
-			l, err := transport.TCP().Listen(ctx, loopback(first+i%n+i/n*portDistance))
+		for i := range n * len(offsets) {
+			l, err := transport.TCP().Listen(ctx, loopback(first+i%n+offsets[i/n]))
 			if err != nil {
 				return false
 			}
