@@ -343,7 +343,7 @@ COMPARE = env -u GOGC go run ./internal/tools/bench/compare -old $(abspath $(OLD
 INDEX_RATES := 1000,2000,4000
 
 .PHONY: bench-web
-bench-web: $(OLD) $(NEW) ## compare the cost of a realistic message with the last release (4 minutes; needs PostgreSQL)
+bench-web: $(OLD) $(NEW) ## compare the cost of a realistic message with the last release (7 minutes; needs PostgreSQL)
 	@$(COMPARE) -rates $(or $(RATES),20) web --duration $(DURATION) --idle 10s $(BENCHFLAGS)
 
 .PHONY: bench-index

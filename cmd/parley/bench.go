@@ -22,7 +22,7 @@ users still have time to type.
 
 Without --url, it starts two regions as parley init configures them, and adds TLS for clients,
 PostgreSQL, encryption at rest and standbys. It then also reports what a message costs: CPU time,
-Raft entries, SQL transactions and client traffic.`
+Raft entries, SQL write transactions and client traffic.`
 
 func newBench() *cobra.Command {
 	c := &cobra.Command{

@@ -74,7 +74,7 @@ func (c Cost) figures(suffix string) []Figure {
 		{"  of the nodes", c.NodeCPUMillis},
 		{"  of PostgreSQL", c.DatabaseCPUMillis},
 		{"Raft entries per message" + suffix, c.RaftEntries},
-		{"SQL transactions per message" + suffix, c.SQLTransactions},
+		{"SQL write transactions per message" + suffix, c.SQLTransactions},
 		{"Frames from clients per message" + suffix, c.ClientFrames},
 		{"Bytes to clients per message" + suffix, c.ClientBytes},
 	}
