@@ -17,7 +17,8 @@ const (
 	minLossPercent  = 1
 	// A loss goes on down to these lower limits, so that one near the limits above doesn't keep ending and beginning.
 	lastingLossySamples, lastingLossPercent = 2, 0.5
-	// cleanSamples samples in a row end a loss, if it would have cost them sparedSegments. Less traffic proves nothing.
+	// A loss ends after cleanSamples consecutive samples without one. They must carry enough traffic that at least
+	// sparedSegments segments would have been lost at the earlier rate.
 	cleanSamples, sparedSegments = 4, 8
 	// lossMemory is how long a loss remains recent. A detour may have taken away the traffic that showed it.
 	lossMemory = time.Minute

@@ -15,7 +15,8 @@
 //     unless MaxQueuedBackfills from the same region are failing.
 //   - Content that is missing from the database is read from any region that has it. Once all have responded without
 //     it, readers get a lost event. Other replicas get the trimmed event instead, never an empty or deleted one.
-//   - A replica that has received such an event replaces no other one until its database has looked for the content.
+//   - If a user's new home has received such an event, the former home keeps its replica until the new home has
+//     searched for the content and stored what it found. That requires a database.
 //
 // # Left to others
 //
