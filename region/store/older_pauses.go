@@ -52,11 +52,14 @@ func (p olderPauses) runIfDue(ctx context.Context, task *olderTask, run func(con
 	if !isRepeat {
 		pause = olderPause{requested: requested, since: now}
 	}
-	length := min(recountInterval+time.Duration(task.pagesToRepeat)*pausePerPage, maxOlderPause)
+	length := recountInterval
 	if err != nil {
 		length = min(length, now.Sub(pause.since)/4) // a recent error may be transient
 	}
-	pause.until = now.Add(length)
+	if err == nil || isRepeat { // the first error gets one quick retry
+		length += time.Duration(task.pagesToRepeat) * pausePerPage
+	}
+	pause.until = now.Add(min(length, maxOlderPause))
 	pause.err = err
 	p[task.Conv] = pause
 	return err

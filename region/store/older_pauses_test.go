@@ -17,7 +17,7 @@ func TestUnfinishedTaskIsRepeatedLessAndLessOften(t *testing.T) {
 		pages, attempts int
 	}{
 		"a region is down":                {shard.ErrUnavailable, 1, 160},
-		"a region is down, a large room":  {shard.ErrUnavailable, 2000, 70},
+		"a region is down, a large room":  {shard.ErrUnavailable, 2000, 49},
 		"missing content":                 {nil, 1, 142},
 		"missing content in a large room": {nil, 2000, 48},
 	} {
