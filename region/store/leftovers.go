@@ -42,6 +42,17 @@ func (w *writer) hasLeftovers(ctx context.Context, view *state.View) (bool, erro
 	return w.s.hasOlderTask(ctx, w.number, view.ID)
 }
 
+// keepLeftoversIfRestored calls keepLeftovers for the changes from firstRow on, if a restore may have followed them. It
+// also does so if the database has ever lost content, which may have come back since the new home looked for it.
+func (w *writer) keepLeftoversIfRestored(ctx context.Context, c *changes, firstRow uint64) error {
+	if len(c.dropped) > 0 && firstRow > w.leftovers.lastOldRow {
+		if stored, err := w.shard.StorePosition(ctx); err != nil || !stored.HasLostTrimmed {
+			return err
+		}
+	}
+	return w.keepLeftovers(ctx, c)
+}
+
 // keepLeftovers lists the replicas that some changes would drop for a check instead.
 func (w *writer) keepLeftovers(ctx context.Context, c *changes) error {
 	if len(c.dropped) == 0 {

@@ -325,10 +325,8 @@ func (w *writer) write(
 			return err
 		}
 	}
-	if b.Rows[0].N <= w.leftovers.lastOldRow {
-		if err := w.keepLeftovers(ctx, c); err != nil {
-			return err
-		}
+	if err := w.keepLeftoversIfRestored(ctx, c, b.Rows[0].N); err != nil {
+		return err
 	}
 	return w.writeChanges(ctx, c, at, next)
 }

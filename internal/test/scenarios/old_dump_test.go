@@ -320,3 +320,24 @@ func TestMissingContentHoldsUpNoStandby(t *testing.T) {
 		d.waitForRows("bb", allTexts...)
 	})
 }
+
+func TestMoveKeepsContentThatCameBackAfterTheNewHomeLookedForIt(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		rows, err := d.query(t.Context(),
+			"SELECT json_agg(e)::text FROM events e WHERE region = 'aa' AND text LIKE 'tea by%'")
+		require.NoError(t, err)
+		d.restore(d.older)
+		d.WaitUntil("ann has moved", func(context.Context) error { return d.home.tryRehome("ann", "bb") })
+		d.waitForStatus(d.bb, 2)
+
+		// Only aa's rows come back, as if it had a database of its own.
+		_, err = d.query(t.Context(), "INSERT INTO events SELECT * FROM json_populate_recordset(NULL::events, $1)", rows[0])
+		require.NoError(t, err)
+		d.WaitUntil("amy has moved", func(context.Context) error { return d.home.tryRehome("amy", "bb") })
+		d.trim()
+
+		d.bb.Restart() // ends the pause between its searches
+		d.waitForRows("bb", allTexts...)
+		d.waitForRows("aa")
+	})
+}
