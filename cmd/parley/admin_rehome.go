@@ -123,7 +123,7 @@ func moveWithProgress(cmd *cobra.Command, api *admin.Client, c admin.MoveCandida
 	var waiting homes.Stage // the reason for waiting that was printed last
 	err := api.MoveAll(cmd.Context(), c, to, admin.MoveProgress{
 		Stage: func(user string, stage homes.Stage) {
-			if len(c.People) == 1 {
+			if len(c.People) == 1 || stage.IsWarning() {
 				notef(cmd, "%s: %s", user, cmp.Or(stageLabels[stage], string(stage)))
 			} else if stage.IsWaiting() && stage != waiting {
 				waiting = stage

@@ -17,8 +17,8 @@ import (
 )
 
 // dropReplicas drops the replicas of a user's conversations in which no member's home is this region, once the user's
-// new home has all their events.
-func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome) error {
+// new home has all their events. It reports those that stay.
+func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome, report func(Stage)) error {
 	hasUnneeded := false
 	for _, sh := range m.shards {
 		convs, err := unneededReplicas(ctx, sh, u.GetUser())
@@ -58,7 +58,25 @@ func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome) error {
 		}
 		return err == nil && remaining == 0, err
 	})
-	return errors.Join(unfinished(u.GetHome()+" does not have all events yet", err), moved)
+	if err != nil || moved != nil {
+		return errors.Join(unfinished(u.GetHome()+" does not have all events yet", err), moved)
+	}
+	return m.reportKept(ctx, u, report)
+}
+
+// reportKept reports each replica of a user's conversations that remains although no member's home is this region.
+func (m *Moves) reportKept(ctx context.Context, u *logpb.UserHome, report func(Stage)) error {
+	for _, sh := range m.shards {
+		kept, err := unneededReplicas(ctx, sh, u.GetUser())
+		if err != nil {
+			return err
+		}
+		for conv := range kept {
+			report(Stage(fmt.Sprintf("%s%s keeps its copy of %s, because %s may lack some of its messages",
+				warningPrefix, m.name, conv, u.GetHome())))
+		}
+	}
+	return nil
 }
 
 // dropReplicasIn drops the replicas in one shard that the user's new home has completely. It returns the number of

@@ -55,6 +55,12 @@ func Waiting(err error) Stage {
 	return Stage(waitingPrefix + strings.TrimPrefix(err.Error(), shard.ErrUnavailable.Error()+": "))
 }
 
+// warningPrefix is the beginning of a stage that says what a move leaves behind.
+const warningPrefix = "warning: "
+
+// IsWarning reports whether a stage says what a move leaves behind.
+func (s Stage) IsWarning() bool { return strings.HasPrefix(string(s), warningPrefix) }
+
 // Moves moves users to other home regions.
 type Moves struct {
 	*local
@@ -181,7 +187,7 @@ func (m *Moves) finishMove(ctx context.Context, u *logpb.UserHome, report func(S
 	if err := m.invitations.MoveAllOf(ctx, u.GetUser()); err != nil {
 		return err
 	}
-	if err := m.dropReplicas(ctx, u); err != nil {
+	if err := m.dropReplicas(ctx, u, report); err != nil {
 		return err
 	}
 	if err := m.recordMoveEnd(ctx, u.GetUser()); err != nil {

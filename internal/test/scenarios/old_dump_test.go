@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/homes"
 )
 
 // The messages of an oldDump's room, with its newer and its older dump.
@@ -255,7 +256,11 @@ func TestMoveKeepsContentThatTheNewHomeReceivedAsMissing(t *testing.T) {
 		ann := d.Region("cc").SignIn("ann")
 		d.requireHistory(ann, allTexts...)
 
-		d.WaitUntil("amy has moved", func(context.Context) error { return d.home.tryRehome("amy", "cc") })
+		var stages []homes.Stage
+		d.WaitUntil("amy has moved", func(ctx context.Context) error {
+			return d.home.Moves.MoveUser(ctx, "amy", "cc", func(s homes.Stage) { stages = append(stages, s) })
+		})
+		require.Contains(t, fmt.Sprint(stages), "warning: aa keeps its copy of "+d.room.String())
 		v, err := d.aa.Node().Region().ShardOf(d.room).Conversation(t.Context(), d.room)
 		require.NoError(t, err)
 		require.Empty(t, v.HistoryStart, "aa has the only copy")
