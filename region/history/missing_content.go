@@ -61,6 +61,56 @@ func (h *History) IsIndependent(ctx context.Context, c *state.View) (bool, error
 	return true, nil
 }
 
+// HasLastCopy reports whether only this region has some content that is missing from another region's replica.
+func (h *History) HasLastCopy(ctx context.Context, region string, conv event.Conv) (bool, error) {
+	q := Query{
+		Forward:       true,
+		Limit:         maxBackfillEvents,
+		Bytes:         maxBackfillBytes,
+		AskedRegions:  []string{h.name},
+		LocalOnly:     true,
+		AllowsTrimmed: true,
+	}
+	for {
+		call, cancel := progress.WithTimeout(ctx, pageTimeout)
+		page, err := h.remote.Page(call, region, conv, q)
+		cancel()
+		if err != nil {
+			return false, err
+		}
+
+		isLast, err := h.hasLastCopyOf(ctx, conv, TrimmedIDs(page.Events))
+		if err != nil || isLast || !page.More || len(page.Events) == 0 {
+			return isLast, err
+		}
+		for _, e := range page.Events {
+			q.After = q.After.With(e.Origin, e.Seq)
+		}
+	}
+}
+
+// hasLastCopyOf reports whether this region's log or database has content of any of the events that no other one has.
+func (h *History) hasLastCopyOf(ctx context.Context, conv event.Conv, ids []event.ID) (bool, error) {
+	others, err := h.othersContents(ctx, conv, ids, h.contentsIn)
+	ids = missingFrom(others, ids)
+	if err != nil || len(ids) == 0 {
+		return false, err
+	}
+
+	for _, id := range ids {
+		e, err := h.shards.Of(conv).Event(ctx, conv, id)
+		if err != nil {
+			return false, err
+		}
+		if e != nil && !e.Stored && e.HasContent() {
+			return true, nil
+		}
+	}
+
+	own, err := h.ownContents(ctx, conv, ids)
+	return len(own) > 0, err
+}
+
 // checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.
 func (h *History) checkRestored(ctx context.Context, conv event.Conv) error {
 	b, err := h.shards.Of(conv).Bootstrap(ctx)

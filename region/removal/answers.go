@@ -137,6 +137,9 @@ func (r *Remover) dependentHistory(
 ) (convs []event.Conv, err error) {
 	byRegion := make(map[string][]event.Conv)
 	for _, v := range views {
+		if v.GetHistoryRegion() == "" && v.GetMissingRow() > 0 {
+			continue // it lacks only content: see checkLastCopies
+		}
 		byRegion[v.GetHistoryRegion()] = append(byRegion[v.GetHistoryRegion()], shard.ToConv(v.GetId()))
 	}
 	for name, some := range byRegion {

@@ -330,12 +330,47 @@ func (a *attempt) verify(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := a.checkPinned(pinned); err != nil || len(users) == 0 {
+	if err := a.checkPinned(pinned); err != nil {
 		return err
+	}
+	if len(users) == 0 {
+		return a.checkLastCopies(ctx)
 	}
 	names := slices.Sorted(maps.Keys(users))
 	return &BlockedError{[]string{fmt.Sprintf("%s is still the home of %d users, such as %s: run the command again",
 		a.Region, len(names), strings.Join(names[:min(len(names), 3)], ", "))}}
+}
+
+// checkLastCopies fails if only the removed region has content that a remaining one has received as missing.
+func (a *attempt) checkLastCopies(ctx context.Context) error {
+	if a.IsLost {
+		return nil
+	}
+
+	var reasons []string
+	visit := func(name string, reply *querypb.RemovalReply) error {
+		for _, v := range reply.GetInventory().GetConversations() {
+			if v.GetMissingRow() == 0 {
+				continue
+			}
+			conv := shard.ToConv(v.GetId())
+			isLast, err := a.own.History.HasLastCopy(ctx, name, conv)
+			if err != nil {
+				return fmt.Errorf("look for the content of %s that %s lacks: %w", conv, name, err)
+			}
+			if isLast {
+				reasons = append(reasons, fmt.Sprintf("%s has the only copy of messages in %s that %s lacks: "+
+					"make sure that a member's home is a region with a database, which copies them within 30 minutes",
+					a.Region, conv, name))
+			}
+		}
+		return nil
+	}
+	err := a.eachPage(ctx, a.remaining(), querypb.RemovalRequest_INVENTORY, &querypb.InventoryQuery{}, visit)
+	if err == nil && len(reasons) > 0 {
+		return &BlockedError{reasons}
+	}
+	return err
 }
 
 // countLosses finds the conversations that lack events in a remaining region.

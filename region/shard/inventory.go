@@ -27,10 +27,13 @@ var inventoryQuery = register(query[*querypb.InventoryQuery, *querypb.Inventory]
 func readInventory(l leader, q *querypb.InventoryQuery) (page *querypb.Inventory, err error) {
 	page = &querypb.Inventory{}
 	switch q.GetPart() {
-	case querypb.InventoryQuery_CONVERSATIONS: // only those that lack events
+	case querypb.InventoryQuery_CONVERSATIONS: // only those that lack events or content
 		page.Next, err = l.ScanConversations(q.GetStart(), func(v *state.View, lost uint64) {
-			if v.NeedsReplica && len(v.HistoryStart) > 0 {
-				view := &querypb.View{Id: v.ID[:], HistoryRegion: v.HistoryRegion}
+			if v.NeedsReplica && (len(v.HistoryStart) > 0 || v.MissingRow > 0) {
+				view := &querypb.View{Id: v.ID[:], MissingRow: v.MissingRow}
+				if len(v.HistoryStart) > 0 {
+					view.HistoryRegion = v.HistoryRegion
+				}
 				page.Conversations = append(page.Conversations, view)
 			}
 			if v.NeedsReplica && lost > 0 {

@@ -346,3 +346,22 @@ func TestMoveKeepsContentThatCameBackAfterTheNewHomeLookedForIt(t *testing.T) {
 		d.waitForRows("aa")
 	})
 }
+
+func TestRegionWithTheLastCopyOfContentIsNotRemoved(t *testing.T) {
+	withOldDump(t, func(t *testing.T, d *oldDump) {
+		remove := func(context.Context) error {
+			_, err := d.home.removeRegion(admin.RemovalRequest{Region: "aa", To: "cc"})
+			return err
+		}
+		d.restore(d.older)
+		d.moveBoth("cc", "tea first", "last")
+		require.NoError(t, remove(t.Context()), "content that nobody has is no obstacle")
+
+		d.restore(d.newer)
+		require.ErrorContains(t, remove(t.Context()), "aa has the only copy of messages in "+d.room.String())
+
+		require.NoError(t, d.Region("cc").Node().Region().Moves.MoveUser(t.Context(), "amy", "bb", func(homes.Stage) {}))
+		d.WaitUntil("aa can be removed", remove)
+		d.waitForRows("bb", allTexts...)
+	})
+}
