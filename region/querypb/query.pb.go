@@ -1215,7 +1215,7 @@ func (x *InventoryQuery) GetStart() []byte {
 // Inventory is the answer to an InventoryQuery.
 type Inventory struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Conversations []*View                `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"` // the replicas with a history start: only id and history_region
+	Conversations []*View                `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"` // the replicas that lack events or content: id, history_region and missing_row
 	Lost          []*LostCount           `protobuf:"bytes,2,rep,name=lost,proto3" json:"lost,omitempty"`
 	Invitations   []*logpb.Invitation    `protobuf:"bytes,3,rep,name=invitations,proto3" json:"invitations,omitempty"`
 	Users         []*logpb.UserHome      `protobuf:"bytes,4,rep,name=users,proto3" json:"users,omitempty"`

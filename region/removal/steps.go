@@ -360,7 +360,7 @@ func (a *attempt) checkLastCopies(ctx context.Context) error {
 			}
 			if isLast {
 				reasons = append(reasons, fmt.Sprintf("%s has the only copy of messages in %s that %s lacks: "+
-					"make sure that a member's home is a region with a database, which copies them within 30 minutes",
+					"make sure that a member's home is a region with a database, and wait for it to copy them",
 					a.Region, conv, name))
 			}
 		}
