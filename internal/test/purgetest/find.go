@@ -53,7 +53,7 @@ func find(t testing.TB, dir string, text []byte) (files []string, err error) {
 // decodeTable returns all keys and values of a table.
 func decodeTable(t testing.TB, content []byte) (all []byte, err error) {
 	options := sstable.ReaderOptions{Comparers: sstable.Comparers{}, KeySchemas: sstable.KeySchemas{}}
-	for _, name := range []string{pebble.DefaultComparer.Name, "parley.search"} {
+	for _, name := range []string{pebble.DefaultComparer.Name, "parley.search", "parley.search.segments"} {
 		comparer := *pebble.DefaultComparer
 		comparer.Name = name
 		schema := colblk.DefaultKeySchema(&comparer, 16)
