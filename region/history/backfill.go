@@ -112,7 +112,12 @@ func WriteBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page
 	start := c.HistoryStart
 	for remaining := page.Events; ; {
 		first := startOfNewest(remaining)
-		backfill := &logpb.Backfill{Conv: c.ID[:], HistoryStart: logpb.FromCursor(start), More: page.More || first > 0}
+		backfill := &logpb.Backfill{
+			Conv:         c.ID[:],
+			HistoryStart: logpb.FromCursor(start),
+			DroppedRow:   c.DroppedRow,
+			More:         page.More || first > 0,
+		}
 		for _, e := range remaining[first:] {
 			backfill.Events = append(backfill.Events, logpb.FromEvent(e))
 		}
@@ -124,7 +129,7 @@ func WriteBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page
 		case err != nil:
 			return err
 		case result.Refusal != nil && result.Refusal.Code == state.WrongPosition:
-			return nil // the history start has changed meanwhile
+			return nil // another backfill or a drop came first
 		case result.Refusal != nil:
 			return result.Refusal
 		}

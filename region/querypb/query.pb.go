@@ -3485,6 +3485,7 @@ type View struct {
 	Read           []*logpb.Pos           `protobuf:"bytes,14,rep,name=read,proto3" json:"read,omitempty"`
 	NeedsBackfill  bool                   `protobuf:"varint,15,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"`
 	MissingRow     uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"`
+	DroppedRow     uint64                 `protobuf:"varint,4101,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"`
 	NeedsReplica   bool                   `protobuf:"varint,16,opt,name=needs_replica,json=needsReplica,proto3" json:"needs_replica,omitempty"`
 	IsKept         bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`
 	Role           string                 `protobuf:"bytes,60,opt,name=role,proto3" json:"role,omitempty"`      // of the user on whose behalf it is read
@@ -3665,6 +3666,13 @@ func (x *View) GetNeedsBackfill() bool {
 func (x *View) GetMissingRow() uint64 {
 	if x != nil {
 		return x.MissingRow
+	}
+	return 0
+}
+
+func (x *View) GetDroppedRow() uint64 {
+	if x != nil {
+		return x.DroppedRow
 	}
 	return 0
 }
@@ -4109,7 +4117,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xdd\b\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xff\b\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -4133,7 +4141,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04read\x18\x0e \x03(\v2\x12.parley.log.v1.PosR\x04read\x12%\n" +
 	"\x0eneeds_backfill\x18\x0f \x01(\bR\rneedsBackfill\x12 \n" +
 	"\vmissing_row\x18\x84  \x01(\x04R\n" +
-	"missingRow\x12#\n" +
+	"missingRow\x12 \n" +
+	"\vdropped_row\x18\x85  \x01(\x04R\n" +
+	"droppedRow\x12#\n" +
 	"\rneeds_replica\x18\x10 \x01(\bR\fneedsReplica\x12\x18\n" +
 	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\x12\x12\n" +
 	"\x04role\x18< \x01(\tR\x04role\x12\x16\n" +

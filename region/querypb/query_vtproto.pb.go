@@ -3850,6 +3850,15 @@ func (m *View) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.DroppedRow != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.DroppedRow))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x80
+		i--
+		dAtA[i] = 0xa8
+	}
 	if m.MissingRow != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.MissingRow))
 		i--
@@ -6000,6 +6009,9 @@ func (m *View) SizeVT() (n int) {
 	}
 	if m.MissingRow != 0 {
 		n += 3 + protohelpers.SizeOfVarint(uint64(m.MissingRow))
+	}
+	if m.DroppedRow != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.DroppedRow))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -15228,6 +15240,25 @@ func (m *View) UnmarshalVT(dAtA []byte) error {
 				b := dAtA[iNdEx]
 				iNdEx++
 				m.MissingRow |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+		case 4101:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DroppedRow", wireType)
+			}
+			m.DroppedRow = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.DroppedRow |= uint64(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}

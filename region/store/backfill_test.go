@@ -158,6 +158,22 @@ func TestNewAndReturningReplicasAreCopiedOnlyThroughTheLog(t *testing.T) {
 	requireCopied()
 }
 
+func TestPageThatWasReadBeforeADropDoesNotBringTheReplicaBack(t *testing.T) {
+	t.Parallel()
+	r := newLateReplica(t)
+	shard := r.ShardOf(r.conv)
+	before, err := shard.Conversation(t.Context(), r.conv)
+	require.NoError(t, err)
+
+	regiontest.Execute(t, r.UserShard("ann"), &logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "us-east"}})
+	r.drop()
+	require.NoError(t, r.History.BackfillPage(t.Context(), shard, before))
+
+	after, err := shard.Conversation(t.Context(), r.conv)
+	require.NoError(t, err)
+	require.True(t, isDropped(after))
+}
+
 func TestMetricShowsWhenTheBackfillsAreComplete(t *testing.T) {
 	t.Parallel()
 	r := newLateReplica(t)

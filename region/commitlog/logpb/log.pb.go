@@ -3829,6 +3829,7 @@ type Backfill struct {
 	HistoryStart  []*Pos                 `protobuf:"bytes,2,rep,name=history_start,json=historyStart,proto3" json:"history_start,omitempty"` // its value when the events were read
 	Events        []*Event               `protobuf:"bytes,3,rep,name=events,proto3" json:"events,omitempty"`                                 // the oldest first
 	More          bool                   `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`                                    // earlier events remain
+	DroppedRow    uint64                 `protobuf:"varint,5,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"`      // the conversation's when the events were read; from version 8 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3889,6 +3890,13 @@ func (x *Backfill) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *Backfill) GetDroppedRow() uint64 {
+	if x != nil {
+		return x.DroppedRow
+	}
+	return 0
 }
 
 // DropReplica removes the oldest events of a conversation whose replica the region drops, and raises the history start.
@@ -8194,12 +8202,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12*\n" +
 	"\x06events\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x06events\x12+\n" +
-	"\x05topic\x18\xd2\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\"\x99\x01\n" +
+	"\x05topic\x18\xd2\x06 \x01(\v2\x14.parley.log.v1.TopicR\x05topic\"\xba\x01\n" +
 	"\bBackfill\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x127\n" +
 	"\rhistory_start\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\fhistoryStart\x12,\n" +
 	"\x06events\x18\x03 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"p\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\x12\x1f\n" +
+	"\vdropped_row\x18\x05 \x01(\x04R\n" +
+	"droppedRow\"p\n" +
 	"\vDropReplica\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12%\n" +
 	"\x0ehistory_region\x18\x02 \x01(\tR\rhistoryRegion\x12&\n" +

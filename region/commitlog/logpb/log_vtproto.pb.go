@@ -3981,6 +3981,11 @@ func (m *Backfill) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.DroppedRow != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.DroppedRow))
+		i--
+		dAtA[i] = 0x28
+	}
 	if m.More {
 		i--
 		if m.More {
@@ -9652,6 +9657,9 @@ func (m *Backfill) SizeVT() (n int) {
 	}
 	if m.More {
 		n += 2
+	}
+	if m.DroppedRow != 0 {
+		n += 1 + protohelpers.SizeOfVarint(uint64(m.DroppedRow))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -21934,6 +21942,25 @@ func (m *Backfill) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.More = bool(v != 0)
+		case 5:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field DroppedRow", wireType)
+			}
+			m.DroppedRow = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.DroppedRow |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

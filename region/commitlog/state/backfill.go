@@ -80,6 +80,10 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 		(len(x.GetEvents()) == 0 && x.GetMore()) {
 		return refuse(WrongPosition, "the history start of %s has changed", id), nil
 	}
+	if t.version >= versionBackfillAfterDrop && x.GetDroppedRow() != c.droppedRow { // a drop may keep the history start
+		return refuse(WrongPosition, "the replica of %s was dropped after its events were read", id), nil
+	}
+
 	events := make([]*event.Event, len(x.GetEvents()))
 	for i, item := range x.GetEvents() {
 		e, err := item.Event()

@@ -62,7 +62,7 @@ func TestDeletionFindsFilesOfAMessageThatCameBackEmpty(t *testing.T) {
 		require.NoError(t, err)
 		below := bb.between(room, nil, c.historyStart, "aa")
 		slices.SortFunc(below, event.Order)
-		backfill := &logpb.Backfill{Conv: room[:], HistoryStart: logpb.FromCursor(c.historyStart)}
+		backfill := &logpb.Backfill{Conv: room[:], HistoryStart: logpb.FromCursor(c.historyStart), DroppedRow: c.droppedRow}
 		for _, e := range below {
 			backfill.Events = append(backfill.Events, logpb.FromEvent(e))
 		}

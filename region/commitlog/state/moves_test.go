@@ -168,7 +168,7 @@ func (s *testRegion) fillOne(limit int) bool {
 		}
 	}
 	slices.SortFunc(below, event.Order)
-	x := &logpb.Backfill{Conv: v.ID[:], HistoryStart: logpb.FromCursor(v.HistoryStart), More: len(below) > limit}
+	x := &logpb.Backfill{Conv: v.ID[:], HistoryStart: logpb.FromCursor(v.HistoryStart), DroppedRow: v.DroppedRow, More: len(below) > limit}
 	for _, e := range below[max(0, len(below)-limit):] {
 		x.Events = append(x.Events, logpb.FromEvent(e))
 	}

@@ -68,7 +68,7 @@ func TestRequestSentAgainGetsTheSameAnswer(t *testing.T) {
 	require.NoError(t, err)
 	page, _, err := aa.Page(below, Query{Limit: 10, Upto: view.HistoryStart})
 	require.NoError(t, err)
-	fill := &logpb.Backfill{Conv: below[:], HistoryStart: logpb.FromCursor(view.HistoryStart)}
+	fill := &logpb.Backfill{Conv: below[:], HistoryStart: logpb.FromCursor(view.HistoryStart), DroppedRow: view.DroppedRow}
 	for _, e := range page {
 		fill.Events = append(fill.Events, logpb.FromEvent(e))
 	}

@@ -256,6 +256,8 @@ const (
 	versionUnreadThreads = 8
 	// VersionDatabaseBackfill is the first version in which a region with a database backfills all its replicas.
 	VersionDatabaseBackfill = 8
+	// versionBackfillAfterDrop is the first version that refuses a backfill from before the replica was dropped.
+	versionBackfillAfterDrop = 8
 	// versionTrimByReceipt is the first version that counts the age of content from when the database received it.
 	versionTrimByReceipt = 8
 	// versionKeptSettings is the first version that doesn't trim changes of settings, bans, roles and pins.

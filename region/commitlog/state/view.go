@@ -29,6 +29,7 @@ type View struct {
 	HistoryRegion     string
 	NeedsBackfill     bool         // those events are being copied here
 	MissingRow        uint64       // the last row in which an event arrived without its content, or 0
+	DroppedRow        uint64       // the last row that dropped the replica, or 0
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
 	IsKept            bool         // it is an empty room, and this region is its keeper
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
@@ -189,6 +190,7 @@ func (c *conversation) view(region string) *View {
 		HistoryStartStamp: c.historyStartStamp,
 		NeedsBackfill:     c.needsBackfill,
 		MissingRow:        c.missingRow,
+		DroppedRow:        c.droppedRow,
 		NeedsReplica:      c.membersAt(region) > 0,
 		Active:            c.lastListedAt.Stamp,
 		Zone:              c.zone,
