@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -55,7 +56,7 @@ func TestStatementsOfLargeRoomsStayBelow16MiB(t *testing.T) {
 	url := storetest.Database(t)
 	migrate(t, url)
 	rows(t, url, "DROP INDEX members_by_name") // would only take time in this test
-	st, err := Open(Config{URL: url, Region: "us-east"})
+	st, err := Open(Config{URL: url, Region: "us-east", Timeout: 10 * time.Minute})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, st.Close()) }()
 	var largest atomic.Int64
