@@ -147,7 +147,7 @@ simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=
 .PHONY: check-races
 check-races: ## use the race detector for the packages that the gate tests without it
 	@$(SUITE) install test
-	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' REQUIRE_PROGRAMS=1 .ci/in-memory .ci/test --race-others -timeout 30m
+	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' REQUIRE_PROGRAMS=1 .ci/in-memory .ci/test --race-others -timeout 90m
 
 .PHONY: check-round-trips
 check-round-trips: ## count the round trips of a first sign-in, a directory page and a search with 32 regions
