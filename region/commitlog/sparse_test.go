@@ -217,8 +217,7 @@ func TestShardThatWasDroppedReturnsWithoutAVote(t *testing.T) {
 	v := newVoters(t)
 	v.say(5)
 	v.lead("n3") // so that it has the bootstrap
-	v.lead("n1")
-	require.NoError(t, v.led(func(l *Leader) error { return l.RemoveVoter("n3") }))
+	v.remove("n3")
 	n3 := v.logs["n3"]
 	require.NoError(t, n3.DropShard(0))
 	require.ErrorIs(t, n3.AddShard(v.ctx, 0), ErrNoVoter)

@@ -21,6 +21,17 @@ func (v *voters) led(do func(*Leader) error) error {
 	}
 }
 
+// remove removes a voter other than n1. It may be the leader, or win an election meanwhile.
+func (v *voters) remove(name string) {
+	v.t.Helper()
+	require.NoError(v.t, v.led(func(l *Leader) error {
+		if l.shard.name == name {
+			l = v.lead("n1")
+		}
+		return l.RemoveVoter(name)
+	}))
+}
+
 // admit asks for a voter's vote until it has one.
 func (v *voters) admit(name string) {
 	v.t.Helper()
@@ -102,7 +113,7 @@ func TestRemovedVoterCannotTakeOver(t *testing.T) {
 	for _, name := range []string{"n1", "n2"} {
 		v.links[name].Disconnect("n3") // so that it does not learn of its removal
 	}
-	require.NoError(t, v.led(func(l *Leader) error { return l.RemoveVoter("n3") }))
+	v.remove("n3")
 	_, vote := v.campaign("n3", v.leader().shard.name, true)
 	require.False(t, vote.Granted)
 	require.Less(t, vote.Term, uint64(1000), "the leader has stepped down")
