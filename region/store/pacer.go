@@ -19,8 +19,6 @@ const (
 	burstWrites = 32
 	// burstRefill is the number of intervals after which it may write one more.
 	burstRefill = 10
-	// lastWriteTimeout is how long Close waits for the rows that writers have collected.
-	lastWriteTimeout = time.Second
 )
 
 // pacer makes a busy writer collect rows until the next tick, because most of the cost of a transaction is the same for
@@ -55,14 +53,14 @@ func (p *pacer) pause(ctx context.Context) {
 // isBusy reports whether the writer may have collected rows. It may have gained one write since its pause began.
 func (p *pacer) isBusy() bool { return p.interval > 0 && p.burst.Tokens() < 2 }
 
-// writeCollected lets busy writers catch up, for at most lastWriteTimeout.
+// writeCollected lets busy writers catch up, for at most one interval.
 func (s *Store) writeCollected() {
 	writers := s.writers.Load()
 	if writers == nil {
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(s.ctx, lastWriteTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, s.cfg.WriteInterval)
 	defer cancel()
 	var writing sync.WaitGroup
 	for _, w := range *writers {

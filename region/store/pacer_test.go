@@ -56,3 +56,24 @@ func TestBusyWriterCollectsRowsAndDrainsThemWithoutAPause(t *testing.T) {
 		require.Greater(t, w.writtenUpTo.Load(), before)
 	})
 }
+
+func TestBusyWriterClosesWhileTheDatabaseHangs(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	migrate(t, url)
+	us := newTestRegion(t, "us-east", url)
+	us.cfg.WriteInterval = 10 * time.Millisecond
+	us.cfg.Timeout = time.Hour
+	st := us.open()
+	room := us.room("ann")
+	us.written(st)
+
+	w := (*st.writers.Load())[room.Shard(2)]
+	w.pacer.burst.SetBurst(0)
+	require.True(t, w.pacer.isBusy())
+	beginWith(t, url, "LOCK TABLE events IN SHARE MODE")
+	us.say(room, "ann", "for the next leader")
+
+	require.NoError(t, st.Close())
+	require.Empty(t, rows(t, url, "SELECT text FROM events WHERE kind = 'message'"))
+}
