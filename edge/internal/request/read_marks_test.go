@@ -1,7 +1,9 @@
 package request
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -9,7 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 func guest(i int) string { return fmt.Sprint("guest-", i) }
@@ -111,6 +118,31 @@ func TestOnlyReadMarksInRoomsWaitLongerOnABusyNode(t *testing.T) {
 				w.add(readMarkKey{user: guest(i)}, readMark{isInRoom: i < c.inRooms})
 			}
 			require.Equal(t, c.want, <-written, "%+v", c)
+		})
+	}
+}
+
+// slowShard commits each command after a delay.
+type slowShard struct {
+	shard.Client
+	delay time.Duration
+}
+
+func (s slowShard) Append(_ context.Context, _ *logpb.Command, onResult commitlog.ResultFunc) error {
+	time.AfterFunc(s.delay, func() { onResult(state.Result{}, nil) })
+	return nil
+}
+
+func TestCloseWaitsForTheLastReadMarksUnlessTheirShardHangs(t *testing.T) {
+	for _, delay := range []time.Duration{markResultTimeout / 2, time.Hour} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			r := region.New("us-east", []shard.Shard{{Client: slowShard{delay: delay}}}, nil)
+			w := NewMarkWriter(r, slog.New(slog.DiscardHandler))
+			w.add(readMarkKey{conv: event.NewRoom(), user: "ann"}, readMark{upto: event.Cursor{{Origin: "x.1", Seq: 1}}})
+
+			start := time.Now()
+			w.Close()
+			require.Equal(t, min(delay, markResultTimeout), time.Since(start))
 		})
 	}
 }
