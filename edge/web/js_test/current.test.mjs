@@ -435,3 +435,18 @@ test('dismissing the replies above a linked one leaves the later ones unread', a
   thread.dismiss(itemsOf(thread.log.all), room.events[194]);
   assert.equal(thread.mark.read.get(US), 195);
 });
+
+test('dismissing replies covers a region that has none among the loaded ones', async () => {
+  const room = new Room();
+  const ref = room.post();
+  room.post({ origin: EU, ref, in_thread: true });
+  room.fill(500, { ref, in_thread: true });
+  await room.open();
+  const thread = new Thread(room.client, room.c, ref);
+  await room.serve();
+  Object.assign(thread.mark, { following: true, read: new Map([[US, 1]]) });
+  room.client.threads.isSupported = true;
+
+  thread.dismiss(itemsOf(thread.log.all), room.events[490]);
+  assert.deepEqual(thread.mark.read, new Map([[US, 490], [EU, 1]]));
+});
