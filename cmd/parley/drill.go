@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parley-chat/parley/internal/tools/drill"
+	"github.com/parley-chat/parley/internal/tools/localnode"
 )
 
 func newDrill() *cobra.Command {
@@ -74,7 +75,10 @@ that this machine does not support.`,
 			if err := drill.EnterSandbox(cfg); err != nil {
 				return err
 			}
-			r, err := drill.Run(cmd.Context(), cfg)
+
+			ctx, stop := localnode.CancelOnHangup(cmd.Context())
+			defer stop()
+			r, err := drill.Run(ctx, cfg)
 			if err != nil {
 				return err
 			}
