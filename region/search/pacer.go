@@ -44,18 +44,31 @@ func (p *pacer) run(ctx context.Context, work func() error) error {
 		return ctx.Err()
 	}
 	defer func() { <-p.slot }()
-	start := time.Now()
-	err := work()
+
 	if p.isUnpaced {
-		return err
+		return work()
 	}
+
+	start := time.Now()
+	usedBefore := cpu.Used()
+	err := work()
+	took := time.Since(start)
+	used := cpu.Used()
+
 	if elapsed := time.Since(p.measuredAt); elapsed >= loadInterval {
-		used := cpu.Used()
 		p.share = shareOf(cpu.Count(), (used-p.used).Seconds()/elapsed.Seconds())
 		p.measuredAt, p.used = time.Now(), used
 	}
-	retry.Sleep(ctx, time.Duration(float64(time.Since(start))*(1/p.share-1)))
+
+	retry.Sleep(ctx, pauseAfter(took, used-usedBefore, p.share))
 	return err
+}
+
+// pauseAfter returns the pause that limits work to a share of a processor. used is the CPU time of the whole process
+// while the work ran. Time in which the work waited for a processor or the disk counts as part of the pause.
+func pauseAfter(took, used time.Duration, share float64) time.Duration {
+	period := time.Duration(float64(min(took, used)) / share)
+	return max(period-took, 0)
 }
 
 // shareOf returns the part of a processor that the indexes may use while the node uses some of its processors.

@@ -273,3 +273,11 @@ func TestIndexWithTheReleasedComparerIsNotCalledCorrupt(t *testing.T) {
 	_, err = openIndex("index", files, nil, slog.New(slog.DiscardHandler), func(error) {})
 	require.ErrorIs(t, err, errOtherLog)
 }
+
+func TestWaitingForAProcessorCountsAsAPause(t *testing.T) {
+	const ms = time.Millisecond
+	require.Equal(t, 30*ms, pauseAfter(10*ms, 10*ms, 0.25))
+	require.Equal(t, 30*ms, pauseAfter(10*ms, 80*ms, 0.25), "the node used other processors meanwhile")
+	require.Equal(t, 15*ms, pauseAfter(25*ms, 10*ms, 0.25))
+	require.Zero(t, pauseAfter(time.Second, 10*ms, 0.25))
+}
