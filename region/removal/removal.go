@@ -109,7 +109,8 @@ type attempt struct {
 	Request
 	*Remover
 
-	result Result
+	result  Result
+	checked map[incompleteReplica]bool // true for those that need no content from the removed region
 
 	mu        sync.Mutex // held during OnProgress
 	progress  Progress   // as last reported
@@ -156,7 +157,7 @@ func (a *attempt) steps() []step {
 // the region can be stopped and their data deleted. For a lost region it saves what the others have, and returns what
 // is missing. It waits for regions that cannot be reached until ctx is done, and can be called again after any error.
 func (r *Remover) RemoveRegion(ctx context.Context, q Request) (Result, error) {
-	a := &attempt{Request: q, Remover: r}
+	a := &attempt{Request: q, Remover: r, checked: make(map[incompleteReplica]bool)}
 	if err := a.validate(); err != nil {
 		return Result{}, err
 	}

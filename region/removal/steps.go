@@ -341,7 +341,15 @@ func (a *attempt) verify(ctx context.Context) error {
 		a.Region, len(names), strings.Join(names[:min(len(names), 3)], ", "))}}
 }
 
-// checkLastCopies fails if only the removed region has content that a remaining one has received as missing.
+// incompleteReplica is a region's replica of a conversation in which some events arrived without their content.
+type incompleteReplica struct {
+	region     string
+	conv       event.Conv
+	missingRow uint64 // changes when another such event arrives
+}
+
+// checkLastCopies fails if only the removed region has content that a remaining one lacks. It reads each incomplete
+// replica in full, so a retry after an error skips those that have passed.
 func (a *attempt) checkLastCopies(ctx context.Context) error {
 	if a.IsLost {
 		return nil
@@ -350,17 +358,22 @@ func (a *attempt) checkLastCopies(ctx context.Context) error {
 	var reasons []string
 	visit := func(name string, reply *querypb.RemovalReply) error {
 		for _, v := range reply.GetInventory().GetConversations() {
-			if v.GetMissingRow() == 0 {
+			conv := shard.ToConv(v.GetId())
+			replica := incompleteReplica{region: name, conv: conv, missingRow: v.GetMissingRow()}
+			if replica.missingRow == 0 || a.checked[replica] {
 				continue
 			}
-			conv := shard.ToConv(v.GetId())
+
+			a.count(fmt.Sprintf("looking for messages that %s lacks in %s", name, conv))
 			isLast, err := a.own.History.HasLastCopy(ctx, name, conv)
 			if err != nil {
 				return fmt.Errorf("look for the content of %s that %s lacks: %w", conv, name, err)
 			}
+
+			a.checked[replica] = !isLast
 			if isLast {
 				reasons = append(reasons, fmt.Sprintf("%s has the only copy of messages in %s that %s lacks: "+
-					"make sure that a member's home is a region with a database, and wait for it to copy them",
+					"move a member to a region with a database, and wait until it has copied them",
 					a.Region, conv, name))
 			}
 		}
