@@ -40,7 +40,9 @@ func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome, report func
 	if err != nil {
 		return err
 	}
+
 	var moved error
+	var left leftReplicas
 	err = retry.Until(ctx, func() (bool, error) {
 		now, err := m.shards.OfUser(u.GetUser()).UserHome(ctx, u.GetUser())
 		if err == nil && now.GetMoves() > u.GetMoves() && now.GetHome() != u.GetHome() { // adding a standby counts too
@@ -48,62 +50,61 @@ func (m *Moves) dropReplicas(ctx context.Context, u *logpb.UserHome, report func
 				u.GetUser(), now.GetHome())
 			return true, nil
 		}
-		remaining := 0
+
+		left = leftReplicas{}
 		for _, sh := range m.shards {
 			if err == nil {
-				var n int
-				n, err = m.dropReplicasIn(ctx, sh, u)
-				remaining += n
+				err = m.dropReplicasIn(ctx, sh, u, &left)
 			}
 		}
-		return err == nil && remaining == 0, err
+		return err == nil && left.pending == 0, err
 	})
 	if err != nil || moved != nil {
 		return errors.Join(unfinished(u.GetHome()+" does not have all events yet", err), moved)
 	}
-	return m.reportKept(ctx, u, report)
-}
 
-// reportKept reports each replica of a user's conversations that remains although no member's home is this region.
-func (m *Moves) reportKept(ctx context.Context, u *logpb.UserHome, report func(Stage)) error {
-	for _, sh := range m.shards {
-		kept, err := unneededReplicas(ctx, sh, u.GetUser())
-		if err != nil {
-			return err
-		}
-		for conv := range kept {
-			report(Stage(fmt.Sprintf("%s%s keeps its copy of %s, because %s may lack some of its messages",
-				warningPrefix, m.name, conv, u.GetHome())))
-		}
+	for _, conv := range left.kept {
+		report(Stage(fmt.Sprintf("%s%s keeps its copy of %s, because %s may lack some of its messages",
+			warningPrefix, m.name, conv, u.GetHome())))
 	}
 	return nil
 }
 
-// dropReplicasIn drops the replicas in one shard that the user's new home has completely. It returns the number of
-// conversations for which that region still lacks events. A conversation that the user has left meanwhile has no
-// replica there, and keeps the one here. So does one whose missing content that region cannot store.
-func (m *Moves) dropReplicasIn(ctx context.Context, sh shard.Shard, u *logpb.UserHome) (remaining int, err error) {
+// leftReplicas describes the unneeded replicas that an attempt to drop them has left in place.
+type leftReplicas struct {
+	pending int          // how many have events that the user's new home has yet to copy
+	kept    []event.Conv // those that the new home will never have completely
+}
+
+// dropReplicasIn drops the replicas in one shard that the user's new home has completely, and adds the others to left.
+// A conversation that the user has left meanwhile has no replica there, and keeps the one here. So does one whose
+// missing content that region cannot store.
+func (m *Moves) dropReplicasIn(ctx context.Context, sh shard.Shard, u *logpb.UserHome, left *leftReplicas) error {
 	heads, err := unneededReplicas(ctx, sh, u.GetUser())
 	if err != nil {
-		return 0, err
+		return err
 	}
+
 	for some := range slices.Chunk(slices.Collect(maps.Keys(heads)), 100) {
 		a, err := m.remote.MoveProgress(ctx, u.GetHome(), u, some)
 		if err != nil {
-			return 0, err
+			return err
 		}
+
 		for _, conv := range some {
-			copied, isKnown := a.Complete[conv]
-			if isKnown && !copied.Covers(heads[conv]) {
-				remaining++
-				continue
-			}
-			if err := dropReplica(ctx, sh, conv, u.GetHome(), copied); err != nil {
-				return 0, err
+			switch copied, isKnown := a.Complete[conv]; {
+			case !isKnown:
+				left.kept = append(left.kept, conv)
+			case !copied.Covers(heads[conv]):
+				left.pending++
+			default:
+				if err := dropReplica(ctx, sh, conv, u.GetHome(), copied); err != nil {
+					return err
+				}
 			}
 		}
 	}
-	return remaining, nil
+	return nil
 }
 
 // unneededReplicas finds the conversations of a user that have events in a shard, although no member's home is this
