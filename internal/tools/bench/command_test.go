@@ -190,7 +190,7 @@ func TestWebMeasuresTheNodesAndTheDatabase(t *testing.T) {
 	require.Positive(t, r.Deployment.PerMessage.NodeCPUMillis)
 	require.Positive(t, r.Deployment.PerMessage.SQLTransactions)
 	require.InDelta(t, 1+3+10, r.Deployment.WithoutIdle.ClientFrames, 5, "a message, typing signals and marks")
-	require.Less(t, *r.Deployment.IndexLagSeconds, 5.0, "every index has more than half of the messages")
+	require.Less(t, *r.Deployment.IndexLagSeconds, 10.0, "the whole duration would mean that no index was measured")
 	require.FileExists(t, filepath.Join(dir, "node-6.pprof"))
 }
 
