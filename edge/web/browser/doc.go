@@ -8,6 +8,7 @@
 //	activity      the activity view, for make check-web
 //	rooms         browsing and managing rooms, for make check-web
 //	habits        links to rooms and messages, unread and saved messages, formatting and @here, for make check-web
+//	input         typing, shortcuts, suggestions, selections and being away, for make check-web
 //	search        searching messages
 //	signin        signing in, with a token and at an OpenID provider
 //	accounts      built-in accounts: their screens, a team in three regions, and a standby; in full in make check-web

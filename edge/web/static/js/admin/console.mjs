@@ -3,7 +3,7 @@
 import { consoleAddress, consoleIn } from '../shared/address.mjs';
 import { h, icon, loadStyles } from '../shared/dom.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { isControl } from '../views/view_keys.mjs';
+import { isControl, shortcutKey } from '../views/view_keys.mjs';
 import { Admin } from './api.mjs';
 import { auditSection } from './audit.mjs';
 import { botsSection } from './bots.mjs';
@@ -85,7 +85,8 @@ export class Console {
    */
   onKey(event) {
     const isTyping = /** @type {HTMLElement} */ (event.target).matches('input:not([type=radio]), select');
-    const isSearchKey = isControl(event) ? event.key === 'k' : event.key === '/' && !isTyping;
+    const key = shortcutKey(event);
+    const isSearchKey = isControl(event) ? key === 'k' : key === '/' && !isTyping;
     const search = this.#content.querySelector('[type=search]');
     if (!isSearchKey || !search || document.querySelector('dialog[open]')) return;
     event.preventDefault();

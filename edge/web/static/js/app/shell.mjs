@@ -13,7 +13,7 @@ import { Alerts } from '../views/alerts.mjs';
 import { ActivityLink } from '../views/view_activity_link.mjs';
 import { CallLink } from '../views/view_call_link.mjs';
 import { ConversationView } from '../views/view_conversation.mjs';
-import { isControl } from '../views/view_keys.mjs';
+import { isControl, shortcutKey } from '../views/view_keys.mjs';
 import { ListView } from '../views/view_list.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { notice, showError } from '../views/view_toasts.mjs';
@@ -344,8 +344,9 @@ export class Shell {
       this.activity.open();
     });
     const move = (/** @type {-1 | 1} */ by) => () => this.navigation.openNeighbor(by, event.shiftKey);
-    const act = isControl(event) ? { k: () => this.#find(), m, M: m, '/': () => this.showDialog('shortcuts') }[event.key]
-      : event.altKey && { ArrowUp: move(-1), ArrowDown: move(1) }[event.key];
+    const key = shortcutKey(event);
+    const act = isControl(event) ? { k: () => this.#find(), m, '/': () => this.showDialog('shortcuts') }[key]
+      : event.altKey && { ArrowUp: move(-1), ArrowDown: move(1) }[key];
     if (!act || document.querySelector('dialog:modal')) return;
     event.preventDefault();
     act();

@@ -2,7 +2,7 @@
 
 import { h, icon } from '../shared/dom.mjs';
 import { arrows } from './view_dialog.mjs';
-import { CTRL, isControl } from './view_keys.mjs';
+import { CTRL, isControl, shortcutKey } from './view_keys.mjs';
 
 /** @type {{label: string, path: string, mark?: string, prefix?: string, key?: string}[]} */
 const STYLES = [
@@ -38,7 +38,7 @@ export class Formatting {
    * @param {KeyboardEvent} event
    */
   key(event) {
-    const pressed = `${event.shiftKey ? 'Shift+' : ''}${event.key.toUpperCase()}`;
+    const pressed = `${event.shiftKey ? 'Shift+' : ''}${shortcutKey(event).toUpperCase()}`;
     const style = isControl(event) && STYLES.find(({ key }) => key === pressed);
     if (!style) return false;
     event.preventDefault();

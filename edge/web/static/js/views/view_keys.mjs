@@ -1,7 +1,19 @@
-// The modifier key of shortcuts.
+// The keys of shortcuts.
 
 const isMac = /Mac|iP/.test(navigator.platform);
 export const CTRL = isMac ? '⌘' : 'Ctrl+';
 
 // isControl reports whether a key is pressed with ⌘ or Ctrl. On a Mac, Ctrl moves the caret.
 export const isControl = (event) => (isMac ? event.metaKey : event.ctrlKey);
+
+/**
+ * Returns the key of a shortcut, with letters in lowercase. A Latin letter counts wherever the layout puts it, as on
+ * Dvorak. A letter of another script stands for the one that QWERTY has in its place.
+ * @param {KeyboardEvent} event
+ */
+export function shortcutKey({ key = '', code }) { // autofill sends events without a key
+  const isOtherScript = /^[\p{L}\p{M}]/u.test(key) && !/\p{Script=Latin}/u.test(key);
+  if (isOtherScript && code.startsWith('Key')) return code.slice(-1).toLowerCase();
+  if (code === 'Slash' && (isOtherScript || key === '.')) return '/'; // Russian and Hebrew have their period there
+  return key.length === 1 ? key.toLowerCase() : key;
+}

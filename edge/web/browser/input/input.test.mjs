@@ -1,0 +1,84 @@
+// What typing, clicking and doing nothing lead to. The server is scripted, and its frames take 300 ms.
+
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { idOf } from '../../../client/js/order.mjs';
+import { eventually, launch } from '../person.mjs';
+import { Threaded } from '../threads/threaded.mjs';
+import { enter } from '../world.mjs';
+
+const DELAY = 300; // ms
+const QUESTION = 'May I drop the old database?';
+
+class Distant extends Threaded {
+  /** The frames that pages have sent. */
+  received = [];
+  /** A promise that frames to pages wait for. */
+  held = Promise.resolve();
+
+  connect({ send, ...options }) {
+    const delayed = (frame) => setTimeout(() => this.held.then(() => send(frame)), DELAY);
+    const session = super.connect({ ...options, send: delayed });
+    const receive = (frame) => {
+      this.received.push(frame);
+      session.receive(frame);
+    };
+    return { ...session, receive };
+  }
+
+  /** Holds back all frames to pages while a function runs. */
+  async holding(f) {
+    let release;
+    this.held = new Promise((resolve) => { release = resolve; });
+    await f().finally(release);
+  }
+}
+
+const browser = await launch();
+after(() => browser.close());
+
+/** Opens alice's page at a room in which bob has asked a question. */
+async function start(t, { members = ['bob'], ...options } = {}) {
+  const world = new Distant({ alice: 'us-east', ...Object.fromEntries(members.map((user) => [user, 'eu-west'])) });
+  const { id } = world.create('alice', { kind: 'room', name: 'Launch', members });
+  const send = (from, text, more) => world.send(from, id, { text, ...more });
+  const root = idOf(send('bob', QUESTION));
+  const alice = await enter(browser, world, 'alice', { viewport: { width: 1280, height: 820 }, ...options });
+  t.after(async () => {
+    await alice.leave();
+    await alice.context.close();
+  });
+  await alice.choose('Launch');
+  await alice.receives(QUESTION);
+
+  const { page, field } = alice;
+  const devtools = await alice.context.newCDPSession(page);
+  return {
+    world, send, root, alice, page, field, keyboard: page.keyboard,
+    textOf: (text) => alice.message(text).locator('.bubble > p'),
+    /** Presses a key of any layout. */
+    press: (key, code, more) => devtools.send('Input.dispatchKeyEvent', { type: 'keyDown', key, code, ...more }),
+  };
+}
+
+const CTRL = { modifiers: 2 };
+const hasFocus = (locator) => locator.evaluate((el) => el === document.activeElement);
+
+test('shortcuts work in any layout, and with Caps Lock', async (t) => {
+  const { page, field, press } = await start(t);
+  for (const [layout, key, code, isSearch] of [
+    ['Caps Lock', 'K', 'KeyK', true],
+    ['Russian', 'л', 'KeyK', true],
+    ['Dvorak', 'k', 'KeyV', true],
+    ['Dvorak', 't', 'KeyK', false],
+  ]) {
+    await field.focus();
+    await press(key, code, CTRL);
+    assert.equal(await hasFocus(page.locator('.search input')), isSearch, `${layout} ${key}`);
+  }
+
+  await press('и', 'KeyB', CTRL);
+  assert.equal(await field.inputValue(), '****');
+  await press('.', 'Slash', CTRL);
+  await page.getByRole('dialog', { name: 'Keyboard shortcuts' }).waitFor();
+});
