@@ -170,3 +170,9 @@ export const notificationsOf = (page) => page.evaluate(async () => {
   const shown = await navigator.locks.request('notifications', () => worker.getNotifications());
   return shown.map(({ title, body, requireInteraction }) => ({ title, body, requireInteraction }));
 });
+
+/** Presses a key on a message, after the keyboard navigation without which it would go to the composer. */
+export async function command(message, key) {
+  await message.press('ArrowLeft');
+  await message.press(key);
+}

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { check, touch } from '../accessible.mjs';
-import { eventually, PHONE } from '../person.mjs';
+import { command, eventually, PHONE } from '../person.mjs';
 import { open, room, stay, world } from '../shared.mjs';
 import { PAGE } from '../world.mjs';
 
@@ -189,7 +189,7 @@ for (const [where, options] of Object.entries({ 'a desk': {}, 'a phone': PHONE }
     if (options.isMobile) await touch(on, 'the card');
     await closeDialog(on);
 
-    await person.message('Back soon').press('Enter');
+    await command(person.message('Back soon'), 'Enter');
     await on.getByRole('menuitem', { name: 'View profile' }).press('Enter');
     await card.getByText('Carol Rao').waitFor();
     await closeDialog(on);

@@ -82,3 +82,41 @@ test('shortcuts work in any layout, and with Caps Lock', async (t) => {
   await press('.', 'Slash', CTRL);
   await page.getByRole('dialog', { name: 'Keyboard shortcuts' }).waitFor();
 });
+
+test('typing after a click on a message goes to its composer', async (t) => {
+  const { world, alice, page, field, keyboard, textOf, press } = await start(t);
+  for (const [clicked, typed] of [[QUESTION, 'no way'], ['no way', 'even 500']]) {
+    await textOf(clicked).click();
+    await keyboard.type(typed);
+    assert.equal(await field.inputValue(), typed);
+    await keyboard.press('Enter');
+    await alice.receives(typed);
+  }
+
+  await textOf('even 500').dblclick({ position: { x: 8, y: 8 } });
+  await keyboard.press('Control+c');
+  await keyboard.press('Control+v');
+  const altGr = () => press('€', 'KeyE', { modifiers: 3 });
+  for (const type of [() => keyboard.type(' so'), () => keyboard.press('Enter'), () => press('Dead', 'Equal'), altGr]) {
+    await textOf(QUESTION).click();
+    await type();
+    assert.ok(await hasFocus(field), String(type));
+  }
+  assert.equal(await field.inputValue(), 'even so');
+
+  await textOf('no way').click();
+  await keyboard.press('ArrowUp');
+  await press('е', 'KeyT');
+  const reply = page.getByRole('textbox', { name: 'Reply' });
+  await page.locator('.thread').getByText(QUESTION).click();
+  await keyboard.type('really');
+  assert.equal(await reply.inputValue(), 'really');
+  await textOf(QUESTION).first().click();
+  await keyboard.type('rry');
+  assert.equal(await field.inputValue(), 'even sorry', 'a click ends the navigation');
+  assert.equal(world.received.filter((frame) => frame.t === 'send').length, 2);
+
+  await press('Process', 'KeyN', { windowsVirtualKeyCode: 229 });
+  await textOf('no way').click();
+  assert.ok(await hasFocus(field), 'an input method needs the focus before its first key');
+});

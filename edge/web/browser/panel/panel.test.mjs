@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { check, touch } from '../accessible.mjs';
-import { eventually, PHONE } from '../person.mjs';
+import { command, eventually, PHONE } from '../person.mjs';
 import { idOf, open, room, stay, world } from '../shared.mjs';
 
 const { PARLEY_PICTURES } = process.env;
@@ -61,7 +61,7 @@ test('the panel and a thread take turns, and another conversation closes it', as
   const thread = page.getByRole('complementary', { name: 'Thread' });
   await alice.details('Pins');
   await panel.getByRole('button', { name: /The plan/ }).click();
-  await page.locator('.flash', { hasText: 'The plan' }).press('t');
+  await command(page.locator('.flash', { hasText: 'The plan' }), 't');
   await thread.waitFor();
   await panel.waitFor({ state: 'detached' });
   await button('Details').click();

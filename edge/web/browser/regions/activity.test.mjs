@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { check } from '../accessible.mjs';
-import { eventually, Person } from '../person.mjs';
+import { command, eventually, Person } from '../person.mjs';
 import { browser, LINKS, people, wan } from './three.mjs';
 
 after(() => browser.close());
@@ -18,7 +18,7 @@ const unreadRows = (n) => eventually(async () => assert.equal(await page.locator
 
 /** Sends a reply in the thread of a message. */
 async function reply(person, root, text) {
-  await person.message(root).first().press('t');
+  await command(person.message(root).first(), 't');
   const field = person.page.locator('.thread textarea');
   await field.fill(text);
   await field.press('Enter');
@@ -33,7 +33,7 @@ test('mentions, replies and reactions from other regions arrive live, and lead t
   await alice.start('bob, carol', 'Elsewhere');
   for (const person of [bob, carol]) {
     await person.choose('Inbox');
-    await person.message('Ship on Friday?').press('Enter');
+    await command(person.message('Ship on Friday?'), 'Enter');
     await person.page.locator('.menu .emoji').first().click();
   }
   await button('Activity, 1 unread').click();

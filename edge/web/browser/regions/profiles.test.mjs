@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Person } from '../person.mjs';
+import { command, Person } from '../person.mjs';
 import { all, browser, LINKS, people, wan } from './three.mjs';
 
 after(() => browser.close());
@@ -42,7 +42,7 @@ test('a message is forwarded to a person in another region', async () => {
 test('the local time is shared without a setup', async () => {
   await bob.send('Thanks');
   await alice.choose('bob');
-  await alice.message('Thanks').press('Enter');
+  await command(alice.message('Thanks'), 'Enter');
   await alice.page.getByRole('menuitem', { name: 'View profile' }).click();
   await alice.page.getByRole('dialog').getByText('9 hours ahead of you').waitFor();
   await closeDialog(alice);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { check, touch } from '../accessible.mjs';
-import { eventually, PHONE } from '../person.mjs';
+import { command, eventually, PHONE } from '../person.mjs';
 import { open, room, stay, world } from '../shared.mjs';
 
 const alice = await stay('alice');
@@ -125,7 +125,7 @@ test('a member of an announcement room can react, and is told why they cannot po
   assert.equal(await button('Edit…').count(), 0);
   await alice.closeDetails();
   await audit('an announcement room');
-  await alice.message('We have moved').press('Enter');
+  await command(alice.message('We have moved'), 'Enter');
   assert.equal(await page.getByRole('menuitem', { name: /Reply/ }).count(), 0);
   await keyboard.press('Enter');
   await eventually(async () => assert.deepEqual(await alice.reactions('We have moved'), [['👍', 1, true]]));
@@ -152,7 +152,7 @@ test('an owner publishes, archives and unarchives a room', async () => {
   await alice.closeDetails();
   await page.getByText('This room is archived.').waitFor();
   await audit('an archived room');
-  await alice.message('We are live').press('Enter');
+  await command(alice.message('We are live'), 'Enter');
   assert.deepEqual(await page.getByRole('menuitem').allTextContents(),
     ['Forward…', 'Copy text', 'Copy link', 'View profile', 'Message bob', 'Report message…', 'Ban from room…',
       'Delete message…']);

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { check } from '../accessible.mjs';
-import { DESK, eventually, launch, PHONE } from '../person.mjs';
+import { command, DESK, eventually, launch, PHONE } from '../person.mjs';
 import { Scripted } from '../scripted.mjs';
 import { enter, PAGE } from '../world.mjs';
 
@@ -157,8 +157,7 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await alice.choose('Launch');
     await alice.receives('an answer');
     await judged(page, 'a conversation');
-    await alice.message('an answer').focus();
-    await page.keyboard.press('Enter');
+    await command(alice.message('an answer'), 'Enter');
     await judged(page, 'the menu of a message');
     await page.getByRole('menuitem', { name: 'Add reaction' }).click();
     await page.getByRole('button', { name: 'grinning face', exact: true }).waitFor();
@@ -172,13 +171,11 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await page.locator('.member').nth(2).waitFor();
     await judged(page, 'the members');
     await alice.closeDetails();
-    await alice.message('an answer').focus();
-    await page.keyboard.press('t');
+    await command(alice.message('an answer'), 't');
     await page.getByRole('complementary', { name: 'Thread' }).getByText('an answer').waitFor();
     await judged(page, 'a thread');
     await page.getByRole('button', { name: 'Close thread' }).click();
-    await alice.message('an answer').focus();
-    await page.keyboard.press('Enter');
+    await command(alice.message('an answer'), 'Enter');
     await page.getByRole('menuitem', { name: 'Forward…' }).click();
     await page.locator('.targets').waitFor();
     await judged(page, 'the choice of where to forward');
