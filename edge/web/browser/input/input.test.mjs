@@ -120,3 +120,47 @@ test('typing after a click on a message goes to its composer', async (t) => {
   await textOf('no way').click();
   assert.ok(await hasFocus(field), 'an input method needs the focus before its first key');
 });
+
+const CROWD = ['aaron', 'bob', ...Array.from({ length: 250 }, (_, i) => `member${i}`), 'tom', 'tomas'];
+
+test('a stale suggestion can’t be taken, and a completion can be undone', async (t) => {
+  const { world, alice, page, field, keyboard } = await start(t, { members: CROWD });
+  const offers = (name) => page.getByRole('option', { name, exact: true }).waitFor();
+  await eventually(async () => { // the members are still on their way
+    await field.fill('thanks @');
+    assert.ok(await page.getByRole('option', { name: 'aaron' }).isVisible());
+  });
+  await world.holding(async () => {
+    await keyboard.type('tom');
+    await keyboard.press('Tab');
+    assert.equal(await field.inputValue(), 'thanks @tom');
+    await keyboard.press('Enter');
+  });
+  await alice.receives('thanks @tom');
+  assert.deepEqual(world.received.find((frame) => frame.t === 'send').mentions, ['tom']);
+
+  await keyboard.type('ask @aa');
+  await offers('aaron');
+  await keyboard.press('Tab');
+  assert.equal(await field.inputValue(), 'ask @aaron ');
+  await keyboard.press('Control+z');
+  assert.equal(await field.inputValue(), 'ask @aa');
+
+  await field.fill('other words @aa');
+  await offers('aaron');
+  await field.evaluate((el) => el.setSelectionRange(5, 5));
+  await keyboard.press('Tab');
+  assert.equal(await field.inputValue(), 'other words @aa');
+});
+
+test('Enter in the room browser doesn’t lead to a room of an earlier query', async (t) => {
+  const { world, page, keyboard } = await start(t);
+  world.create('bob', { kind: 'room', name: 'Art', public: true });
+  await page.getByRole('button', { name: 'Browse rooms' }).click();
+  const join = page.getByRole('button', { name: 'Join Art' });
+  await join.waitFor();
+  await world.holding(async () => {
+    await keyboard.type('zoo\n');
+    assert.equal(await hasFocus(join), false);
+  });
+});

@@ -137,7 +137,7 @@ export class RoomBrowser {
     const [first] = this.#buttons;
     if (event.target === input && (event.key === 'ArrowDown' || event.key === 'Enter')) {
       event.preventDefault();
-      first?.focus();
+      if (!this.#lookup.isLoading) first?.focus(); // until then, the rows are those of an earlier query
     } else if (event.target === first && event.key === 'ArrowUp') {
       event.preventDefault();
       input.focus();

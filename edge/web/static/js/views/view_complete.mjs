@@ -5,6 +5,9 @@ import { h } from '../shared/dom.mjs';
 const MOST = 8;
 
 export class Completion {
+  #askedFor = null; // the text and the selection to which the suggestions belong
+  #isRefreshing = false; // suggestions were shown, and those for the new text are on their way
+
   // sources are { pattern, find }: pattern matches what stands before the caret and has the begun word as its group;
   // find(word, before) resolves with [{ text, label, detail, onPick? }], of which text takes the place of all that the pattern
   // has matched. The array may have a note, which is shown below the suggestions.
@@ -16,19 +19,37 @@ export class Completion {
     field.setAttribute('aria-controls', this.el.id);
     field.setAttribute('aria-autocomplete', 'list');
     field.addEventListener('blur', () => this.close());
+    for (const type of ['keyup', 'click']) field.addEventListener(type, () => this.#closeIfStale());
+  }
+
+  get #state() {
+    const { selectionStart, selectionEnd, value } = this.field;
+    return `${selectionStart} ${selectionEnd} ${value}`;
+  }
+
+  // closeIfStale drops the suggestions, and those on their way, if the caret has moved or the text was replaced.
+  #closeIfStale() {
+    if (this.#askedFor !== this.#state) this.close();
   }
 
   // update offers what fits the text before the caret.
   async update() {
     const { field } = this;
     const before = field.value.slice(0, field.selectionStart);
-    const asked = ++this.asked;
+    const wasOpen = this.found.length > 0 || this.#isRefreshing;
+    this.close();
+    this.#isRefreshing = wasOpen;
+    this.#askedFor = this.#state;
+
+    const { asked } = this;
     for (const { pattern, find } of this.sources) {
       const match = field.selectionStart === field.selectionEnd && pattern.exec(before);
       if (!match) continue;
       const all = await find(match[1], before);
       const found = all.slice(0, MOST);
+      this.#closeIfStale();
       if (asked !== this.asked) return; // the user has typed on
+      this.#isRefreshing = false;
       if (found.some(({ text }) => text.replace(/[\s,]+$/, '') === match[0])) this.close(); // nothing is left to complete
       else this.#show(found, match[0].length, all.note);
       return;
@@ -55,17 +76,21 @@ export class Completion {
   }
 
   #take(at) {
+    this.#closeIfStale();
+    if (!this.found[at]) return;
+
     const { field } = this;
     const end = field.selectionStart;
     const { text, onPick } = this.found[at];
     onPick?.();
     this.close();
-    field.setRangeText(text, end - this.length, end, 'end');
-    field.dispatchEvent(new Event('input'));
+    field.setSelectionRange(end - this.length, end);
+    document.execCommand('insertText', false, text); // unlike setRangeText, it can be undone
   }
 
   close() {
     this.asked++;
+    this.#isRefreshing = false;
     this.found = [];
     this.el.hidden = true;
     this.field.removeAttribute('aria-activedescendant');
@@ -73,6 +98,12 @@ export class Completion {
 
   // key handles a key while something is offered. It returns whether the key is done with.
   key({ key, shiftKey }) {
+    this.#closeIfStale();
+    if (this.#isRefreshing && key === 'Escape') {
+      this.close();
+      return true;
+    }
+    if (this.#isRefreshing) return key === 'Tab' && !shiftKey; // it was meant for a suggestion, so the focus stays
     if (this.found.length === 0) return false;
     if (key === 'ArrowDown') this.#select(this.at + 1);
     else if (key === 'ArrowUp') this.#select(this.at - 1);
