@@ -164,3 +164,10 @@ test('Enter in the room browser doesn’t lead to a room of an earlier query', a
     assert.equal(await hasFocus(join), false);
   });
 });
+
+test('in a large room, a whole username isn’t completed to a longer one', async (t) => {
+  const { page, keyboard } = await start(t, { members: CROWD });
+  await keyboard.type('@Tom');
+  await page.getByRole('option', { name: 'tomas' }).waitFor();
+  assert.deepEqual(await page.getByRole('option').allTextContents(), ['tom', 'tomas']);
+});

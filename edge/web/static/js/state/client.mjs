@@ -37,6 +37,14 @@ const OBSERVED_EVERY = 16; // ms in which changes are collected for onChange
 const ROOM_CHANGES = new Set(['rename', 'topic', 'role', 'setting']);
 const WORDED = new Set(['message', 'edit']); // what can mention users
 
+const USERNAME_CHARACTERS = '-.0123456789:@ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz'; // in sort order
+
+// usernameBefore returns a name that sorts shortly before another, so that the page after it includes that other name.
+function usernameBefore(user) {
+  const previous = USERNAME_CHARACTERS[USERNAME_CHARACTERS.indexOf(user.at(-1)) - 1];
+  return previous ? `${user.slice(0, -1)}${previous}z` : user;
+}
+
 export class Client {
   // on: { changed(), notice(message), signedOut(message), message?(conversation, event): a new message of another user }
   // Views also call on.profile(user), which shows a user's profile, on.dialog(name, ...args), and on.connect() for a
@@ -391,8 +399,8 @@ export class Client {
     if (c.people.length >= c.count || !word) return c.people;
     const lower = word.toLowerCase();
     const spellings = new Set([word, lower, word[0].toUpperCase() + lower.slice(1)]); // the server sorts by case
-    const pageAfter = (user) => this.membersOf(c, user).catch(() => ({ members: [] }));
-    const pages = await Promise.all([...spellings].map(pageAfter));
+    const pageFrom = (user) => this.membersOf(c, usernameBefore(user)).catch(() => ({ members: [] }));
+    const pages = await Promise.all([...spellings].map(pageFrom));
     const all = [...c.people, ...pages.flatMap(({ members }) => members)];
     return [...new Map(all.map((member) => [member.user, member])).values()];
   }
