@@ -171,3 +171,40 @@ test('in a large room, a whole username isn’t completed to a longer one', asyn
   await page.getByRole('option', { name: 'tomas' }).waitFor();
   assert.deepEqual(await page.getByRole('option').allTextContents(), ['tom', 'tomas']);
 });
+
+test('after ten minutes without input, the user is away, and new messages stay unread and alert', async (t) => {
+  const routes = (page) => page.clock.install();
+  const { world, send, root, alice, page } = await start(t, { routes });
+  await page.evaluate(() => {
+    localStorage.setItem('parley.notify', 'on');
+    window.alerts = [];
+    window.Notification = class {
+      static permission = 'granted';
+
+      constructor(_, { body }) { window.alerts.push(body); }
+    };
+  });
+  await alice.act(QUESTION, 'Reply in thread');
+  await page.locator('.thread').getByText(QUESTION).waitFor();
+  const isAway = () => Boolean(world.received.findLast((frame) => frame.t === 'ping').away);
+  const marked = (type) => world.received.filter((frame) => frame.t === type).map(({ upto }) => upto).join();
+  const isRead = (type, { origin, seq }) => marked(type).includes(`${origin}:${seq}`);
+  assert.equal(isAway(), false);
+
+  await page.clock.setSystemTime(Date.now() + 601_000);
+  const reply = send('bob', 'well, @alice?', { ref: root, in_thread: true, mentions: ['alice'] });
+  await page.waitForFunction(() => window.alerts.length === 1);
+  await page.waitForFunction(() => document.title.startsWith('(1)'));
+  await eventually(async () => assert.deepEqual((await page.evaluate(() => navigator.locks.query())).held
+    .filter(({ name }) => name.startsWith('parley.alert')), [])); // until then, a room doesn't alert again
+  const message = send('bob', 'hello, @alice?', { mentions: ['alice'] });
+  await page.waitForFunction(() => window.alerts.length === 2);
+  await eventually(async () => {
+    await page.clock.fastForward(500); // to the next ping
+    assert.ok(isAway());
+  });
+  assert.deepEqual([isRead('mark', message), isRead('thread', reply)], [false, false]);
+
+  await page.mouse.move(500, 300, { steps: 2 });
+  await eventually(() => assert.deepEqual([isAway(), isRead('mark', message), isRead('thread', reply)], [false, true, true]));
+});

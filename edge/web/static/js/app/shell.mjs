@@ -10,6 +10,7 @@ import { Client } from '../state/client.mjs';
 import * as settings from '../state/settings.mjs';
 import { SIGNED_OUT, userOf } from '../state/token.mjs';
 import { Alerts } from '../views/alerts.mjs';
+import { isActive, isAway, isShown, watchAttention } from '../views/attention.mjs';
 import { ActivityLink } from '../views/view_activity_link.mjs';
 import { CallLink } from '../views/view_call_link.mjs';
 import { ConversationView } from '../views/view_conversation.mjs';
@@ -37,10 +38,7 @@ import { checkForUpgrade } from './upgrade.mjs';
 const LINKS_EVERY = 5000; // ms
 const SAVE_AFTER = 2000; // ms after a change
 const PRELOAD_AFTER = 5000; // ms after a welcome
-const ACTIVE_FOR = 600_000; // ms after the page was hidden in which @here still reaches the user
 const HIDDEN_FRAME = 250; // ms; a hidden tab has no frames
-
-const isShown = () => document.visibilityState === 'visible';
 
 export class Shell {
   /** @type {{box: HTMLElement, update: () => void} | null} the dialog that was opened last */
@@ -49,7 +47,6 @@ export class Shell {
   #direct = null;
   #opening = new Set();
   #stopped = new AbortController();
-  #hiddenAt = -Infinity;
   #isDue = false;
   #isSaveDue = false;
   #why = h('span', {});
@@ -116,8 +113,7 @@ export class Shell {
   }
 
   /** @param {string} conv */
-  #isLookingAt = (conv) => isShown() && document.hasFocus() && this.client.open === conv && !this.isCovered
-    && document.documentElement.dataset.call !== 'expanded';
+  #isLookingAt = (conv) => this.client.open === conv && this.conversation.isLooking;
 
   #makeClient() {
     const { token, store } = this.session;
@@ -151,9 +147,7 @@ export class Shell {
       withoutLocation: async (/** @type {File} */ file) => (await parts.location()).withoutLocation(file),
       loadEncryption: () => this.#loadEncryption(),
     };
-    const away = () => !isShown();
-    const isActive = () => isShown() || Date.now() - this.#hiddenAt < ACTIVE_FOR;
-    return new Client({ url: location.origin, token, user: userOf(token), store, away, isActive, on, env });
+    return new Client({ url: location.origin, token, user: userOf(token), store, away: isAway, isActive, on, env });
   }
 
   async #loadEncryption() {
@@ -314,13 +308,11 @@ export class Shell {
       const isStored = store.isLasting && client.encrypted.secrets.unsaved.size === 0;
       if (client.files.isBusy || (client.outbox.items.length > 0 && !isStored)) event.preventDefault(); // or it's lost
     });
-    listen(document, 'visibilitychange', () => {
-      this.#hiddenAt = Date.now();
-      if (!isShown()) return;
+    watchAttention(() => {
       connection.retryNow();
       connection.check();
       this.#changed();
-    });
+    }, signal);
     listen(document, 'keydown', (event) => this.#onKey(event));
     store.onRemoved((/** @type {string} */ name, /** @type {unknown} */ former) => {
       client.outbox.removed(name);

@@ -4,6 +4,7 @@ import { h, iconButton, setText } from '../shared/dom.mjs';
 import { listShown } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { allowed, notify } from '../views/alerts.mjs';
+import { isLooking } from '../views/attention.mjs';
 import { callIcon, portrait } from './parts.mjs';
 import { NO_RINGTONE } from './settings.mjs';
 import { play } from './tones.mjs';
@@ -90,7 +91,7 @@ export class IncomingView {
   async #ring(body) {
     const { signal } = this.#ringing;
     if (!this.#client.store.get(NO_RINGTONE)) play('incoming', signal);
-    if (document.hasFocus() || settings.get('notify') !== 'on' || !allowed()) return;
+    if (isLooking() || settings.get('notify') !== 'on' || !allowed()) return;
     const conv = this.#call.c.id;
     const data = { conv, ringsUntil: Date.now() + NOTIFY_FOR };
     const options = { body, tag: conv, renotify: true, requireInteraction: true, data };

@@ -3,6 +3,7 @@
 import { h, iconButton, isVisible, loadStyles } from '../shared/dom.mjs';
 import * as settings from '../state/settings.mjs';
 import { allowed, notify } from '../views/alerts.mjs';
+import { isLooking } from '../views/attention.mjs';
 import { sweep } from './disk.mjs';
 import { Links } from './links.mjs';
 import { Panel } from './panel.mjs';
@@ -113,7 +114,7 @@ export class DirectView {
     if (!text || text === told?.text) return;
     this.#news.set(link, { text, toast: isShown ? null : this.#toast(c, text) });
     const isSilent = preferences.isMuted(c) || preferences.isQuiet(new Date());
-    if (isSilent || document.hasFocus() || settings.get('notify') !== 'on' || !allowed()) return;
+    if (isSilent || isLooking() || settings.get('notify') !== 'on' || !allowed()) return;
     const options = { body: text, tag: `direct/${c.id}`, data: { conv: c.id } };
     notify(profiles.name(link.user, link.c.id), options, () => this.#open(c.id)).catch(() => {});
   }

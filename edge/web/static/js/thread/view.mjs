@@ -1,7 +1,8 @@
 // The thread of a message, beside its conversation: the message, the replies to it, and a composer for more.
 
 import { Announcer } from '../views/announcer.mjs';
-import { h, icon, iconButton, isVisible, mark, Rows, setText } from '../shared/dom.mjs';
+import { isLookingAt } from '../views/attention.mjs';
+import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { count } from '../shared/format.mjs';
 import { arrange, itemsOf, unsentEvent } from '../state/items.mjs';
 import { Keys } from '../views/keys.mjs';
@@ -144,7 +145,7 @@ export class ThreadView {
     // Where all replies went to the room, as those of earlier clients do, none needs a label.
     const sharedLabel = this.items.some(({ event }) => event.in_thread) && `Also sent ${destinationOf(c)}`;
     this.context = { ...context, thread: id, sharedLabel };
-    if (log.loaded && (this.wanted || !this.stick || !this.#isLooking)) this.firstNew ??= thread.unseen(this.items)[0]?.id;
+    if (log.loaded && (this.wanted || !this.stick || !isLookingAt(this.el))) this.firstNew ??= thread.unseen(this.items)[0]?.id;
     this.composer.show(c, id);
     this.#hold(() => {
       this.#frame();
@@ -228,7 +229,7 @@ export class ThreadView {
     const isAbove = (id) => boxes.get(id).bottom <= top + EDGE;
     const isBelow = (id) => boxes.get(id).top >= bottom - EDGE;
     const visible = [...boxes.keys()].filter((id) => !isAbove(id) && !isBelow(id));
-    if (this.#isLooking && !this.wanted) thread.look(this.items, visible);
+    if (isLookingAt(this.el) && !this.wanted) thread.look(this.items, visible);
     const unseen = this.wanted ? [] : thread.unseen(this.items).filter(({ id }) => boxes.has(id));
     const missed = unseen.filter(({ id }) => isAbove(id)).map(({ event }) => event);
     this.lastMissed = missed.at(-1) ?? null;
@@ -238,10 +239,6 @@ export class ThreadView {
     const isCounted = below > 0 && !thread.log.ahead;
     this.jump.hidden = this.stick;
     setText(this.jump.lastChild, isCounted ? count(below, 'new reply', 'new replies') : 'Jump to latest');
-  }
-
-  get #isLooking() {
-    return document.visibilityState === 'visible' && document.hasFocus() && isVisible(this.el); // search results may cover it
   }
 
   toEnd() {

@@ -2,6 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { Announcer } from './announcer.mjs';
+import { isLookingAt } from './attention.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { count, day, when, writing } from '../shared/format.mjs';
 import { Keys } from './keys.mjs';
@@ -202,7 +203,7 @@ export class ConversationView {
     this.#head(c);
     this.composer.show(c);
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
-    if (!(this.#looking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
+    if (!(this.isLooking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
     if (this.stick && !isShort) this.client.trim(c);
     const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
@@ -221,14 +222,14 @@ export class ConversationView {
     this.thread.update(this.context);
   }
 
-  get #looking() {
-    return document.visibilityState === 'visible' && document.hasFocus() && !this.thread.isLoading
-      && getComputedStyle(this.body).visibility === 'visible'; // a thread may cover it
+  // isLooking says whether the user sees the messages that are on screen.
+  get isLooking() {
+    return !this.thread.isLoading && isLookingAt(this.body);
   }
 
   // seen tells what is on screen, and shows what remains above and below it.
   #seen(c) {
-    if (this.#looking && !this.wanted && this.#jumps === 0) {
+    if (this.isLooking && !this.wanted && this.#jumps === 0) {
       const events = Cursor.covers(c.read, c.log.cursor) ? [] : this.#onScreen();
       this.client.seen(c, events.at(-1) ?? null, events[0] ?? null);
       if (!c.newAfter && c.reading.missed.length > 0) {
