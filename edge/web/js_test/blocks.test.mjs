@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { CONV, conversation, event, settle, Tab, US } from './fake.mjs';
 
 // The views read the page when they are imported.
-globalThis.document = { querySelector: () => ({ dataset: {} }) };
+globalThis.document = { addEventListener() {}, querySelector: () => ({ dataset: {} }) };
 globalThis.window = new EventTarget();
 const { Alerts } = await import('../static/js/views/alerts.mjs');
 

@@ -7,7 +7,7 @@ import { closeRead, listShown } from '../static/js/state/push.mjs';
 import { CONV, conversation, FakeTime, settle, Tab, US, withLocks } from './fake.mjs';
 
 // The views read the page when they are imported.
-globalThis.document = { querySelector: () => ({ dataset: {} }) };
+globalThis.document = { addEventListener() {}, querySelector: () => ({ dataset: {} }) };
 globalThis.window = new EventTarget();
 const { Alerts, notify } = await import('../static/js/views/alerts.mjs');
 

@@ -6,7 +6,7 @@ import { Store } from '../static/js/state/store.mjs';
 import { CONV, Tab } from './fake.mjs';
 
 // The views read the page when they are imported.
-globalThis.document = { querySelector: () => ({ content: '' }), getElementById: () => null };
+globalThis.document = { addEventListener() {}, querySelector: () => ({ content: '' }), getElementById: () => null };
 const { AccountLink } = await import('../static/js/app/account_link.mjs');
 
 const [DRAFT, KEYS, OF_BOB] = [`draft.alice/${CONV}`, 'device.alice/disowned', `draft.bob/${CONV}`];

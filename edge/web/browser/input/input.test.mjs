@@ -208,3 +208,20 @@ test('after ten minutes without input, the user is away, and new messages stay u
   await page.mouse.move(500, 300, { steps: 2 });
   await eventually(() => assert.deepEqual([isAway(), isRead('mark', message), isRead('thread', reply)], [false, true, true]));
 });
+
+test('text stays selected when a message or a reaction arrives', async (t) => {
+  const { send, root, page, textOf } = await start(t);
+  const selected = () => page.evaluate(() => getSelection().toString().trim());
+  await textOf(QUESTION).dblclick({ position: { x: 8, y: 8 } });
+  const code = send('bob', '```js\nconst a = 1;\n```');
+  const keyword = page.locator('[data-scope]', { hasText: 'const' });
+  await keyword.waitFor();
+  assert.equal(await selected(), 'May');
+
+  for (const [ref, text, clickCount, emoji] of [[root, textOf(QUESTION), 3, '👀'], [idOf(code), keyword, 2, '🎉']]) {
+    await text.click({ clickCount });
+    send('bob', emoji, { kind: 'reaction', ref });
+    await page.locator('.chip', { hasText: emoji }).waitFor();
+    assert.equal(await selected(), await text.textContent());
+  }
+});

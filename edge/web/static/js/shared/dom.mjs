@@ -3,6 +3,7 @@
 
 import { hue, initials } from './format.mjs';
 import { retryOnReconnect } from './retry.mjs';
+import { saveSelection } from './selection.mjs';
 
 // The name of SVG's namespace, not an address that anything loads.
 const SVG = ['http:', '', 'www.w3.org', '2000', 'svg'].join('/');
@@ -179,16 +180,18 @@ export class Rows {
   }
 }
 
-// replace puts a node in the place of another, with the focus where it lay. Parts with the same data-keep attribute
-// are carried over, so that a video keeps playing when its message changes.
+// replace puts a node in the place of another, with its focus and its selection. Parts with the same data-keep
+// attribute are carried over, so that a video keeps playing when its message changes.
 function replace(old, node) {
   const { activeElement } = document;
   const parts = (el) => [el, ...el.querySelectorAll('a, button:not(.pointer-actions *)')];
   const at = parts(old).indexOf(activeElement);
+  const restoreSelection = saveSelection(old);
   old.before(node);
   for (const kept of old.querySelectorAll('[data-keep]')) {
     node.querySelector(`[data-keep="${CSS.escape(kept.dataset.keep)}"]`)?.replaceWith(kept);
   }
   old.remove();
   if (at >= 0) (parts(node)[at] ?? node).focus({ preventScroll: true });
+  restoreSelection?.(node);
 }

@@ -34,6 +34,7 @@ export function codeBlock(code, language) {
  */
 async function paint(el, code, language) {
   const key = `${language} ${code}`;
+  el.dataset.keep = key; // coloring it again would clear a selection
   if (!known.has(key)) {
     if (known.size >= CACHED) known.delete(known.keys().next().value ?? '');
     const result = queue.then(() => ask(code, language)).catch(() => null);
@@ -41,8 +42,10 @@ async function paint(el, code, language) {
     queue = result;
   }
   const tokens = await known.get(key);
-  if (!tokens) known.delete(key); // the download may succeed when the block is next drawn
-  else if (tokens.length > 0) {
+  if (!tokens) { // the download may succeed when the block is next drawn
+    known.delete(key);
+    delete el.dataset.keep;
+  } else if (tokens.length > 0) {
     el.replaceChildren(...tokens.map(([text, scope]) => (scope ? h('span', { 'data-scope': scope }, text) : text)));
   }
 }
