@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { idOf } from '../../../client/js/order.mjs';
-import { eventually, launch } from '../person.mjs';
+import { eventually, launch, PHONE } from '../person.mjs';
 import { Threaded } from '../threads/threaded.mjs';
 import { enter } from '../world.mjs';
 
@@ -224,4 +224,12 @@ test('text stays selected when a message or a reaction arrives', async (t) => {
     await page.locator('.chip', { hasText: emoji }).waitFor();
     assert.equal(await selected(), await text.textContent());
   }
+});
+
+test('a phone shows the whole warning about an unreachable region', async (t) => {
+  const { world, page } = await start(t, PHONE);
+  await eventually(() => assert.ok(world.received.some((frame) => frame.t === 'watch')));
+  for (const s of world.sessions) s.send({ t: 'presence', user: 'bob', status: 'offline', unreachable: true });
+  const warning = page.getByText('eu-west is unreachable. Messages to bob will be delivered later.');
+  assert.ok(await warning.evaluate((el) => el.closest('p').scrollWidth <= el.closest('p').clientWidth));
 });

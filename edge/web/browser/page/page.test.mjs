@@ -48,7 +48,7 @@ test('the page shows the status of users, who is typing, and read marks', async 
   await bob.choose('alice');
   await alice.message('are you there?').getByText('Seen').waitFor();
   for (const s of world.sessions) if (s.user === 'alice') s.send({ t: 'presence', user: 'bob', status: 'offline', since: 0, unreachable: true });
-  await alice.page.locator('.conversation-title .meta', { hasText: 'eu-west is unreachable' }).waitFor();
+  await alice.page.locator('.conversation .outage', { hasText: 'eu-west is unreachable' }).waitFor();
   await bob.field.pressSequentially('hm');
   await alice.page.locator('.typing', { hasText: 'bob is typing' }).waitFor();
   assert.ok(world.conversations.get(id).reads.get('bob'));

@@ -202,7 +202,7 @@ export class ConversationView {
     const { me, connection, outbox } = this.client;
     this.#head(c);
     this.composer.show(c);
-    setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : '');
+    setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : this.#cut(c));
     if (!(this.isLooking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
     if (this.stick && !isShort) this.client.trim(c);
@@ -279,13 +279,12 @@ export class ConversationView {
     const names = c.people.length < 7 ? c.people.filter((p) => p.user !== me).map((p) => this.client.profiles.name(p.user, c.id)) : [];
     const few = !c.isGroup && !c.topic && names.length > 0 && names.length < 6 && names.length >= c.count - 1;
     const members = few ? `You, ${names.join(', ')}` : count(c.count, 'member');
-    const cut = this.#cut(c);
     const time = other && !this.client.signals.isUnreachable(other.user)
       && this.client.profiles.localTimeOf(other.user);
     const topic = other ? this.client.profiles.statusOf(other.user) : c.topic;
-    this.about.className = c.isOneToOne ? 'whereabouts' : cut ? '' : 'count';
+    this.about.className = c.isOneToOne ? 'whereabouts' : 'count';
     const person = [other && !c.isEncrypted && this.client.profiles.of(other.user).name && other.user, time, this.#status(other)];
-    setText(this.about, c.isOneToOne ? person.filter(Boolean).join(' · ') : cut || members);
+    setText(this.about, c.isOneToOne ? person.filter(Boolean).join(' · ') : members);
     setText(this.topic, topic);
     this.topic.title = topic;
     this.title.classList.toggle('encrypted', c.isEncrypted);
@@ -312,12 +311,16 @@ export class ConversationView {
   #status(other) {
     if (!other) return 'Only you can see these messages';
     const { status, since, unreachable } = this.client.signals.presence.get(other.user) ?? {};
-    if (unreachable) return `${other.home} is unreachable. Your messages will be delivered later.`;
+    if (unreachable) return '';
     return { online: 'Online', away: 'Away', offline: since && `Last seen ${when(since)}` }[status] || '';
   }
 
-  // cut says which members of a room are in regions that cannot be reached.
+  // cut says which members are in regions that cannot be reached.
   #cut(c) {
+    const other = c.other(this.client.me);
+    if (other && this.client.signals.isUnreachable(other.user)) {
+      return `${other.home} is unreachable. Your messages will be delivered later.`;
+    }
     const away = c.people.filter(({ user }) => this.client.signals.isUnreachable(user));
     if (away.length === 0) return '';
     const regions = [...new Set(away.map(({ home }) => home))].sort();
