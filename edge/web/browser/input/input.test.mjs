@@ -233,3 +233,16 @@ test('a phone shows the whole warning about an unreachable region', async (t) =>
   const warning = page.getByText('eu-west is unreachable. Messages to bob will be delivered later.');
   assert.ok(await warning.evaluate((el) => el.closest('p').scrollWidth <= el.closest('p').clientWidth));
 });
+
+test('Back closes a menu or a dialog', async (t) => {
+  const { alice, page, textOf } = await start(t, PHONE);
+  for (const name of ['', 'Delete message…']) {
+    await textOf(QUESTION).tap();
+    if (name) await page.getByRole('menuitem', { name }).tap();
+    await page.getByRole('dialog').waitFor();
+    await page.goBack();
+    await alice.conv('Launch').waitFor();
+    assert.equal(await page.getByRole('dialog').count(), 0);
+    await alice.choose('Launch');
+  }
+});

@@ -160,6 +160,9 @@ export class Navigation {
       admin.view?.update(); // closes it, before the link opens a dialog
       return;
     }
+    // Menus and dialogs belong to the place that the user has left. A call keeps ringing.
+    for (const box of document.querySelectorAll('dialog')) if (!box.matches('.incoming')) box.close();
+
     const { conv, message, thread } = parseAddress(location.hash);
     activity.onPopState();
     const leavesAdmin = admin.view?.title && !consoleIn(location.hash);
