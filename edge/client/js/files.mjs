@@ -86,11 +86,14 @@ export class Files {
       after: (/** @type {() => void} */ f, /** @type {number} */ ms) => this.#pause(ms).then(f),
       changed: () => onProgress?.(upload.sent),
     }));
+    const onWelcome = () => upload.noteReconnect();
+    this.#client.on('welcome', onWelcome);
     try {
       await Promise.race([upload.ended, stopped]);
       if (upload.state !== 'done') throw latest ? refusalOf(latest) : errorOf('bad_request', upload.problem);
       return { id: upload.id };
     } finally {
+      this.#client.off('welcome', onWelcome);
       upload.cancel(); // unless it is done
     }
   }

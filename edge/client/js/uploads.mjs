@@ -11,6 +11,11 @@ const RETRY_LONGEST = 30_000;
 // A browser reports the bytes that it has buffered, not those that have arrived. So patience doubles after each stall.
 const PATIENCE_FIRST = 60_000; // ms
 const PATIENCE_LONGEST = 480_000;
+// After the chat has reconnected, a request has this long to show progress. It doubles while interruptions gain
+// nothing, as on a slow link to a proxy that passes on only whole requests.
+const GRACE_FIRST = 10_000; // ms
+const POOL_SIZE = 6; // the connections that a browser keeps to a host
+const PROBE_WITHIN = 5000; // ms
 const TUS = { 'Tus-Resumable': '1.0.0' };
 
 /** @type {Map<string, number>} The smaller size of requests, for each server whose proxy has refused one. */
@@ -25,6 +30,9 @@ export const isFinalStatus = (status) => status < 500 && ![404, 409, 410, 423, 4
 export class Upload {
   #chunk;
   #patience = PATIENCE_FIRST;
+  #grace = GRACE_FIRST;
+  #attempt = null; // the AbortController of the unanswered request
+  #isPoolSuspect = false; // idle connections may be dead
   #unconfirmedFrom = -1; // the offset of the last part, until the server confirms it
 
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
@@ -49,7 +57,22 @@ export class Upload {
 
   cancel() {
     this.aborted.abort();
-    if (this.id && this.state !== 'done') this.put({ method: 'DELETE', url: this.#url, headers: this.#headers(), credentials: credentialsFor(this.token) }).catch(() => {}); // else the server removes it later
+    this.#attempt?.abort();
+    if (this.id && this.state !== 'done') this.#put('DELETE').catch(() => {}); // else the server removes it later
+  }
+
+  /** Tells the upload that the chat has a new connection: the network works, but older connections may be dead. */
+  noteReconnect() {
+    this.#isPoolSuspect = true;
+    const attempt = this.#attempt;
+    if (!attempt) return;
+
+    const { sent } = this;
+    this.after(() => {
+      if (this.#attempt !== attempt || this.sent !== sent) return;
+      this.#grace *= 2;
+      attempt.abort();
+    }, this.#grace);
   }
 
   get #url() {
@@ -88,6 +111,7 @@ export class Upload {
   async #step() {
     this.file = await this.content;
     if (this.encrypt) this.sealed ??= await this.encrypt(this.file).catch((error) => { throw Object.assign(error, { isFinal: true }); });
+    if (this.#isPoolSuspect) await this.#dropDeadConnections();
     this.aborted.signal.throwIfAborted();
     if (!this.id) {
       const { name, type, size } = this.sealed?.file ?? this;
@@ -101,11 +125,27 @@ export class Upload {
       this.sent = Number(answer.header('Upload-Offset'));
       // Nothing arrived. Browsers hide a proxy's refusal if it resets the connection or comes from another origin.
       if (this.sent === this.#unconfirmedFrom) this.#chunk = PROXY_CHUNK;
+      else if (this.#unconfirmedFrom >= 0) this.#grace = GRACE_FIRST;
     } else {
       await this.#sendPart();
     }
     this.known = true;
     this.problem = '';
+  }
+
+  /**
+   * Sends harmless requests until one gets any response. A browser reuses idle connections before it opens a new one.
+   * With HTTP/1.1, each abandoned request closes one. With HTTP/2, a request makes the browser check its connection.
+   * If none gets a response, the link may just be slow, so the upload continues with its usual patience.
+   */
+  async #dropDeadConnections() {
+    const { signal } = this.aborted;
+    for (let i = 0; i < POOL_SIZE && !signal.aborted; i++) {
+      const isStalled = await this.#put('HEAD', {}, { signal, patience: PROBE_WITHIN })
+        .then(() => false, (error) => error.isStalled);
+      if (!isStalled) break;
+    }
+    this.#isPoolSuspect = false;
   }
 
   /** Sends the next part. If a proxy refuses its size, the next step sends a smaller one. */
@@ -131,16 +171,24 @@ export class Upload {
     this.#unconfirmedFrom = -1;
   }
 
+  #put(method, headers, more) {
+    const credentials = credentialsFor(this.token);
+    return this.put({ method, url: this.#url, headers: this.#headers(headers), credentials, ...more });
+  }
+
   async #request(method, headers, more) {
     let answer;
+    this.#attempt = new AbortController();
     try {
-      answer = await this.put({
-        method, url: this.#url, headers: this.#headers(headers), credentials: credentialsFor(this.token),
-        signal: this.aborted.signal, patience: this.#patience, ...more,
-      });
+      answer = await this.#put(method, headers, { signal: this.#attempt.signal, patience: this.#patience, ...more });
     } catch ({ isStalled }) {
-      if (isStalled) this.#patience = Math.min(2 * this.#patience, PATIENCE_LONGEST);
+      if (isStalled) {
+        this.#patience = Math.min(2 * this.#patience, PATIENCE_LONGEST);
+        this.#isPoolSuspect = true;
+      }
       throw new Error('Waiting for connection…');
+    } finally {
+      this.#attempt = null;
     }
     const { status, text } = answer;
     if (status >= 200 && status < 300) return answer;

@@ -115,6 +115,7 @@ test('an upload continues in the next region, with the next token', async () => 
   assert.deepEqual(requests, [
     `POST ${HOME}/v1/files Bearer t1`,
     `PATCH ${HOME}/v1/files/us-east.1 Bearer t1`,
+    `HEAD ${OTHER}/v1/files/us-east.1 Bearer t${n}`, // finds a live connection
     `HEAD ${OTHER}/v1/files/us-east.1 Bearer t${n}`,
     `PATCH ${OTHER}/v1/files/us-east.1 Bearer t${n}`,
   ]);

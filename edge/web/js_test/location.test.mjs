@@ -134,7 +134,7 @@ function draft(file) {
     return { status: 201, header: (name) => headers[name] };
   };
   const connection = { token: 't', places: { at: { url: '' } }, welcome: { limits: { file_bytes: 1e6 } } };
-  const files = new Files({ connection, on: { changed() {} } }, { put, withoutLocation });
+  const files = new Files({ connection, on: { changed() {} }, onFrame: () => () => {} }, { put, withoutLocation });
   files.add('draft', [file], 'room');
   return { files, bodies };
 }

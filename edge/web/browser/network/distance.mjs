@@ -49,29 +49,37 @@ function direction(delay) {
 export async function startDistance(url, roundTrip) {
   const node = new URL(url);
   let counts = [];
+  let era = 0; // connections of an earlier one are silent
+  let onSent = () => {};
   const up = direction(roundTrip / 2);
   const down = direction(roundTrip / 2);
   const forward = (client) => {
     const upstream = connect(Number(node.port), node.hostname).setNoDelay().on('error', () => {}); // close follows
     const count = { asked: 1, answered: 1, bytes: 0 };
     counts.push(count);
-    client.on('data', (data) => {
+    const born = era;
+    const isSilent = () => born < era;
+    client.unref().on('data', (data) => {
+      if (isSilent()) client.pause(); // so that the sender's buffers fill up
       const trip = count.answered + 1;
       up.send(data, (packet) => {
+        if (isSilent()) return;
         count.asked = trip;
         upstream.write(packet);
+        onSent(packet.length);
       });
     });
-    upstream.on('data', (data) => {
+    upstream.unref().on('data', (data) => {
       const trip = count.asked;
       down.send(data, (packet) => {
+        if (isSilent()) return;
         count.answered = trip;
         count.bytes += packet.length;
         client.write(packet);
       });
     });
-    client.on('close', () => up.carry(0, () => upstream.destroy()));
-    upstream.on('close', () => down.carry(0, () => client.end()));
+    client.on('close', () => up.carry(0, () => isSilent() || upstream.destroy()));
+    upstream.on('close', () => down.carry(0, () => isSilent() || client.end()));
   };
   const server = createServer((client) => {
     client.setNoDelay().on('error', () => {});
@@ -85,6 +93,20 @@ export async function startDistance(url, roundTrip) {
     limit(kbit) {
       up.kbit = kbit;
       down.kbit = kbit;
+    },
+    /**
+     * Makes all open connections drop everything, as when a router forgets them. New ones work.
+     * @param {number} bytes how many more reach the node before that
+     */
+    async silenceAfter(bytes) {
+      let left = bytes;
+      await new Promise((resolve) => {
+        onSent = (sent) => {
+          left -= sent;
+          if (left <= 0) resolve();
+        };
+      });
+      era++;
     },
     reset() { counts = []; },
     /** Returns the round trips of the busiest connection, and the bytes that the browser has received on all. */

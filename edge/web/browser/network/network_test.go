@@ -62,6 +62,11 @@ func TestPageOfANodeWithTLS(t *testing.T) {
 	browser.Run(t, "node.test.mjs", startNode(t)...)
 }
 
+func TestUploadResumesAfterSilence(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	t.Logf("%s", browser.Run(t, "silence.test.mjs", startNode(t)...))
+}
+
 func TestPageBehindAGateway(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	t.Logf("%s", browser.RunWithPage(t, "gateway.test.mjs"))

@@ -220,8 +220,11 @@ export class Client {
 
   // onFrame calls f(frame, conversation or null) with each frame of a type that answers no request, and has the views drawn anew.
   // `welcome` is one: what the server has to be asked for on each connection is asked for then.
+  // It returns a function that unsubscribes.
   onFrame(type, f) {
-    this.listeners.push({ type, f });
+    const listener = { type, f };
+    this.listeners.push(listener);
+    return () => { this.listeners = this.listeners.filter((other) => other !== listener); };
   }
 
   // onChange calls f after changes, until the returned function is called. It is for dialogs that draw themselves.

@@ -61,6 +61,8 @@ export class Files {
       content, encrypt, conv, base, token: connection.token, put: this.put, after, changed: on.changed,
       explain: explainUpload,
     });
+    const unsubscribe = this.client.onFrame('welcome', () => upload.noteReconnect());
+    upload.ended.then(unsubscribe);
     return Object.assign(upload, { original, location: includesLocation ? 'included' : '' });
   }
 
