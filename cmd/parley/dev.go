@@ -56,6 +56,7 @@ Gossip uses free ports. If a port is in use, choose another --port, or use --por
 			if cfg.Delays, err = wan.Load(delays, cfg.Regions); err != nil {
 				return &usageError{err}
 			}
+			cfg.Command = invocation()
 			cfg.MeasureInterval = 5 * time.Second // so that the live report follows what the user does
 			if readyFile != "" && !cmd.Flags().Changed("sample") {
 				cfg.Sample = false // a script starts with no conversations

@@ -34,6 +34,7 @@ func TestDevStartsWithOneSampleRoomAcrossItsRegions(t *testing.T) {
 			}
 		}
 		require.Equal(t, []string{"alice in us-east", "bob in eu-west", "carol in ap-south"}, spoke[:3])
+		require.Contains(t, page.Events[len(page.Events)-1].Text, d.process.Args[0]+" admin wan --reset")
 		alice.Close()
 	}
 }

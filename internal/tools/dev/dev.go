@@ -65,6 +65,7 @@ type Config struct {
 	ObjectivesFile  string            // "" for the built-in objectives
 	MeasureInterval time.Duration     // how often measurements are written; 0 for once a minute
 	Sample          bool              // new data starts with a room for the users of the links
+	Command         string            // how the user runs this binary, such as ./parley; for the sample room
 	Logger          *slog.Logger
 
 	Clocks map[string]func() time.Time // for tests: the clocks of some regions

@@ -36,11 +36,11 @@ func (d *Deployment) sampleLines() []sampleLine {
 		{from: bob, kind: event.KindReaction, text: "👋", ref: "welcome"},
 		{from: carol, kind: event.KindReaction, text: "👋", ref: "welcome"},
 		message(bob, "cut", "Then cut my region off, in another terminal:\n"+
-			"```sh\nparley admin wan --isolate "+region(bob)+d.adminFlag()+"\n```"),
+			"```sh\n"+d.cfg.Command+" admin wan --isolate "+region(bob)+d.adminFlag()+"\n```"),
 		{from: carol, kind: event.KindMessage, text: "What happens to messages that we send meanwhile?", ref: "cut"},
 		{from: bob, kind: event.KindMessage, text: "They wait, and arrive once the links are back.", ref: "cut"},
 		message(bob, "", "@alice keep chatting, and restore the links with "+
-			"`parley admin wan --reset"+d.adminFlag()+"`."),
+			"`"+d.cfg.Command+" admin wan --reset"+d.adminFlag()+"`."),
 	}
 }
 
