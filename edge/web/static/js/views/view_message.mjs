@@ -13,6 +13,7 @@ import { laidOut } from './view_layout.mjs';
 import { row } from './view_search.mjs';
 import { drawSummary, summaryFace } from './view_summary.mjs';
 import { remarks, written } from './view_text.mjs';
+import { failed, refused, sending } from './view_unsent.mjs';
 
 const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicator}\u200d\ufe0f]{1,9}$/u; // a few emoji alone
 const REACTION = 24; // characters shown of a reaction
@@ -62,11 +63,6 @@ function quoteFace(id, quoted, nameOf) {
 function reactors({ reactionWarnings: warnings }, users, nameOf) {
   const names = [...users].map(([user, id]) => caveat({ warning: warnings?.get(id) }) + nameOf(user));
   return [names, [...users.values()].some((id) => warnings?.has(id) && !warnings.get(id).isCalm)];
-}
-
-function failed({ unsent: { key: id, kind, text, error } }) {
-  const what = { message: 'send your reply', edit: 'save your edit', delete: 'delete that', reaction: 'add your reaction' }[kind];
-  return { id, error, what, text: text && clip(text, 240) };
 }
 
 // brief is a message in one line.
@@ -152,21 +148,6 @@ function facts(f) {
 
 function region(name) {
   return h('span', { class: regionClass(name), title: `Sent via ${name}` }, name);
-}
-
-function sending({ at, unsent }, on) {
-  if (unsent.state === 'failed') return refused(unsent, on);
-  if (unsent.state === 'early') return h('time', {}, at);
-  if (unsent.state === 'unconfirmed') {
-    return h('span', { class: 'problem' }, 'Not confirmed. This came directly, and isn’t in your history.');
-  }
-  return [h('time', {}, at), h('span', {}, unsent.online ? 'Sending…' : 'Waiting for connection…')];
-}
-
-function refused({ id, error }, on, summary = 'Not sent.') {
-  return [h('span', { class: 'problem', role: 'alert' }, `${summary} ${error}`),
-    h('button', { class: 'link', type: 'button', onclick: () => on.retry(id) }, 'Retry'),
-    h('button', { class: 'link', type: 'button', onclick: () => on.discard(id) }, 'Discard')];
 }
 
 // details are the facts of one message, for its menu.
