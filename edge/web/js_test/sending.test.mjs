@@ -229,7 +229,7 @@ test('two tabs send what either has said, and a message that one has sent is gon
   const second = await Tab.start({}, { store });
   assert.deepEqual(unsent(second).map(([text]) => text), ['one', 'two']);
   await second.socket.answer('send', sent(4));
-  first.client.outbox.removed('unsent.alice/key-1'); // as the browser tells the other tab
+  first.client.onStored('unsent.alice/key-1'); // as the browser tells the other tab
   assert.deepEqual(unsent(first).map(([text]) => text), ['two']);
   assert.deepEqual(store.names('unsent.'), ['unsent.alice/key-2']);
 });

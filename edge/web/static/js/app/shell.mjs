@@ -314,10 +314,9 @@ export class Shell {
       this.#changed();
     }, signal);
     listen(document, 'keydown', (event) => this.#onKey(event));
-    store.onRemoved((/** @type {string} */ name, /** @type {unknown} */ former) => {
-      client.outbox.removed(name);
-      if (name === SIGNED_OUT && former === userOf(token)) signedOut('');
-      else this.#changed();
+    store.onChanged((/** @type {string} */ name, /** @type {unknown} */ removed) => {
+      if (name === SIGNED_OUT && removed === userOf(token)) signedOut('');
+      else client.onStored(name);
     }, signal);
     // The network view shows which regions can be reached by now. Others only repeat a first request that has failed.
     const needsRegions = () => settings.get('view') === 'network' || connection.places.count === 0;

@@ -82,16 +82,15 @@ export class Vault {
 
   /** @param {StorageEvent} event what another tab has changed */
   async #follow({ key }) {
-    const { me, outbox, on } = this.#client;
+    const { me } = this.#client;
     const name = key?.split(SEALED_PREFIX).slice(1).join(SEALED_PREFIX) ?? '';
     if (!name.startsWith(`draft.${me}/`) && !name.startsWith(`unsent.${me}/`)) return;
     if (this.#client.store.get(SEALED_PREFIX + name) !== null) await this.#load(name);
     else if (name.startsWith('unsent.') || !this.#secrets.unsaved.has(name)) {
       this.#secrets.page.delete(name);
       this.#secrets.unsaved.delete(name);
-      outbox.removed(name);
     }
-    on.changed();
+    this.#client.onStored(name);
   }
 
   /** @param {string} name of a stored value, which gives way to a newer one of this page */

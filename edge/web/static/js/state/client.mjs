@@ -302,8 +302,18 @@ export class Client {
     this.sender.flush();
   }
 
+  /**
+   * Takes up what another tab has stored or removed.
+   * @param {string} name
+   */
+  onStored(name) {
+    const stored = () => this.encrypted.secrets.get(name) ?? this.store.get(name);
+    if (name.startsWith(`unsent.${this.me}/`)) this.sender.follow(name, stored());
+  }
+
   // forget removes what this browser keeps for the user, who signs out.
   forget() {
+    this.outbox.items = [];
     for (const kind of ['unsent', 'draft']) this.encrypted.secrets.clear(`${kind}.${this.me}/`);
     for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen', 'hails']) this.store.clear(`${kind}.${this.me}/`);
   }

@@ -1,5 +1,5 @@
 // Outbox: what this user has said in this browser and has no `sent` for yet. Each item has a name of its own in the store, so that
-// several tabs do not overwrite each other's. A tab that starts also sends what others have left: the same key is said once.
+// several tabs do not overwrite each other's. Every tab shows and can send all of them: the same key is said once.
 //
 // One send of a conversation is under way at a time, so that a refusal of one can never let
 // a later one overtake it. What may have left is sent again with the same key, so that
@@ -13,7 +13,22 @@ const TIMER_SLACK = 5; // ms by which a timer may fire early
 const ABANDONED = 600_000;
 const LATER = new Set(['rate_limited', 'unavailable']);
 
+/** Orders items as they were written. */
+const byAge = (a, b) => a.at - b.at || a.n - b.n;
+
+/** Returns the item for what is stored. */
+function fromStored(stored) {
+  return { ...stored, state: stored.state === 'failed' ? 'failed' : 'queued' };
+}
+
 export class Outbox {
+  /** The items that this tab doesn't send yet. */
+  held = new WeakSet();
+  /** The items that another open tab has added. It reports their wait. */
+  #foreign = new WeakSet();
+  /** The items that another tab has removed. One that is under way stays until its response. */
+  #removed = new WeakSet();
+
   // node() returns the node of the latest connection. onAcknowledged is Connection.acknowledged.
   // storeOf(conv) returns where the items of a conversation are kept.
   constructor({ now, date, uuid, store, storeOf = () => store, node = () => undefined, onAcknowledged = () => {} }) {
@@ -39,17 +54,21 @@ export class Outbox {
   restore(store) {
     const known = new Set(this.items.map(({ key }) => key));
     const found = store.names(this.#name('')).map((name) => store.get(name))
-      .filter((item) => item && !known.has(item.key)).sort((a, b) => a.at - b.at || a.n - b.n)
-      .map((item) => (item.state === 'failed' ? item : { ...item, state: 'queued' }));
+      .filter((item) => item && !known.has(item.key)).sort(byAge).map(fromStored);
     for (const item of found) if (!(this.date() - item.wait?.since < ABANDONED)) item.wait = this.#beginWait();
     this.items.unshift(...found);
   }
 
-  // giveWay queues an item again if an earlier one was restored after it was taken, and reports whether it did.
+  // giveWay takes an item back if it has lost its turn since it was taken, and reports whether it did.
   giveWay(item) {
-    const isLater = this.of(item.conv).find(({ state }) => state !== 'failed') !== item;
-    if (isLater) item.state = 'queued';
-    return isLater;
+    if (this.#next(item.conv) === item && !this.#removed.has(item)) return false;
+    if (item.state === 'sending') item.state = 'queued';
+    return true;
+  }
+
+  /** Returns the item of a conversation whose turn it is. */
+  #next(conv) {
+    return this.of(conv).find(({ state }) => state !== 'failed');
   }
 
   #beginWait() {
@@ -61,12 +80,38 @@ export class Outbox {
   }
 
   #keep(item) {
+    if (this.#removed.has(item)) return;
     this.storeOf(item.conv).set(this.#name(item.key), item);
   }
 
-  // removed: another tab has sent or discarded an item.
-  removed(name) {
-    this.items = this.items.filter(({ key }) => this.#name(key) !== name);
+  /**
+   * Applies another tab's change of an item. It returns the item if the change has queued it.
+   * @param {string} name
+   * @param {any} stored null if it was sent or discarded
+   */
+  follow(name, stored) {
+    const known = this.items.find(({ key }) => this.#name(key) === name);
+    if (!stored) {
+      if (known) this.#removed.add(known);
+      this.#dropRemoved();
+      return undefined;
+    }
+
+    const item = { wait: this.#beginWait(), ...fromStored(stored) };
+    if (known) {
+      const wasQueued = known.state === 'queued' || known.state === 'sending';
+      if (wasQueued && item.state === 'queued') item.state = known.state;
+      Object.assign(known, item, { files: item.files, mentions: item.mentions, left: known.left });
+      return !wasQueued && known.state === 'queued' ? known : undefined;
+    }
+
+    this.#foreign.add(item);
+    this.items.splice(this.items.findLastIndex((other) => byAge(other, item) <= 0) + 1, 0, item);
+    return item.state === 'queued' ? item : undefined;
+  }
+
+  #dropRemoved() {
+    this.items = this.items.filter((item) => !this.#removed.has(item) || item.state === 'sending');
   }
 
   add({ conv, kind = 'message', text, ref, thread, inThread, mentions, files, forward, forwarded, target }) {
@@ -80,6 +125,7 @@ export class Outbox {
   // take returns the frames that may go out now, and marks them as under way.
   take() {
     const [now, date] = [this.now(), this.date()];
+    this.#dropRemoved();
     if (now < this.holdUntil) return [];
     const busy = new Set(this.items.filter((i) => i.state === 'sending').map((i) => i.conv));
     const out = [];
@@ -90,6 +136,7 @@ export class Outbox {
         continue;
       }
       busy.add(item.conv);
+      if (this.held.has(item)) continue;
       item.wait.attempt = date;
       Object.assign(item, { state: 'sending', tried: item.tried || date, left: item.tried ? null : now });
       const { conv, key, kind, text, ref, thread, inThread, mentions, files, forward } = item;
@@ -101,7 +148,7 @@ export class Outbox {
 
   // acknowledge is settle for an item that the server has, and reports its wait.
   acknowledge(key) {
-    const { state, wait } = this.items.find((i) => i.key === key) ?? {};
+    const { state, wait } = this.items.find((i) => i.key === key && !this.#foreign.has(i)) ?? {};
     const date = this.date();
     if (wait && state !== 'failed') this.onAcknowledged(date - wait.since, date - wait.attempt, wait.node);
     return this.settle(key);
@@ -121,7 +168,7 @@ export class Outbox {
   // another try. It returns how long to wait before the next take. During an outage, other conversations don't wait.
   refused(key, { code, message, retry_ms: wait = 1000 }, hasOutage = false) {
     const item = this.items.find((i) => i.key === key);
-    if (!item) return 0;
+    if (item?.state !== 'sending' && item?.state !== 'queued') return 0; // another tab has got further
     if (!LATER.has(code)) {
       Object.assign(item, { state: 'failed', tried: 0, error: message });
       this.#keep(item);
@@ -139,6 +186,7 @@ export class Outbox {
   // lost: the connection is gone, and with it the answers under way.
   lost() {
     for (const item of this.items) if (item.state === 'sending') item.state = 'queued';
+    this.#dropRemoved();
     this.holdUntil = 0;
     this.heldConvs.clear();
   }

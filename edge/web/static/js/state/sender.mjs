@@ -3,6 +3,8 @@
 import { Conversation } from './conversation.mjs';
 import { isEncrypted } from './encrypted.mjs';
 
+const HEAD_START = 3000; // ms in which only the tab that has queued a message sends it
+
 export class Sender {
   constructor(client) {
     this.client = client;
@@ -15,18 +17,44 @@ export class Sender {
     on.changed();
   }
 
+  /**
+   * Takes up another tab's change of an item. That tab may close or be offline, so this one soon sends it too.
+   * @param {string} name
+   * @param {object | null} stored
+   */
+  follow(name, stored) {
+    const queued = this.client.outbox.follow(name, stored);
+    if (queued) this.hold(queued, new Promise((resolve) => { this.client.after(resolve, HEAD_START); }));
+    this.flush();
+  }
+
+  /**
+   * Keeps this tab from sending an item, and those behind it, until a promise resolves.
+   * @param {object} item
+   * @param {Promise<unknown>} until
+   */
+  async hold(item, until) {
+    const { held } = this.client.outbox;
+    held.add(item);
+    await until;
+    held.delete(item);
+    this.flush();
+  }
+
   async #send({ t, ...said }) {
     const { client } = this;
     const item = client.outbox.items.find(({ key }) => key === said.key);
     const { files, forwarded } = isEncrypted(said.conv) ? {} : item; // files with their names
     try {
       const keyring = isEncrypted(said.conv) && await client.encrypted.load(); // which restores unsent messages
-      if (keyring && client.outbox.giveWay(item)) {
-        this.flush();
-        return;
-      }
-      if (keyring) said = await keyring.seal(item);
-      else client.direct?.onSend({ t, ...said });
+      if (keyring) {
+        const sealed = !client.outbox.giveWay(item) && await keyring.seal(item); // which may wait for the user
+        if (!sealed || client.outbox.giveWay(item)) {
+          this.flush();
+          return;
+        }
+        said = sealed;
+      } else client.direct?.onSend({ t, ...said });
       const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true, took: client.outbox.acknowledge(said.key) };
       client.encrypted.screen({ conv: said.conv, events: [event] });

@@ -55,10 +55,11 @@ export class Store {
     return this.page.size === 0;
   }
 
-  // onRemoved calls f with each name that another tab removes, and its value.
-  onRemoved(f, signal) {
+  // onChanged calls f with each name that another tab sets or removes, and with the value that it has removed.
+  onChanged(f, signal) {
     window.addEventListener('storage', ({ key, oldValue, newValue, storageArea }) => {
-      if (storageArea === this.storage && newValue === null && key?.startsWith(PREFIX)) f(key.slice(PREFIX.length), valueOf(oldValue));
+      if (storageArea !== this.storage || !key?.startsWith(PREFIX)) return;
+      f(key.slice(PREFIX.length), newValue === null ? valueOf(oldValue) : null);
     }, { signal });
   }
 }
