@@ -488,6 +488,19 @@ test('drafts and unsent messages outlast a reload in order, and are stored only 
   assert.deepEqual(store.names('sealed.'), []);
 });
 
+test('a message whose files were lost is sealed anew under the same key', async (t) => {
+  const { server, bob, id, start } = await room(t);
+  const tab = await start();
+  const { identity } = await tab.client.encrypted.keyring.files.encrypt(new Blob(['plan']));
+  tab.client.send(id, { text: 'the plan', files: [{ id: 'us.1', name: 'plan.txt', type: 'text/plain', size: 4, identity }] });
+  const first = await tab.sent();
+  await tab.socket.frame({ t: 'error', code: 'not_found', re: first.id });
+  tab.client.attachments.replace(first.key, []);
+  const second = await tab.sent();
+  assert.deepEqual([second.key, second.files], [first.key, undefined]);
+  assert.equal((await bob.open(server.post('alice', second))).text, 'the plan');
+});
+
 test('a draft whose key the browser has deleted is dropped', async (t) => {
   const { server, id, start } = await room(t);
   const { client, store } = await start();

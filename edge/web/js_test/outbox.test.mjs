@@ -60,3 +60,96 @@ test('a refusal doesn’t bring back what another tab has discarded', async () =
   await a.socket.answer('send', { t: 'error', code: 'forbidden' });
   assert.deepEqual([states(a), states(b), a.store.names('unsent.')], [[], [], []]);
 });
+
+/** Returns two tabs, of which the first has sent a message with a file. `finish` answers its upload. */
+async function uploading() {
+  const methods = [];
+  let respond;
+  const put = async ({ method }) => {
+    methods.push(method);
+    const status = method === 'PATCH' ? await new Promise((resolve) => { respond = resolve; }) : 201;
+    const headers = { Location: `/v1/files/us.${methods.length}`, 'Upload-Offset': '4' };
+    return { status, header: (name) => headers[name] };
+  };
+  const finish = async (status = 204) => {
+    await settle();
+    respond(status);
+    await settle();
+  };
+  const [a, b] = await twoTabs({ put, withoutLocation: async (file) => file });
+  a.client.files.add('draft', [new File(['plan'], 'plan.txt')], CONV);
+  a.client.send(CONV, { text: 'the plan' }, { draft: 'draft' });
+  await settle();
+  return { a, b, finish, methods, key: a.client.outbox.items[0].key };
+}
+
+test('messages wait for an upload in every tab, and reactions don’t', async () => {
+  const { a, b, finish } = await uploading();
+  a.client.send(CONV, { text: 'next' });
+  a.client.send(CONV, { text: '👍', kind: 'reaction', ref: `${US}/3` });
+  assert.equal((await a.socket.answer('send', sent(4))).text, '👍');
+  await a.time.pass(11_000);
+  assert.deepEqual([states(b), b.socket.take('send')], [['uploading', 'queued'], []]);
+
+  await finish();
+  assert.deepEqual((await a.socket.answer('send', sent(5))).files, [{ id: 'us.1' }]);
+  assert.equal((await a.socket.answer('send', sent(6))).text, 'next');
+  assert.deepEqual([a.store.names('u'), a.client.files.added.size], [[], 0]);
+});
+
+test('an earlier version finds a failed message that still names its files', async () => {
+  const { a, key } = await uploading();
+  const { state, files } = a.store.get(`unsent.alice/${key}`);
+  assert.deepEqual([state, files.map(({ id }) => id)], ['failed', [undefined]]);
+});
+
+test('canceling in another tab ends the upload', async () => {
+  const { a, b, key, methods } = await uploading();
+  b.client.discard(key);
+  await settle();
+  assert.deepEqual([states(a), methods.at(-1)], [[], 'DELETE']);
+});
+
+test('the text of a closed tab’s upload is sent alone only on request', async () => {
+  const { a, b, key } = await uploading();
+  a.client.stop();
+  await settle();
+  b.client.retry(key);
+  assert.deepEqual([states(b), b.socket.take('send')], [['failed'], []]);
+
+  b.client.attachments.replace(key, []);
+  const { text, files } = await b.socket.answer('send', sent(4));
+  assert.deepEqual([text, files, b.store.names('u')], ['the plan', undefined, []]);
+});
+
+test('the upload of a silent tab fails, until that tab goes on', async () => {
+  const { a, b, finish } = await uploading();
+  a.isFrozen = true;
+  await b.time.pass(10_000);
+  assert.deepEqual(states(b), ['failed']);
+  await finish();
+  assert.deepEqual([states(a), states(b)], [['sending'], ['queued']]);
+});
+
+for (const cause of ['refused', 'lost']) {
+  test(`Retry uploads a file again that the server has ${cause}`, async () => {
+    const { a, b, key, finish } = await uploading();
+    await finish(cause === 'refused' ? 403 : 204);
+    if (cause === 'lost') await a.socket.answer('send', { t: 'error', code: 'not_found' });
+    assert.deepEqual([states(a), states(b)], [['failed'], ['failed']]);
+
+    a.client.retry(key);
+    await finish();
+    const frame = await a.socket.answer('send', sent(4));
+    assert.deepEqual([frame.key, frame.text], [key, 'the plan']);
+    assert.match(frame.files[0].id, /^us\.[34]$/);
+  });
+}
+
+test('signing out during an upload leaves nothing', async () => {
+  const { a, methods } = await uploading();
+  a.client.forget();
+  a.client.stop();
+  await a.time.pass(10_000);
+  assert.deepEqual([a.store.names('u'), methods.at(-1)], [[], 'DELETE']);
+});

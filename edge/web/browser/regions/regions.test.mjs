@@ -217,7 +217,7 @@ async function filesLater() {
   await alice.context.setOffline(true);
   await alice.page.locator('.offline', { hasText: 'You’re offline.' }).waitFor();
   await give('paste', 'another picture');
-  await alice.page.getByText('Your message will be sent when the upload finishes.').waitFor();
+  await alice.page.getByRole('progressbar', { name: 'Upload progress' }).waitFor();
   await alice.context.setOffline(false);
   await arrives('another picture');
 }

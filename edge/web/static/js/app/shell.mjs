@@ -304,6 +304,8 @@ export class Shell {
     listen(window, 'popstate', () => this.navigation.onPopState());
     listen(navigator.serviceWorker, 'message', ({ data }) => this.navigation.go(data.open, null, data.thread));
     listen(window, 'pagehide', this.#save);
+    listen(window, 'pagehide', () => client.attachments.leave());
+    listen(window, 'pageshow', () => client.attachments.comeBack());
     listen(window, 'beforeunload', (event) => {
       const isStored = store.isLasting && client.encrypted.secrets.unsaved.size === 0;
       if (client.files.isBusy || (client.outbox.items.length > 0 && !isStored)) event.preventDefault(); // or it's lost

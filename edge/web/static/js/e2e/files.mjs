@@ -104,7 +104,8 @@ export class SealedFiles {
     uploads.add(draft, blobs.map((blob, i) => new File([blob], files[i].name, { type: files[i].type })), to);
     await Promise.all(uploads.of(draft).map((/** @type {any} */ { ended }) => ended));
     const failed = uploads.of(draft).find((/** @type {any} */ { state }) => state !== 'done');
-    const copies = uploads.take(draft);
+    const copies = uploads.describe(draft);
+    uploads.drop(draft);
     if (failed) throw new Error(failed.problem);
     return copies.map((/** @type {SealedFile} */ copy, /** @type {number} */ i) => (
       { ...copy, width: files[i].width, height: files[i].height }));

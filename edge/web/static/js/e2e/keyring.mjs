@@ -125,7 +125,9 @@ export class Keyring {
     const seal = () => this.e2e.seal({ conv, key, kind, ref, target, thread, in_thread: inThread, ...content });
     const sealing = seal().catch(async (error) => {
       if (error.code === 'in_doubt' && await this.screens?.reviewDoubted(conv, error.users)) return seal();
-      throw error;
+      if (error.code !== 'conflict') throw error;
+      await this.e2e.sent(conv, key); // the user has replaced the files of a refused message
+      return seal();
     });
     const { frame } = await this.noting(sealing).catch(rethrow);
     this.reader.remember({ conv, key, kind, from: this.#client.me, data: frame.data }, content);

@@ -5,6 +5,7 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { fitCursors } from '../../../../client/js/resume.mjs';
 import { retryFailedLoads } from '../shared/retry.mjs';
 import { Activity } from './activity.mjs';
+import { Attachments } from './attachments.mjs';
 import { Blocks } from './blocks.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
@@ -92,6 +93,7 @@ export class Client {
     this.marks = new Marks(this);
     this.profiles = new Profiles(this, env);
     this.files = new Files(this, env);
+    this.attachments = new Attachments(this);
     this.search = new Search(this);
     this.activity = new Activity(this, env.random);
     this.blocks = new Blocks(this);
@@ -137,6 +139,7 @@ export class Client {
   start() {
     if (this.user) {
       this.outbox.open(this.user);
+      this.attachments.update();
       this.profiles.restore();
       this.notify.restore();
     }
@@ -144,6 +147,7 @@ export class Client {
   }
 
   stop() {
+    this.attachments.stop();
     this.marks.send();
     this.threads.flush();
     this.connection.close();
@@ -264,9 +268,13 @@ export class Client {
   }
 
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
-  send(conv, { text, kind = 'message', ref, thread, inThread, files }) {
+  // The message takes the files that were added to draft, and waits for their upload.
+  send(conv, { text, kind = 'message', ref, thread, inThread, files }, { draft = '' } = {}) {
     const mentions = WORDED.has(kind) ? this.mentionsIn(this.get(conv), text) : undefined;
-    this.outbox.add({ conv, text, kind, ref, thread, inThread, mentions, files, target: this.encrypted.targetOf(conv, ref) });
+    const target = this.encrypted.targetOf(conv, ref);
+    const message = { conv, text, kind, ref, thread, inThread, mentions, files, target };
+    if (this.files.of(draft).length > 0) this.attachments.add(message, draft);
+    else this.outbox.add(message);
     this.signals.onSent(conv);
     this.sender.flush();
   }
@@ -293,6 +301,7 @@ export class Client {
   }
 
   retry(key) {
+    this.attachments.retry(key);
     this.outbox.retry(key);
     this.sender.flush();
   }
@@ -309,13 +318,14 @@ export class Client {
   onStored(name) {
     const stored = () => this.encrypted.secrets.get(name) ?? this.store.get(name);
     if (name.startsWith(`unsent.${this.me}/`)) this.sender.follow(name, stored());
+    if (name.startsWith(`uploading.${this.me}/`)) this.sender.flush();
   }
 
   // forget removes what this browser keeps for the user, who signs out.
   forget() {
     this.outbox.items = [];
     for (const kind of ['unsent', 'draft']) this.encrypted.secrets.clear(`${kind}.${this.me}/`);
-    for (const kind of ['unsent', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen', 'hails']) this.store.clear(`${kind}.${this.me}/`);
+    for (const kind of ['unsent', 'uploading', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen', 'hails']) this.store.clear(`${kind}.${this.me}/`);
   }
 
   typing(conv) {

@@ -81,12 +81,32 @@ export class Files {
     this.client.on.changed();
   }
 
-  // take returns the uploaded files of a draft, for a message.
-  take(draft) {
-    const files = this.of(draft).map(({ id, name, type, size, width, height, sealed }) => (
-      { id, name, type, size, width, height, ...(sealed && { identity: sealed.identity }) }));
+  /** Gives the uploads of a draft another name, under which they go on. */
+  move(draft, to) {
+    this.added.set(to, this.of(draft));
     this.added.delete(draft);
-    return files;
+  }
+
+  /** Begins those uploads of a draft again for which a function returns true. */
+  restart(draft, isWanted) {
+    this.added.set(draft, this.of(draft).map((upload) => {
+      if (!isWanted(upload)) return upload;
+      upload.cancel();
+      const { original, conv, location, width, height } = upload;
+      return Object.assign(this.#upload(original, conv, location === 'included'), { width, height });
+    }));
+  }
+
+  /** Returns the uploaded files of a draft, for a message. */
+  describe(draft) {
+    return this.of(draft).map(({ id, name, type, size, width, height, sealed }) => (
+      { id, name, type, size, width, height, ...(sealed && { identity: sealed.identity }) }));
+  }
+
+  /** Ends and forgets the uploads of a draft. */
+  drop(draft) {
+    for (const upload of this.of(draft)) upload.cancel();
+    this.added.delete(draft);
   }
 
   // source resolves with the URL from which the page shows a file of a message.

@@ -16,9 +16,12 @@ const LATER = new Set(['rate_limited', 'unavailable']);
 /** Orders items as they were written. */
 const byAge = (a, b) => a.at - b.at || a.n - b.n;
 
-/** Returns the item for what is stored. */
+/** Reports whether an item has files that aren't uploaded. */
+export const lacksFiles = ({ files }) => Boolean(files?.some(({ id }) => !id));
+
+/** Returns the item for what is stored. Attachments finds out whether its files are still being uploaded. */
 function fromStored(stored) {
-  return { ...stored, state: stored.state === 'failed' ? 'failed' : 'queued' };
+  return { ...stored, state: stored.state === 'failed' || lacksFiles(stored) ? 'failed' : 'queued' };
 }
 
 export class Outbox {
@@ -37,6 +40,7 @@ export class Outbox {
     // {key, conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, target, at, n, state, tried, left, error}, in the order said: by at, then n. at and tried are dates: they
     // are kept over a reload. left is when the one try left, or null after others.
     // wait is {since, node, attempt}: the date and the node at which its wait began, and the date of its latest try.
+    // state is queued, sending, failed or uploading. attachments.mjs has the fields of a message with files.
     this.items = [];
     this.holdUntil = 0; // the server wants silence until then
     this.heldConvs = new Map(); // the same for single conversations, during an outage
@@ -66,9 +70,10 @@ export class Outbox {
     return true;
   }
 
-  /** Returns the item of a conversation whose turn it is. */
+  /** Returns the item of a conversation whose turn it is. Only messages wait for an upload. */
   #next(conv) {
-    return this.of(conv).find(({ state }) => state !== 'failed');
+    const open = this.of(conv).filter(({ state }) => state !== 'failed');
+    return open[0]?.state === 'uploading' ? open.find(({ kind }) => kind !== 'message') : open[0];
   }
 
   #beginWait() {
@@ -81,7 +86,16 @@ export class Outbox {
 
   #keep(item) {
     if (this.#removed.has(item)) return;
-    this.storeOf(item.conv).set(this.#name(item.key), item);
+    // A tab of an earlier version sends all that hasn't failed.
+    const state = item.state === 'uploading' ? 'failed' : item.state;
+    this.storeOf(item.conv).set(this.#name(item.key), { ...item, state });
+  }
+
+  /** Changes an item that isn't under way, unless it has left the outbox. Its wait begins anew. */
+  change(item, fields) {
+    if (!this.items.includes(item)) return;
+    Object.assign(item, fields, { wait: this.#beginWait() });
+    this.#keep(item);
   }
 
   /**
@@ -114,12 +128,12 @@ export class Outbox {
     this.items = this.items.filter((item) => !this.#removed.has(item) || item.state === 'sending');
   }
 
-  add({ conv, kind = 'message', text, ref, thread, inThread, mentions, files, forward, forwarded, target }) {
+  add({ conv, kind = 'message', text, ref, thread, inThread, mentions, files, forward, forwarded, target }, more = {}) {
     if (this.items.length >= MOST) throw new Error('Too many messages are waiting to be sent. Try again once they’ve gone through.');
     const item = { key: this.uuid(), conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, target, at: this.date(), n: (this.items.at(-1)?.n ?? 0) + 1, state: 'queued', tried: 0, left: null, error: '' };
-    item.wait = this.#beginWait();
     this.items.push(item);
-    this.#keep(item);
+    this.change(item, more);
+    return item;
   }
 
   // take returns the frames that may go out now, and marks them as under way.
@@ -135,6 +149,7 @@ export class Outbox {
         Object.assign(item, { state: 'failed', tried: 0, error: 'An earlier attempt may have gone through. Check before you retry.' });
         continue;
       }
+      if (item !== this.#next(item.conv)) continue;
       busy.add(item.conv);
       if (this.held.has(item)) continue;
       item.wait.attempt = date;
@@ -170,7 +185,8 @@ export class Outbox {
     const item = this.items.find((i) => i.key === key);
     if (item?.state !== 'sending' && item?.state !== 'queued') return 0; // another tab has got further
     if (!LATER.has(code)) {
-      Object.assign(item, { state: 'failed', tried: 0, error: message });
+      const hasLostFiles = code === 'not_found' && Boolean(item.files) && !item.forwarded;
+      Object.assign(item, { state: 'failed', tried: 0, error: message, hasLostFiles });
       this.#keep(item);
       return 0;
     }
@@ -193,9 +209,7 @@ export class Outbox {
 
   retry(key) {
     const item = this.items.find((i) => i.key === key);
-    if (item?.state !== 'failed') return;
-    Object.assign(item, { state: 'queued', error: '', wait: this.#beginWait() });
-    this.#keep(item);
+    if (item?.state === 'failed' && !lacksFiles(item)) this.change(item, { state: 'queued', error: '' });
   }
 
   of(conv) {

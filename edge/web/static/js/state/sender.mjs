@@ -12,7 +12,8 @@ export class Sender {
 
   // flush sends what may go out now.
   flush() {
-    const { connection, outbox, on } = this.client;
+    const { attachments, connection, outbox, on } = this.client;
+    attachments.update();
     if (connection.state === 'online') for (const frame of outbox.take()) this.#send(frame);
     on.changed();
   }

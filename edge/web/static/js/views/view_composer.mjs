@@ -70,14 +70,13 @@ export class ComposerView {
         this.focus();
       },
     });
-    this.waits = h('p', { class: 'hint', role: 'status' }); // says that the message waits for its files
     this.input = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => this.#add([...this.input.files]) });
     this.attach = iconButton('clip', 'Attach files', () => this.input.click(), { class: 'attach' });
     this.outsiders = new OutsidersView(client);
     this.readOnly = new ReadOnlyView(client, on.leave);
     const line = h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.formatting.el, this.smile, this.button);
     this.el = h('div', { class: 'composer' },
-      this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.waits, this.outsiders.el,
+      this.readOnly.el, this.completion.el, this.aboutLine, this.problem, this.added.el, this.outsiders.el,
       line);
     new ResizeObserver(() => requestAnimationFrame(() => line.classList.toggle('narrow', line.offsetWidth < WIDE))).observe(line);
   }
@@ -89,7 +88,6 @@ export class ComposerView {
       this.thread = thread;
       this.problem.textContent = '';
       this.completion.close();
-      this.waits.textContent = '';
       this.outsiders.clear();
       this.#restore();
     }
@@ -97,7 +95,7 @@ export class ComposerView {
     if (keyring !== this.keyring && c.isEncrypted && !this.field.value && !this.about) this.#restore();
     this.keyring = keyring;
     this.attach.hidden = !this.#takesFiles;
-    this.#uploaded();
+    this.added.update(this.client.files.of(this.#draft()));
     const [hadFocus, wasReadOnly] = [this.el.contains(document.activeElement), !this.readOnly.el.hidden];
     this.readOnly.show(c);
     const isDisabled = !c.canPost || !this.readOnly.el.hidden;
@@ -200,16 +198,6 @@ export class ComposerView {
     this.focus();
   }
 
-  // uploaded shows how far the files have come, and sends a message that has waited for them.
-  #uploaded() {
-    const uploads = this.client.files.of(this.#draft());
-    this.added.update(uploads);
-    if (this.waits.textContent && uploads.every(({ state }) => state === 'done')) {
-      setText(this.waits, '');
-      this.#send();
-    } else if (uploads.some(({ state }) => state === 'failed')) setText(this.waits, '');
-  }
-
   get #drafts() {
     return this.client.encrypted.storeOf(this.conv);
   }
@@ -274,12 +262,10 @@ export class ComposerView {
     const editing = this.about?.kind === 'edit';
     const uploads = editing ? [] : this.client.files.of(this.#draft());
     if ((!text && uploads.length === 0) || this.field.disabled) return;
-    const open = uploads.find(({ state }) => state !== 'done');
-    if (open) {
-      setText(open.state === 'failed' ? this.problem : this.waits, open.state === 'failed' ? 'A file failed to upload. Remove it to send your message.' : 'Your message will be sent when the upload finishes.');
+    if (uploads.some(({ state }) => state === 'failed')) {
+      setText(this.problem, 'A file failed to upload. Remove it to send your message.');
       return;
     }
-    this.waits.textContent = '';
     try {
       this.problem.textContent = tooLong(text, this.#most);
       if (this.problem.textContent) return;
@@ -291,7 +277,7 @@ export class ComposerView {
         this.client.on.dialog('confirmRoomMention', c, () => draft === this.#draft() && this.#send(emoji, true));
         return;
       }
-      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread, files: uploads.length > 0 ? this.client.files.take(this.#draft()) : undefined });
+      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread }, { draft: editing ? '' : this.#draft() });
       this.problem.textContent = '';
       this.completion.close();
       if (!editing) this.#drafts.set(this.#draft(), null);

@@ -19,6 +19,7 @@ import { faceOf } from './view_search.mjs';
 import { UnreadThreadsView } from './view_summary.mjs';
 import { linkedMessage } from './view_text.mjs';
 import { ThreadLink } from './view_thread_link.mjs';
+import { showProgress, unsentHandlers } from './view_unsent.mjs';
 
 const NEAR = 2000; // px from the oldest message held where older ones are fetched
 const AT_END = 48; // px from the end that count as being there
@@ -86,8 +87,7 @@ export class ConversationView {
       url: (conv, file) => client.files.source(conv, file),
       thread: this.openThread,
       isOwn: this.#isOwn,
-      retry: (key) => client.retry(key),
-      discard: (key) => client.discard(key),
+      ...unsentHandlers(client),
     };
     this.el = h('section', { class: 'conversation', 'aria-label': 'Conversation' }, this.body);
     const close = () => onThread(null);
@@ -199,7 +199,7 @@ export class ConversationView {
     const c = this.conversation;
     this.body.hidden = !c;
     if (!c) return;
-    const { me, connection, outbox } = this.client;
+    const { me, outbox } = this.client;
     this.#head(c);
     this.composer.show(c);
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : this.#cut(c));
@@ -209,7 +209,7 @@ export class ConversationView {
     const events = this.client.direct?.earlyIn(c)?.among(c.unexpired, c.log) ?? c.unexpired;
     const items = itemsOf([...events, ...(c.log.ahead ? c.log.changes : outbox.of(c.id).map((item) => unsentEvent(item, me)))], (user) => this.client.profiles.name(user, c.id), c.direct, me);
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
-    this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), online: connection.state === 'online', profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf, quotedBy: (event) => this.client.quotes.quotedBy(c, event) };
+    this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), client: this.client, profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf, quotedBy: (event) => this.client.quotes.quotedBy(c, event) };
     this.hasEnd = !c.log.ahead;
     const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter, c.newFrom) : [];
     this.#hold(() => this.#edge(c), shown);
@@ -220,6 +220,7 @@ export class ConversationView {
     this.#seen(c);
     this.#older(c);
     this.thread.update(this.context);
+    showProgress(this.el, this.client);
   }
 
   // isLooking says whether the user sees the messages that are on screen.

@@ -13,13 +13,13 @@ import { laidOut } from './view_layout.mjs';
 import { row } from './view_search.mjs';
 import { drawSummary, summaryFace } from './view_summary.mjs';
 import { remarks, written } from './view_text.mjs';
-import { failed, refused, sending } from './view_unsent.mjs';
+import { refused, sending, unsentFace, unsentFiles } from './view_unsent.mjs';
 
 const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicator}\u200d\ufe0f]{1,9}$/u; // a few emoji alone
 const REACTION = 24; // characters shown of a reaction
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
-export function face(item, { me, room, users, seenId, online, thread, threads, sharedLabel, profiles, previewOf, quotedBy, notify, hails }) {
+export function face(item, { me, room, users, seenId, client, thread, threads, sharedLabel, profiles, previewOf, quotedBy, notify, hails }) {
   const { type, key, event } = item;
   const conv = event?.conv ?? event?.unsent?.conv;
   const nameOf = (user) => profiles.name(user, conv);
@@ -30,7 +30,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     return { type: 'call', key, text: item.text, at: time(item.ts), isVideo: event.text.startsWith('video'), isMissed };
   }
   if (type === 'notice') return { type, key, text: item.text, at: time(item.ts), region: regionOf(event.origin), pinned: event.kind === 'pin' ? event.text : null };
-  if (type === 'failed') return { type, key, ...failed(event) };
+  if (type === 'failed') return { type, key, ...unsentFace(event.unsent, client) };
   const mine = event.from === me;
   return {
     type, key, id: item.id, mine, from: event.from, ...profiles.of(event.from), name: nameOf(event.from), room, group: item.group, followed: item.followed,
@@ -48,7 +48,7 @@ export function face(item, { me, room, users, seenId, online, thread, threads, s
     hasMoreReactions: !item.deleted && Boolean(event.moreReactions),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed, imported: item.isFirstImported,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
-    unsent: event.unsent ? { state: event.unsent.state, online, ...failed(event) } : null,
+    unsent: event.unsent ? unsentFace(event.unsent, client) : null,
   };
 }
 
@@ -75,7 +75,7 @@ function words(item) {
   return item.text || contentOf(item.event);
 }
 
-// draw makes the node of a face. on: { me, menu(id, el), react(id, text), moreReactions(id), jump(id), go(conv, message), thread(id), isOwn(origin), url(conv, file), retry(key), discard(key) }
+// draw makes the node of a face. on: { me, menu(id, el), react(id, text), moreReactions(id), jump(id), go(conv, message), thread(id), isOwn(origin), url(conv, file), ...unsentHandlers }
 export function draw(f, on) {
   if (f.type === 'day') return h('li', { class: 'day' }, f.text);
   if (f.type === 'new') return h('li', { class: 'new' }, 'New messages');
@@ -90,7 +90,8 @@ export function draw(f, on) {
   const isEarly = unsent?.state === 'early'; // it came over a direct connection, and looks as its copy in the log will
   const isRefused = unsent?.state === 'failed' || unsent?.state === 'unconfirmed';
   const isPending = unsent && !isEarly;
-  const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (isPending || f.changing) && 'pale', isRefused && 'refused'];
+  const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (isPending || f.changing) && 'pale', isRefused && 'refused',
+    unsent?.state === 'uploading' && 'uploading'];
   return h('li', { class: classes.filter(Boolean).join(' '), 'data-id': unsent ? null : f.id, tabindex: -1 },
     !f.group && avatar(f.from, 'person', '', { name: f.name, picture: f.picture }),
     h('div', { class: 'msg-main', onclick: (event) => touched(event, f, on) },
@@ -105,7 +106,7 @@ export function draw(f, on) {
           f.forwarded && h('div', { class: 'forwarded' }, 'Forwarded from ', h('bdi', {}, f.forwarded)),
           f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author)),
-          f.files && files(f.conv, f.files, on.url, !unsent),
+          f.files && (unsent?.needsFiles ? unsentFiles(f, on) : files(f.conv, f.files, on.url, !unsent)),
           f.preview && h('ul', { class: 'preview', 'aria-label': 'Linked message' }, row(f.preview, on.go)),
           f.doubtfulEdit && quotedEdit(f.doubtfulEdit)),
         !unsent && iconButton('more', `More actions for message from ${f.name}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),

@@ -1,24 +1,116 @@
 // What the row of a message says and offers until the server has it.
 
-import { h } from '../shared/dom.mjs';
-import { clip } from '../shared/format.mjs';
+import { h, icon } from '../shared/dom.mjs';
+import { bytes, clip } from '../shared/format.mjs';
+import { needsFiles } from '../state/attachments.mjs';
+import { lacksFiles } from '../state/outbox.mjs';
+import { measure, shownName } from './view_files.mjs';
 
-/** @typedef {ReturnType<typeof failed>} Face */
-/** @typedef {{retry: (key: string) => void, discard: (key: string) => void}} Handlers */
+/** @import { Client } from '../state/client.mjs' */
+
+/** @typedef {ReturnType<typeof unsentFace>} Face */
+/** @typedef {ReturnType<typeof unsentHandlers>} Handlers */
 
 /** @type {Record<string, string>} */
 const ACTIONS = {
   message: 'send your reply', edit: 'save your edit', delete: 'delete that', reaction: 'add your reaction',
 };
 
-/** @param {{unsent: any}} event */
-export function failed({ unsent: { key: id, kind, text, error } }) {
-  return { id, error, what: ACTIONS[kind], text: text && clip(text, 240) };
+/**
+ * @param {string} label
+ * @param {() => void} onclick
+ */
+const link = (label, onclick) => h('button', { class: 'link', type: 'button', onclick }, label);
+
+/**
+ * Returns what the buttons of the rows do.
+ * @param {Client} client
+ */
+export const unsentHandlers = (client) => ({
+  retry: (/** @type {string} */ key) => client.retry(key),
+  discard: (/** @type {string} */ key) => client.discard(key),
+  replaceFiles: (/** @type {string} */ key, /** @type {File[]} */ files) => {
+    try {
+      for (const upload of client.attachments.replace(key, files)) measure(upload);
+    } catch (error) {
+      client.on.notice(/** @type {Error} */ (error).message);
+    }
+  },
+});
+
+/**
+ * Returns all that a row shows of an item of the outbox, apart from its progress.
+ * @param {any} item
+ * @param {Client} client
+ */
+export function unsentFace(item, client) {
+  const { key: id, kind, text, state, error, batch } = item;
+  return {
+    id,
+    state,
+    error,
+    batch,
+    what: ACTIONS[kind],
+    text: text && clip(text, 240),
+    status: statusOf(item, client),
+    needsFiles: needsFiles(item),
+    canRetry: !lacksFiles(item) || client.files.of(batch).length > 0,
+  };
+}
+
+/**
+ * Returns what a message is waiting for.
+ * @param {any} item
+ * @param {Client} client
+ * @returns {string}
+ */
+function statusOf(item, { connection, files, outbox }) {
+  if (connection.state !== 'online') return 'Waiting for connection…';
+  if (item.state === 'uploading') {
+    /** @type {{problem: string}[]} */
+    const uploads = files.of(item.batch);
+    if (uploads.length === 0) return 'Uploading in another tab…';
+    return uploads.find(({ problem }) => problem)?.problem ?? 'Uploading…';
+  }
+
+  const first = outbox.of(item.conv).find((/** @type {any} */ other) => other === item || other.state === 'uploading');
+  return first === item ? 'Sending…' : 'Waiting for an earlier upload…';
+}
+
+/**
+ * Draws files that the server doesn't have.
+ * @param {{files: {name: string, size: number}[], unsent: Face}} face
+ * @param {Handlers} on
+ */
+export function unsentFiles({ files, unsent: { id, state, batch } }, on) {
+  return h('ul', { class: 'files' },
+    files.map(({ name, size }) => h('li', { class: 'file' },
+      h('span', { class: 'file-icon' }, icon('file')),
+      h('span', { class: 'file-name' },
+        h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, bytes(size))))),
+    state === 'uploading' && h('li', { class: 'upload' },
+      h('progress', { 'data-batch': batch, 'aria-label': 'Upload progress' }), link('Cancel', () => on.discard(id))));
+}
+
+/**
+ * Moves the progress bars in an element. Redrawing their rows instead would swallow a click on Cancel.
+ * @param {Element} el
+ * @param {Client} client
+ */
+export function showProgress(el, { files }) {
+  if (!files.isBusy) return;
+  for (const bar of el.querySelectorAll('progress')) {
+    /** @type {{size: number, sent: number}[]} */
+    const uploads = files.of(bar.dataset.batch);
+    if (uploads.length === 0) continue;
+    bar.max = uploads.reduce((sum, { size }) => sum + size, 0);
+    bar.value = uploads.reduce((sum, { sent }) => sum + sent, 0);
+  }
 }
 
 /**
  * Draws the status of a message.
- * @param {{at: string, unsent: Face & {state: string, online: boolean}}} face
+ * @param {{at: string, unsent: Face}} face
  * @param {Handlers} on
  */
 export function sending({ at, unsent }, on) {
@@ -27,7 +119,7 @@ export function sending({ at, unsent }, on) {
   if (unsent.state === 'unconfirmed') {
     return h('span', { class: 'problem' }, 'Not confirmed. This came directly, and isn’t in your history.');
   }
-  return [h('time', {}, at), h('span', {}, unsent.online ? 'Sending…' : 'Waiting for connection…')];
+  return [h('time', {}, at), h('span', {}, unsent.status)];
 }
 
 /**
@@ -35,8 +127,18 @@ export function sending({ at, unsent }, on) {
  * @param {Face} face
  * @param {Handlers} on
  */
-export function refused({ id, error }, on, summary = 'Not sent.') {
-  return [h('span', { class: 'problem', role: 'alert' }, `${summary} ${error}`),
-    h('button', { class: 'link', type: 'button', onclick: () => on.retry(id) }, 'Retry'),
-    h('button', { class: 'link', type: 'button', onclick: () => on.discard(id) }, 'Discard')];
+export function refused(face, on, summary = 'Not sent.') {
+  const { id, error, text } = face;
+  const onchange = () => input.files.length > 0 && on.replaceFiles(id, [...input.files]);
+  /** @type {HTMLInputElement & {files: FileList}} */
+  const input = h('input', { type: 'file', multiple: true, onchange });
+  const choose = () => Object.assign(input, { value: '' }).click();
+
+  return [
+    h('span', { class: 'problem', role: 'alert' }, `${summary} ${error}`),
+    face.canRetry && link('Retry', () => on.retry(id)),
+    face.needsFiles && link('Attach again', choose),
+    face.needsFiles && text && link('Send text only', () => on.replaceFiles(id, [])),
+    link('Discard', () => on.discard(id)),
+  ];
 }
