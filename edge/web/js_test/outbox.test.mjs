@@ -153,3 +153,17 @@ test('signing out during an upload leaves nothing', async () => {
   await a.time.pass(10_000);
   assert.deepEqual([a.store.names('u'), methods.at(-1)], [[], 'DELETE']);
 });
+
+for (const [id, left] of [['same', undefined], ['other', 'typed here']]) {
+  test(`sending the ${id} draft in another tab leaves ${left ? 'what was typed here' : 'nothing'}`, async () => {
+    const [a, b] = await twoTabs();
+    const name = `draft.alice/${CONV}`;
+    a.client.drafts.set(name, { id: 'same', text: 'typed here' });
+    b.client.drafts.set(name, { id, text: 'typed there' });
+    await settle();
+    b.client.drafts.remove(name);
+    await settle();
+    a.client.drafts.save();
+    assert.deepEqual([a.client.drafts.get(name)?.text, a.store.get(name)?.text], [left, left]);
+  });
+}

@@ -305,6 +305,7 @@ export class Shell {
     listen(navigator.serviceWorker, 'message', ({ data }) => this.navigation.go(data.open, null, data.thread));
     listen(window, 'pagehide', this.#save);
     listen(window, 'pagehide', () => client.attachments.leave());
+    listen(window, 'pagehide', () => client.drafts.save());
     listen(window, 'pageshow', () => client.attachments.comeBack());
     listen(window, 'beforeunload', (event) => {
       const isStored = store.isLasting && client.encrypted.secrets.unsaved.size === 0;

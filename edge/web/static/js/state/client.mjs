@@ -9,6 +9,7 @@ import { Attachments } from './attachments.mjs';
 import { Blocks } from './blocks.mjs';
 import { Conversation } from './conversation.mjs';
 import { Directory } from './directory.mjs';
+import { Drafts } from './drafts.mjs';
 import { Effects, lacksMembers, LISTED } from './effects.mjs';
 import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
@@ -94,6 +95,7 @@ export class Client {
     this.profiles = new Profiles(this, env);
     this.files = new Files(this, env);
     this.attachments = new Attachments(this);
+    this.drafts = new Drafts(this);
     this.search = new Search(this);
     this.activity = new Activity(this, env.random);
     this.blocks = new Blocks(this);
@@ -269,9 +271,10 @@ export class Client {
 
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
   // The message takes the files that were added to draft, and waits for their upload.
-  send(conv, { text, kind = 'message', ref, thread, inThread, files }, { draft = '' } = {}) {
+  // known is its target (Encrypted.targetOf), in case that is no longer loaded.
+  send(conv, { text, kind = 'message', ref, thread, inThread, files }, { draft = '', known } = {}) {
     const mentions = WORDED.has(kind) ? this.mentionsIn(this.get(conv), text) : undefined;
-    const target = this.encrypted.targetOf(conv, ref);
+    const target = this.encrypted.targetOf(conv, ref) ?? known;
     const message = { conv, text, kind, ref, thread, inThread, mentions, files, target };
     if (this.files.of(draft).length > 0) this.attachments.add(message, draft);
     else this.outbox.add(message);
@@ -318,6 +321,7 @@ export class Client {
   onStored(name) {
     const stored = () => this.encrypted.secrets.get(name) ?? this.store.get(name);
     if (name.startsWith(`unsent.${this.me}/`)) this.sender.follow(name, stored());
+    if (name.startsWith(`draft.${this.me}/`)) this.drafts.follow(name);
     if (name.startsWith(`uploading.${this.me}/`)) this.sender.flush();
   }
 

@@ -132,7 +132,7 @@ export class Rooms {
     c.member = false; // for requests that are still to be sent
     for (const { key } of outbox.of(c.id)) outbox.settle(key);
     client.attachments.update();
-    client.encrypted.storeOf(c.id).clear(`draft.${me}/${c.id}`);
+    client.drafts.clear(`draft.${me}/${c.id}`);
     search.forget(c.id);
     const who = by === me ? 'You' : actorOf(by, (user) => client.profiles.name(user));
     client.on.notice(`${who} deleted “${c.title(me)}”.`);

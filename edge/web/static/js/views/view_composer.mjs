@@ -1,5 +1,5 @@
 // The composer: a message, a reply or an edit, and a draft of each conversation, which
-// outlives a reload. While a message is edited the draft waits.
+// outlives a reload. So does an edit, during which the draft waits.
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
@@ -42,10 +42,14 @@ export class ComposerView {
     Object.assign(this, { client, on });
     this.conv = null;
     this.thread = null; // the first message of the thread to which this writes
-    this.about = null; // {kind: "reply" or "edit", ref, root, from, text, author?}
+    this.about = null; // {kind: "reply" or "edit", ref, root, from, text, target, author?, initial?}
     this.field = h('textarea', {
       id, rows: 1, 'aria-label': label, dir: 'auto',
       oninput: () => this.#typed(), onkeydown: (event) => this.#key(event), onpaste: (event) => this.#pasted(event),
+    });
+    this.field.addEventListener('beforeinput', () => {
+      const { selectionStart, selectionEnd, value } = this.field;
+      if (selectionEnd - selectionStart === value.length) this.#id = undefined; // the user starts over
     });
     this.formatting = new Formatting(this.field);
     this.rooms = new RoomNames(client);
@@ -92,7 +96,9 @@ export class ComposerView {
       this.#restore();
     }
     const { keyring } = this.client.encrypted; // encrypted drafts arrive with it
-    if (keyring !== this.keyring && c.isEncrypted && !this.field.value && !this.about) this.#restore();
+    const hasArrived = keyring !== this.keyring && c.isEncrypted;
+    if (hasArrived && !this.client.drafts.isTypedHere(this.#shown)) this.#restore();
+    else if (this.#stored !== this.#known) this.#restore(this.#isEditing); // another tab has changed it
     this.keyring = keyring;
     this.attach.hidden = !this.#takesFiles;
     this.added.update(this.client.files.of(this.#draft()));
@@ -198,24 +204,70 @@ export class ComposerView {
     this.focus();
   }
 
-  get #drafts() {
-    return this.client.encrypted.storeOf(this.conv);
-  }
+  #id; // of the draft in the field
+  #known = 'null'; // what was stored when the field was last read or written
 
   #draft() {
     return `draft.${this.client.me}/${this.conv}${this.thread ? `/${this.thread}` : ''}`;
   }
 
-  #restore() {
-    const draft = this.#drafts.get(this.#draft()) ?? { text: '', about: null };
-    this.rooms.picked = new Map(draft.rooms);
-    this.#set(draft);
+  get #edit() {
+    return `${this.#draft()}/edit`;
+  }
+
+  get #isEditing() {
+    return this.about?.kind === 'edit';
+  }
+
+  /** The name of what is in the field. */
+  get #shown() {
+    return this.#isEditing ? this.#edit : this.#draft();
+  }
+
+  get #stored() {
+    return JSON.stringify(this.client.drafts.get(this.#shown));
+  }
+
+  /** Shows the unsaved edit, or else the draft. */
+  #restore(mayEdit = true) {
+    const { drafts } = this.client;
+    this.#load((mayEdit && drafts.get(this.#edit)) || drafts.get(this.#draft()));
+  }
+
+  #load(draft) {
+    this.#id = draft?.id;
+    this.rooms.picked = new Map(draft?.rooms);
+    this.#set({ text: draft?.text ?? '', about: draft?.about ?? null });
+    this.#known = this.#stored;
   }
 
   #keep() {
-    if (this.about?.kind === 'edit') return;
+    const { about, client: { drafts, env }, field: { value: text } } = this;
     const rooms = this.rooms.picked.size > 0 ? [...this.rooms.picked] : undefined;
-    this.#drafts.set(this.#draft(), this.field.value || this.about ? { text: this.field.value, about: this.about, rooms } : null);
+    this.#id ??= env.uuid();
+    if (text || about) drafts.set(this.#shown, { id: this.#id, text, about, rooms });
+    else drafts.remove(this.#shown);
+    this.#known = this.#stored;
+  }
+
+  /** Removes what is in the field. After an edit, the draft returns. */
+  #finish() {
+    this.problem.textContent = '';
+    this.client.drafts.remove(this.#shown);
+    this.#load(this.#isEditing ? this.client.drafts.get(this.#draft()) : null);
+  }
+
+  /** Ends an edit that has changed nothing, and reports whether the field is free. */
+  #leaveEdit() {
+    if (!this.#isEditing) return true;
+    if (this.field.value === this.about.initial) {
+      this.#finish();
+      return true;
+    }
+
+    setText(this.problem, 'Save or cancel this edit first.');
+    this.focus();
+    return false;
   }
 
   #set({ text, about }) {
@@ -232,22 +284,32 @@ export class ComposerView {
   }
 
   reply({ id, root, event, text, forwarded, warning }) {
-    if (this.about?.kind === 'edit') this.#restore();
+    if (!this.#leaveEdit()) return;
     const about = { kind: 'reply', ref: id, root, from: event.from, text, author: forwarded || event.from, warning };
+    about.target = this.client.encrypted.targetOf(this.conv, id);
     this.#set({ text: this.field.value, about });
     this.#keep();
     this.focus();
   }
 
   edit({ id, root, event, text }) {
-    this.#set({ text: this.rooms.unlinked(text), about: { kind: 'edit', ref: id, root, from: event.from, text } });
+    this.#restore(); // another tab may have left an edit
+    if (!this.#leaveEdit()) return;
+
+    const initial = this.rooms.unlinked(text);
+    const target = this.client.encrypted.targetOf(this.conv, id);
+    this.#id = undefined;
+    this.#set({ text: initial, about: { kind: 'edit', ref: id, root, from: event.from, text, target, initial } });
+    this.#keep();
     this.focus();
   }
 
   #cancel() {
-    if (this.about?.kind === 'edit') this.#restore();
-    else this.#set({ text: this.field.value, about: null });
-    this.#keep();
+    if (this.#isEditing) this.#finish();
+    else {
+      this.#set({ text: this.field.value, about: null });
+      this.#keep();
+    }
     this.focus();
   }
 
@@ -277,12 +339,11 @@ export class ComposerView {
         this.client.on.dialog('confirmRoomMention', c, () => draft === this.#draft() && this.#send(emoji, true));
         return;
       }
-      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread }, { draft: editing ? '' : this.#draft() });
+      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread }, { draft: this.#shown, known: this.about?.target });
       this.problem.textContent = '';
       this.completion.close();
-      if (!editing) this.#drafts.set(this.#draft(), null);
       this.outsiders.check(c, text);
-      this.#restore();
+      this.#finish();
       this.on.sent();
     } catch (error) {
       this.problem.textContent = error.message;

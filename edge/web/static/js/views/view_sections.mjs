@@ -80,7 +80,8 @@ function faceOf(client, c, isTabStop) {
   const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
   const user = c.person(me);
   const typing = c.isOneToOne && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
-  const draft = c.id !== open && client.encrypted.storeOf(c.id).get(`draft.${me}/${c.id}`)?.text;
+  const name = `draft.${me}/${c.id}`;
+  const draft = c.id !== open && (client.drafts.get(`${name}/edit`) ?? client.drafts.get(name))?.text;
   const last = c.last && !c.hasExpired(c.last) ? lastWords(c.last, me, c.direct, nameOf, c.isGroup) : '';
   return {
     key: c.id,
