@@ -167,3 +167,11 @@ for (const [id, left] of [['same', undefined], ['other', 'typed here']]) {
     assert.deepEqual([a.client.drafts.get(name)?.text, a.store.get(name)?.text], [left, left]);
   });
 }
+
+test('a message keeps its place while it waits for the list of emoji', async () => {
+  const tab = await Tab.start();
+  tab.client.send(CONV, { text: ':tada:' }, { finalText: Promise.resolve('🎉') });
+  tab.client.send(CONV, { text: 'next' });
+  await settle();
+  assert.equal((await tab.socket.answer('send', sent(4))).text, '🎉');
+});

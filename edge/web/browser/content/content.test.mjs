@@ -100,7 +100,7 @@ test('a message is sent as typed if the list of emoji can’t be loaded', async 
   await leave();
 });
 
-test('a draft isn’t sent in place of an edit that was canceled while it waited for the list', async () => {
+test('what waits for the list is sent as it was at Enter', async () => {
   const { id, send } = room('Slow list');
   send('bob', 'Typo');
   const [bob, leave] = await openAlone('bob', { routes: (p) => p.route(/emoji\.txt/, () => {}) });
@@ -111,9 +111,10 @@ test('a draft isn’t sent in place of an edit that was canceled while it waited
   await bob.page.clock.install({ time: 0 });
   await bob.page.clock.pauseAt(60_000);
   await bob.field.press('Enter');
-  await bob.field.press('Escape');
+  await bob.page.keyboard.type(' yet');
   await bob.page.clock.runFor(2000);
-  assert.deepEqual([await bob.field.inputValue(), lastText(id)], ['Not finished', 'Typo']);
+  await eventually(() => assert.equal(lastText(id), 'Fixed :tada:'));
+  assert.equal(await bob.field.inputValue(), 'Not finished yet');
   await leave();
 });
 

@@ -3,7 +3,6 @@
 import { loadStyles } from '../shared/dom.mjs';
 import { RoomBrowser } from './rooms.mjs';
 
-export { confirmRoomMention } from './room_mention.mjs';
 export { forward } from './forward.mjs';
 export { invited } from './invitations.mjs';
 export { confirmBan, report } from './moderation.mjs';

@@ -272,14 +272,21 @@ export class Client {
   // send sends an event: a message, or a change of one. It throws if too many are waiting to be sent.
   // The message takes the files that were added to draft, and waits for their upload.
   // known is its target (Encrypted.targetOf), in case that is no longer loaded.
-  send(conv, { text, kind = 'message', ref, thread, inThread, files }, { draft = '', known } = {}) {
+  // finalText is a promise of its text with emoji in place of their codes, for which it waits too.
+  send(conv, { text, kind = 'message', ref, thread, inThread, files }, { draft = '', known, finalText } = {}) {
     const mentions = WORDED.has(kind) ? this.mentionsIn(this.get(conv), text) : undefined;
     const target = this.encrypted.targetOf(conv, ref) ?? known;
     const message = { conv, text, kind, ref, thread, inThread, mentions, files, target };
-    if (this.files.of(draft).length > 0) this.attachments.add(message, draft);
-    else this.outbox.add(message);
+    const item = this.files.of(draft).length > 0 ? this.attachments.add(message, draft) : this.outbox.add(message);
+    if (finalText) this.sender.hold(item, finalText.then((final) => this.#reword(item, final)));
     this.signals.onSent(conv);
     this.sender.flush();
+  }
+
+  /** Changes the text of an item of the outbox, unless another tab has sent it meanwhile. */
+  #reword(item, text) {
+    const c = this.get(item.conv);
+    if (c && !item.tried) this.outbox.change(item, { text, mentions: this.mentionsIn(c, text) });
   }
 
   /**

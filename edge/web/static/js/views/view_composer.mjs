@@ -15,6 +15,7 @@ import { AddedFiles, measure } from './view_files.mjs';
 import { Formatting } from './view_formatting.mjs';
 import { OutsidersView } from './view_outsiders.mjs';
 import { ReadOnlyView } from './view_read_only.mjs';
+import { confirmRoomMention } from './view_room_mention.mjs';
 import { BEGUN_ROOM, RoomNames } from './view_room_names.mjs';
 
 const TALLEST = 180; // px
@@ -130,20 +131,15 @@ export class ComposerView {
   }
 
   #emoji = null; // the list, once it is loaded
-  #isWaitingForEmoji = false;
 
   async #loadEmoji() {
     this.#emoji = await load().catch(() => null);
   }
 
-  // sendAfterEmoji sends the draft once the list is there. If that takes too long, its codes stay as typed.
-  async #sendAfterEmoji() {
-    if (this.#isWaitingForEmoji) return;
-    this.#isWaitingForEmoji = true;
-    const [draft, about] = [this.#draft(), this.about];
+  /** Resolves with a text's emoji once the list is there. If that takes too long, its codes stay as typed. */
+  async #withEmojiLater(text) {
     await Promise.race([this.#loadEmoji(), new Promise((resolve) => { setTimeout(resolve, EMOJI_WAIT); })]);
-    this.#isWaitingForEmoji = false;
-    if (draft === this.#draft() && about === this.about) this.#send(this.#emoji ?? []);
+    return this.#emoji ? withEmoji(text, this.#emoji) : text;
   }
 
   #insert(emoji) {
@@ -313,41 +309,55 @@ export class ComposerView {
     this.focus();
   }
 
-  #send(emoji = this.#emoji, isConfirmed = false) {
-    let text = this.field.value.trim();
-    if (hasCodes(text) && !emoji) {
-      this.#sendAfterEmoji();
-      return;
-    }
-    if (hasCodes(text)) text = withEmoji(text, emoji);
-    text = this.rooms.linked(text);
-    const editing = this.about?.kind === 'edit';
-    const uploads = editing ? [] : this.client.files.of(this.#draft());
+  /** Fixes the message as it is now. Nothing that follows reads the field again. */
+  #send() {
+    const { client } = this;
+    const typed = this.field.value.trim();
+    const text = this.rooms.linked(this.#emoji && hasCodes(typed) ? withEmoji(typed, this.#emoji) : typed);
+    const uploads = client.files.of(this.#shown);
     if ((!text && uploads.length === 0) || this.field.disabled) return;
-    if (uploads.some(({ state }) => state === 'failed')) {
-      setText(this.problem, 'A file failed to upload. Remove it to send your message.');
-      return;
-    }
+
+    const hasFailed = uploads.some(({ state }) => state === 'failed');
+    this.problem.textContent = hasFailed ? 'A file failed to upload. Remove it to send your message.'
+      : tooLong(text, this.#most);
+    if (this.problem.textContent) return;
+
+    const c = client.get(this.conv);
+    const kind = this.#isEditing ? 'edit' : 'message';
+    const { ref = this.thread ?? undefined, root = this.thread ?? undefined, target } = this.about ?? {};
+    const inThread = (kind === 'message' && this.on.staysInThread?.()) || undefined;
+    const message = { text, kind, ref, thread: root === ref ? undefined : root, inThread };
+    const finalText = !this.#emoji && hasCodes(text) ? this.#withEmojiLater(text) : undefined;
+    const options = { draft: this.#shown, known: target, finalText };
+    const written = this.#stored;
+    const submit = () => this.#submit(c, message, options, written);
+
+    const reachesMany = kind === 'message' && !inThread && c.count >= LARGE_ROOM;
+    if (reachesMany && client.mentionsIn(c, text)?.includes(ROOM)) confirmRoomMention(client, c, submit);
+    else submit();
+  }
+
+  /** Puts a message in the outbox, and removes its draft if that is still as it was written. */
+  #submit(c, message, options, written) {
+    const { client } = this;
     try {
-      this.problem.textContent = tooLong(text, this.#most);
-      if (this.problem.textContent) return;
-      const { ref = this.thread ?? undefined, root = this.thread ?? undefined } = this.about ?? {};
-      const inThread = (!editing && this.on.staysInThread?.()) || undefined;
-      const c = this.client.get(this.conv);
-      if (!isConfirmed && !editing && !inThread && c.count >= LARGE_ROOM && this.client.mentionsIn(c, text)?.includes(ROOM)) {
-        const draft = this.#draft();
-        this.client.on.dialog('confirmRoomMention', c, () => draft === this.#draft() && this.#send(emoji, true));
-        return;
-      }
-      this.client.send(this.conv, { text, kind: editing ? 'edit' : 'message', ref, thread: root === ref ? undefined : root, inThread }, { draft: this.#shown, known: this.about?.target });
-      this.problem.textContent = '';
-      this.completion.close();
-      this.outsiders.check(c, text);
-      this.#finish();
-      this.on.sent();
+      client.send(c.id, message, options);
     } catch (error) {
       this.problem.textContent = error.message;
+      return;
     }
+
+    // During a question, another tab can change the draft, and Back can change the conversation.
+    if (JSON.stringify(client.drafts.get(options.draft)) !== written) return;
+    if (options.draft !== this.#shown) {
+      client.drafts.remove(options.draft);
+      return;
+    }
+
+    this.completion.close();
+    this.outsiders.check(c, message.text);
+    this.#finish();
+    this.on.sent();
   }
 
   get #most() {

@@ -1,7 +1,8 @@
-// The question before a message that notifies everyone in a large room.
+// The question before a message that notifies everyone in a large room. It isn't downloaded on demand like other
+// dialogs, or the user could type on between Enter and the question.
 
 import { h } from '../shared/dom.mjs';
-import { dialog, form } from '../views/view_dialog.mjs';
+import { dialog, form } from './view_dialog.mjs';
 
 /**
  * @param {import('../state/client.mjs').Client} client
