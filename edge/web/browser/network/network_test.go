@@ -67,6 +67,11 @@ func TestUploadResumesAfterSilence(t *testing.T) {
 	t.Logf("%s", browser.Run(t, "silence.test.mjs", startNode(t)...))
 }
 
+func TestWhatIsTypedIsSent(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.Run(t, "outbox.test.mjs", startNode(t)...)
+}
+
 func TestPageBehindAGateway(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	t.Logf("%s", browser.RunWithPage(t, "gateway.test.mjs"))
