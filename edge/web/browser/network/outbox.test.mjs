@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { SIGNED_OUT } from '../../static/js/state/token.mjs';
 import { check } from '../accessible.mjs';
 import { DESK, eventually, launch, Person } from '../person.mjs';
 import { startDistance } from './distance.mjs';
@@ -160,4 +161,16 @@ test('an encrypted room keeps messages and edits in the same way', async () => {
   await alice.choose('Secret');
   await closeDuringUpload();
   await interruptEdit('Secret');
+});
+
+test('a sign-out in another tab leaves nothing of this tab’s outbox', async () => {
+  await enterRoom('Signed out');
+  await stallUploads(alice);
+  await attach(alice);
+  await alice.send('the plan');
+  await page.evaluate((name) => { // as if this tab had stored the message just after the other one had removed it
+    const removal = { key: `parley.${name}`, oldValue: '"alice"', storageArea: localStorage };
+    dispatchEvent(new StorageEvent('storage', removal));
+  }, SIGNED_OUT);
+  assert.doesNotMatch(await page.evaluate(() => Object.keys(localStorage).join()), /unsent|uploading/);
 });

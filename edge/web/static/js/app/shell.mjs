@@ -318,8 +318,10 @@ export class Shell {
     }, signal);
     listen(document, 'keydown', (event) => this.#onKey(event));
     store.onChanged((/** @type {string} */ name, /** @type {unknown} */ removed) => {
-      if (name === SIGNED_OUT && removed === userOf(token)) signedOut('');
-      else client.onStored(name);
+      if (name === SIGNED_OUT && removed === userOf(token)) {
+        client.outbox.clear(); // this tab may have stored an item again while the other one removed them
+        signedOut('');
+      } else client.onStored(name);
     }, signal);
     // The network view shows which regions can be reached by now. Others only repeat a first request that has failed.
     const needsRegions = () => settings.get('view') === 'network' || connection.places.count === 0;

@@ -334,7 +334,7 @@ export class Client {
 
   // forget removes what this browser keeps for the user, who signs out.
   forget() {
-    this.outbox.items = [];
+    this.outbox.clear();
     for (const kind of ['unsent', 'draft']) this.encrypted.secrets.clear(`${kind}.${this.me}/`);
     for (const kind of ['unsent', 'uploading', 'draft', 'muted', 'pushed', 'profiles', 'conversations', 'seen', 'hails']) this.store.clear(`${kind}.${this.me}/`);
   }

@@ -212,6 +212,11 @@ export class Outbox {
     if (item?.state === 'failed' && !lacksFiles(item)) this.change(item, { state: 'queued', error: '' });
   }
 
+  /** Discards all items. */
+  clear() {
+    for (const { key } of [...this.items]) this.settle(key);
+  }
+
   of(conv) {
     return this.items.filter((i) => i.conv === conv);
   }
