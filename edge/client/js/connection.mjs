@@ -12,7 +12,7 @@
 // event stream.
 //
 // States: "connecting" (until welcome), "online", "waiting" (until retryAt), and "closed" (by close(), or because the token is
-// not valid).
+// not valid or is another user's).
 
 import { ServerClock } from './clock.mjs';
 import { isCookie } from './cookie.mjs';
@@ -77,7 +77,8 @@ export class Connection {
   }) {
     Object.assign(this, { device, calls, noRoomReceipts, cursors, away, on, env });
     this.getToken = typeof token === 'function' ? token : null;
-    this.token = this.getToken ? '' : token; // of the latest connection
+    this.token = this.getToken ? '' : token; // of the latest connection that was this user's
+    this.helloToken = this.token; // of the latest attempt; only welcome says whose it is
     this.tokenCall = null; // the call of getToken that the next connection waits for
     this.asks = new Map(); // AbortController of an unanswered HTTP request -> its timer
     this.places = new Places(url, fallbacks, remembered);
@@ -148,7 +149,8 @@ export class Connection {
       return;
     }
     if (this.tokenCall !== call) return;
-    this.token = token;
+    this.helloToken = token;
+    if (!this.welcome) this.token = token;
     this.#dial();
   }
 
@@ -328,9 +330,9 @@ export class Connection {
     this.greetedAt = this.env.now();
     this.waits.noteActive(this.away());
     const hello = {
-      t: 'hello', token: this.token, device: this.device, cursors: this.cursors(this.cursorBytes), merge_marks: true,
-      partial: true, progress: true, ...(this.calls && { calls: true }), listening_ms: this.waits.listening(),
-      ...(this.noRoomReceipts && { no_room_receipts: true }),
+      t: 'hello', token: this.helloToken, device: this.device, cursors: this.cursors(this.cursorBytes),
+      merge_marks: true, partial: true, progress: true, ...(this.calls && { calls: true }),
+      listening_ms: this.waits.listening(), ...(this.noRoomReceipts && { no_room_receipts: true }),
     };
     this.#call(hello, (welcome) => this.#online(welcome), (error) => this.#refused(error));
   }
@@ -375,7 +377,14 @@ export class Connection {
   }
 
   #online(welcome) {
+    const { user } = this.welcome ?? welcome;
+    if (welcome.user !== user) {
+      this.#signOut(`token: belongs to ${welcome.user}: want a token of ${user}, or a new client`);
+      return;
+    }
+
     this.#clear('answer');
+    this.token = this.helloToken;
     this.welcome = welcome;
     this.since = this.env.now();
     this.refusals = 0;

@@ -115,7 +115,7 @@ export class Client {
   /** Other frames that the server pushes. `mark` is emitted once for each reader. */
   on<T extends keyof Frames.Pushed>(name: T, f: (frame: Frames.Pushed[T]) => void): this;
   on(name: 'state', f: (state: State) => void): this;
-  /** The client will not reconnect: it was closed, or the server rejected its token. */
+  /** The client will not reconnect: it was closed, or its token was rejected or is another user's. */
   on(name: 'ended', f: (reason: RequestError) => void): this;
   on(name: 'welcome', f: (welcome: Welcome) => void): this;
   /** A listener has thrown or rejected. Delivery continues. */

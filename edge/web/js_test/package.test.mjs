@@ -44,6 +44,24 @@ test('the client ends when two tokens in a row are rejected', async () => {
   assert.equal(net.all.length, 2);
 });
 
+test('the token of another user ends the client before anything is sent with it', async () => {
+  const tokens = ['of alice', 'of bob'];
+  const { client, net, time, env, online } = await startApp({ token: () => tokens.shift() });
+  await online();
+  const seen = [];
+  client.on('welcome', ({ user }) => seen.push(user));
+  env.fetch = async (url) => seen.push(url);
+  await net.last().drop();
+  client.post({ t: 'mark', conv: CONV, upto: `${US}:3` });
+  const calls = [client.send({ conv: CONV, text: 'hi' }), client.request({ t: 'list' }), client.upload(new Blob(['a']))];
+  const failed = calls.map((call) => assert.rejects(call, { code: 'unauthenticated', message: /belongs to bob/ }));
+  await time.pass(500);
+  await online({ user: 'bob' });
+  assert.deepEqual([net.last().sent, net.last().closed, seen, time.timers.size], [[], true, [], 0]);
+  assert.equal(client.connection.token, 'of alice');
+  await Promise.all(failed);
+});
+
 test('errors of listeners are reported, and disturb nothing', async (t) => {
   const logged = t.mock.method(console, 'error', () => {});
   const { client, net, online } = await startApp();
