@@ -44,6 +44,7 @@ type Client struct {
 	arrivingAt atomic.Pointer[time.Time]
 
 	mu       sync.Mutex
+	identity identity
 	welcome  *wire.Welcome // of the present connection, or nil
 	lastErr  error         // why there is no connection
 	online   chan struct{} // closed when there is a connection
@@ -105,8 +106,8 @@ func (c *Client) Close() {
 	}
 }
 
-// Done returns a channel that is closed when the client has ended: it was closed, or the server has refused its token
-// repeatedly.
+// Done returns a channel that is closed when the client has ended: it was closed, the server has refused its token
+// repeatedly, or the token is another user's.
 func (c *Client) Done() <-chan struct{} { return c.done }
 
 // Err returns the reason why the client has ended. It is valid after Done is closed.

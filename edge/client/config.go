@@ -26,7 +26,8 @@ type Config struct {
 	// no farther away.
 	Roam bool
 	// Token returns a token. It is called before each connection. The client gives up if the server refuses a token
-	// and Token then returns the same one again.
+	// and Token then returns the same one again. The client belongs to the user of its first welcome, and ends with
+	// ErrUserChanged if Token returns the token of another.
 	Token func(context.Context) (string, error)
 	// Device is the name of this device for the server.
 	Device string

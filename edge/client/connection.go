@@ -108,6 +108,10 @@ func (c *Client) connect(url string) connectionEnd {
 			tokenRefused: refused,
 		}
 	}
+	if err := c.confirmToken(token, welcome.User); err != nil {
+		return connectionEnd{err: err}
+	}
+
 	start := time.Now()
 	c.startSession(url, welcome)
 	var others sync.WaitGroup

@@ -11,6 +11,7 @@
 //     either.
 //   - The client waits as long as the server asks before it sends or connects again.
 //   - Post and Send refuse text for an end-to-end encrypted conversation. Package e2e encrypts it.
+//   - After the first welcome, no message, request or file is sent as another user, whatever Config.Token returns.
 //   - No handler is called after Close, unless a handler has called it. A handler never waits for its own client.
 //
 // # Left to others

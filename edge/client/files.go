@@ -104,13 +104,39 @@ func (c *Client) repeat(ctx context.Context, do func() error) error {
 }
 
 // askForFile sends a request to the node to which the client is connected. Header fields are given as names and values.
+// If the token has expired, it repeats the request with a new one. The body is nil or an *io.SectionReader.
 func (c *Client) askForFile(
 	ctx context.Context, web *http.Client, method, path string, body io.Reader, header ...string,
 ) (*http.Response, error) {
-	token, err := c.cfg.Token(ctx)
+	token, err := c.httpToken(ctx)
 	if err != nil {
 		return nil, err
 	}
+
+	answer, err := c.askWithToken(ctx, web, token, method, path, body, header...)
+	refusal, isRefused := errors.AsType[*FileError](err)
+	if !isRefused || refusal.Status != http.StatusUnauthorized {
+		return answer, err
+	}
+
+	renewed, err := c.renewToken(ctx, web, token)
+	if err != nil {
+		return nil, err
+	}
+	if renewed == token {
+		return nil, refusal
+	}
+
+	if part, ok := body.(*io.SectionReader); ok {
+		body = io.NewSectionReader(part.Outer())
+	}
+	return c.askWithToken(ctx, web, renewed, method, path, body, header...)
+}
+
+// askWithToken is one attempt of askForFile.
+func (c *Client) askWithToken(
+	ctx context.Context, web *http.Client, token, method, path string, body io.Reader, header ...string,
+) (*http.Response, error) {
 	url, _ := c.endpoints.current()
 	q, err := http.NewRequestWithContext(ctx, method,
 		"http"+strings.TrimSuffix(strings.TrimPrefix(url, "ws"), "/v1/ws")+path, body)
