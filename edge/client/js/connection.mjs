@@ -45,6 +45,9 @@ const SOCKET_AFTER = 60_000; // after this time on an event stream, a WebSocket 
 const SOCKET_SELDOM = 1_800_000;
 const IDLE_EVERY = 50; // ms between checks whether all requests are answered
 
+// What every node accepts. A higher limit in welcome may not hold for a region that relays, or for an event stream.
+const FRAME_BYTES = 256 * 1024;
+
 const REPEATED = new Set(['ping', 'send']); // the requests that the next connection makes again
 const NETWORK_EVENTS = ['online', 'offline'];
 
@@ -55,6 +58,14 @@ const SIGN_IN_CODES = new Set(['unauthenticated', 'forbidden']);
 // sizeOf returns an upper bound for the bytes of a text in UTF-8.
 function sizeOf(text) {
   return text.length + 2 * text.replace(/[ -~]+/g, '').length;
+}
+
+// checkSize returns the error for a frame over which the server would close the connection, or null.
+function checkSize(text) {
+  if (3 * text.length <= FRAME_BYTES) return null;
+  const bytes = new TextEncoder().encode(text).length;
+  if (bytes <= FRAME_BYTES) return null;
+  return new RequestError({ code: 'too_large', message: `frame of ${bytes} bytes: want at most ${FRAME_BYTES}` });
 }
 
 // RequestError is the `error` answer to a request. With the code "lost", the connection was lost before the answer, and the
@@ -264,10 +275,12 @@ export class Connection {
     return this.state === 'online' && (Boolean(this.welcome.incomplete) || this.unavailable.size > 0);
   }
 
-  // post sends a frame that has no answer. It returns false without a connection.
+  // post sends a frame that has no answer. It returns false without a connection, or if the frame is too large.
   post(frame) {
     if (this.state !== 'online') return false;
-    this.socket.send(JSON.stringify(frame));
+    const text = JSON.stringify(frame);
+    if (checkSize(text)) return false;
+    this.socket.send(text);
     return true;
   }
 
@@ -303,6 +316,12 @@ export class Connection {
   #call(frame, resolve, reject) {
     const id = this.nextId++;
     const text = JSON.stringify({ ...frame, id });
+    const refusal = frame.t === 'hello' ? null : checkSize(text); // the cursors of hello are chosen to fit
+    if (refusal) {
+      reject(refusal);
+      return;
+    }
+
     this.requests.set(id, { resolve, reject, bytes: sizeOf(text), type: frame.t });
     if (frame.t === 'send') {
       this.sends.set(id, this.env.now());

@@ -62,6 +62,20 @@ test('the token of another user ends the client before anything is sent with it'
   await Promise.all(failed);
 });
 
+test('a frame that is too large fails without being sent, and blocks nothing', async () => {
+  const { client, net, online } = await startApp();
+  await online();
+  net.last().take('ping');
+  const text = '語'.repeat(100_000);
+  const calls = [client.send({ conv: CONV, text }), client.request({ t: 'search', query: text })];
+  const failed = calls.map((call) => assert.rejects(call, { code: 'too_large' }));
+  assert.equal(client.post({ t: 'typing', conv: text }), false);
+  client.send({ conv: CONV, key: 'fits', text: 'é'.repeat(100_000) });
+  await settle();
+  assert.deepEqual(net.last().sent.map(({ key }) => key), ['fits']);
+  await Promise.all(failed);
+});
+
 test('errors of listeners are reported, and disturb nothing', async (t) => {
   const logged = t.mock.method(console, 'error', () => {});
   const { client, net, online } = await startApp();
