@@ -118,7 +118,7 @@ func (c *Client) Post(f wire.Send, answer func(*wire.Sent, error)) error {
 }
 
 // Send posts a message and waits for the result. If ctx ends first, the message is given up; the error then wraps
-// ErrUnanswered if it may have been accepted.
+// ErrUnanswered if it may have been accepted. Set f.Key to be able to send it again without a duplicate.
 //
 // In a handler, use Post. Send can't wait for the result there, and returns ErrInHandler.
 func (c *Client) Send(ctx context.Context, f wire.Send) (*wire.Sent, error) {

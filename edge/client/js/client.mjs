@@ -41,6 +41,19 @@ function addLastMessage(conversation) {
   if (hasContent && last.kind === 'message' && !last.in_thread) conversation.last_message ??= last;
 }
 
+// untilAborted settles like the promise of a message, unless a signal aborts first.
+function untilAborted(sent, signal, key) {
+  return new Promise((resolve, reject) => {
+    const abort = () => {
+      const error = new RequestError({ code: 'aborted', message: 'The send was aborted. The message may be stored' });
+      reject(Object.assign(error, { name: 'AbortError', key, cause: signal.reason }));
+    };
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort);
+    sent.then(resolve, reject).then(() => signal.removeEventListener('abort', abort));
+  });
+}
+
 export class Client {
   #listeners = new Listeners();
   #pauses = new Map(); // timer -> function that ends the pause
@@ -171,16 +184,17 @@ export class Client {
   }
 
   // send sends a message, an edit, a deletion or a reaction, and resolves with the server's `sent`. It repeats it with the same key
-  // until there is an answer. Messages of one conversation keep their order.
-  send(message) {
-    const frame = { t: 'send', key: uuid(), ...message };
+  // until there is an answer. Messages of one conversation keep their order, so the next one waits for the
+  // answer to an attempt that is under way, even if the signal has aborted it.
+  send(message, { signal } = {}) {
+    const frame = { t: 'send', ...message, key: message.key ?? uuid() };
     const before = this.#sends.get(frame.conv) ?? Promise.resolve();
     const start = { at: this.env.now(), node: this.connection.waits.node };
-    const sent = before.catch(() => {}).then(() => this.#sendOnce(frame, start));
+    const sent = before.catch(() => {}).then(() => this.#sendOnce(frame, start, signal));
     this.#sends.set(frame.conv, sent);
     const forget = () => { if (this.#sends.get(frame.conv) === sent) this.#sends.delete(frame.conv); };
     sent.then(forget, forget);
-    return sent;
+    return signal ? untilAborted(sent, signal, frame.key) : sent;
   }
 
   // upload resolves with the ID of a file, for the `files` of a message.
@@ -193,9 +207,10 @@ export class Client {
     return this.#files.url(conv, id, options);
   }
 
-  async #sendOnce(frame, start) {
+  async #sendOnce(frame, start, signal) {
     for (;;) {
       await this.connected();
+      signal?.throwIfAborted();
       try {
         const sentAt = this.env.now();
         const sent = await this.connection.request(frame);

@@ -50,6 +50,11 @@ export type ThreadMark = Fields<Frames.ThreadMarkFrame>;
 export type Threads = Fields<Frames.ThreadsFrame>;
 export type Welcome = Frames.WelcomeFrame & Frame;
 
+export interface SendOptions {
+  /** Stops the retries. `send` then fails with the code `aborted` and the message's `key`: it may already be stored. */
+  signal?: AbortSignal;
+}
+
 export interface UploadOptions {
   /** The conversation that will get the file. A pinned room needs it, to keep the file in its zone. */
   conv?: string;
@@ -129,6 +134,8 @@ export class Client {
   /** Resolves with `welcome` once the client is connected. */
   connected(): Promise<Welcome>;
   /** Sends a message and retries until the server acknowledges it. Messages of one conversation keep their order. */
+  send(message: Message, options?: SendOptions): Promise<Sent>;
+  /** As a callback, such as that of `map`. */
   send(message: Message): Promise<Sent>;
   /** Uploads a file, and resolves with its entry for `files`. It continues after a lost connection or a failover. */
   upload(file: Blob, options?: UploadOptions): Promise<{ id: string }>;
@@ -229,8 +236,10 @@ export namespace Cursor {
 }
 
 export class RequestError extends Error {
-  /** A protocol error code, `lost` or `closed`. */
+  /** A protocol error code, `lost`, `closed` or `aborted`. */
   code: string;
+  /** With `aborted`, the message's key. Sending it again with this key can't create a duplicate. */
+  key?: string;
   retry_ms?: number;
 }
 

@@ -1,7 +1,7 @@
 // Programs that must compile, and others that must not: `make check-types`.
 
 import { Client, Connection, Cursor, compare, idOf, type Event, type Frame, type Sent } from 'parley-client';
-import type { Conversation, Options, Welcome } from 'parley-client';
+import type { Conversation, Options, RequestError, Welcome } from 'parley-client';
 import { attach, warningText } from 'parley-client/e2e';
 import { fileStore } from 'parley-client/e2e/file-store';
 
@@ -28,6 +28,8 @@ const ice = await client.request({ t: 'ice' });
 console.log(ice.servers[0].urls, ice.expires.toFixed());
 // @ts-expect-error A message needs a conversation.
 await client.send({ text: 'hello' });
+await client.send({ conv: sent.conv, text: 'hello' }, { signal: AbortSignal.timeout(1000) }).catch(({ key }: RequestError) => key);
+await Promise.all([{ conv: sent.conv, text: 'hello' }].map(client.send));
 // @ts-expect-error A frame needs a type.
 await client.request({ conv: sent.conv });
 

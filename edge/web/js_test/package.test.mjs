@@ -76,6 +76,26 @@ test('a frame that is too large fails without being sent, and blocks nothing', a
   await Promise.all(failed);
 });
 
+test('an aborted send fails with its key, is not repeated, and keeps its place while it is unanswered', async () => {
+  const { client, net, time, online } = await startApp();
+  await online();
+  const aborting = new AbortController();
+  const send = (text, signal) => client.send({ conv: CONV, text }, { signal }).catch((error) => error);
+  const aborted = [send('sent', aborting.signal), send('queued', aborting.signal), send('late', AbortSignal.abort('no'))];
+  const next = send('next', new AbortController().signal);
+  await settle();
+  aborting.abort('no');
+  const errors = await Promise.all(aborted);
+  for (const { code, cause } of errors) assert.deepEqual([code, cause], ['aborted', 'no']);
+
+  await settle();
+  const { key } = await net.last().answer('send', { t: 'error', code: 'unavailable', retry_ms: 100 });
+  assert.equal(errors[0].key, key);
+  await time.pass(100);
+  assert.equal((await net.last().answer('send', { t: 'sent', seq: 4 })).text, 'next');
+  assert.equal((await next).seq, 4);
+});
+
 test('errors of listeners are reported, and disturb nothing', async (t) => {
   const logged = t.mock.method(console, 'error', () => {});
   const { client, net, online } = await startApp();
