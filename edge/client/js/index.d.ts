@@ -20,9 +20,15 @@ type Fields<F> = Omit<F, 't' | 're'>;
 export type Event = Fields<Frames.EventFrame>;
 
 /** What `send` takes. */
-export interface Message extends Omit<Frames.SendRequest, 't' | 'key'> {
+export interface MessageFields extends Omit<Frames.SendRequest, 't' | 'key'> {
   /** Idempotency key. Defaults to a random value. */
   key?: string;
+  /** Not needed. It lets a whole `send` frame be passed. */
+  t?: string;
+}
+
+/** A message with any further fields. Give a message this type to send a field that is newer than this client. */
+export interface Message extends Omit<MessageFields, 't'> {
   [field: string]: any;
 }
 
@@ -134,9 +140,9 @@ export class Client {
   /** Resolves with `welcome` once the client is connected. */
   connected(): Promise<Welcome>;
   /** Sends a message and retries until the server acknowledges it. Messages of one conversation keep their order. */
-  send(message: Message, options?: SendOptions): Promise<Sent>;
+  send(message: MessageFields, options?: SendOptions): Promise<Sent>;
   /** As a callback, such as that of `map`. */
-  send(message: Message): Promise<Sent>;
+  send(message: MessageFields): Promise<Sent>;
   /** Uploads a file, and resolves with its entry for `files`. It continues after a lost connection or a failover. */
   upload(file: Blob, options?: UploadOptions): Promise<{ id: string }>;
   /** Resolves with a temporary URL of a file in the connected region. Ask again if loading it fails. */

@@ -1,7 +1,7 @@
 // Programs that must compile, and others that must not: `make check-types`.
 
 import { Client, Connection, Cursor, compare, idOf, type Event, type Frame, type Sent } from 'parley-client';
-import type { Conversation, Options, RequestError, Welcome } from 'parley-client';
+import type { Conversation, Message, Options, RequestError, Welcome } from 'parley-client';
 import { attach, warningText } from 'parley-client/e2e';
 import { fileStore } from 'parley-client/e2e/file-store';
 
@@ -30,6 +30,19 @@ console.log(ice.servers[0].urls, ice.expires.toFixed());
 await client.send({ text: 'hello' });
 await client.send({ conv: sent.conv, text: 'hello' }, { signal: AbortSignal.timeout(1000) }).catch(({ key }: RequestError) => key);
 await Promise.all([{ conv: sent.conv, text: 'hello' }].map(client.send));
+// @ts-expect-error The field is misspelled.
+await client.send({ conv: sent.conv, txt: 'hello' });
+// @ts-expect-error So is that of a file.
+await client.send({ conv: sent.conv, files: [{ id: 'a', widht: 1 }] });
+// @ts-expect-error So is the option.
+await client.send({ conv: sent.conv, text: 'hello' }, { singal: AbortSignal.abort() });
+// @ts-expect-error So is that of a frame without a response.
+client.post({ t: 'typing', conv: sent.conv, thraed: 'a' });
+// @ts-expect-error So is that of a `send` frame.
+await client.request({ t: 'send', conv: sent.conv, key: 'a', txt: 'hello' });
+const newer: Message = { conv: sent.conv, novelty: true };
+await client.send(newer);
+await client.send({ ...newer, t: 'send', text: newer.novelty });
 // @ts-expect-error A frame needs a type.
 await client.request({ conv: sent.conv });
 
@@ -71,6 +84,8 @@ new Client({ url: 'http://127.0.0.1:8080', token: () => 7 });
 
 const e2e = await attach(client, fileStore('keys'));
 await client.send((await e2e.seal({ conv: (await e2e.createDirect('bob')).id, text: 'hello' })).frame);
+// @ts-expect-error The field is misspelled.
+await e2e.seal({ conv: sent.conv, txt: 'hello' });
 const opened = await e2e.open(events[0]);
 console.log(opened.ok ? opened.text : opened.message);
 // @ts-expect-error A message may be unreadable.
