@@ -205,29 +205,19 @@ func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
 	return nil, nil
 }
 
-// checkBlocksFor is checkBlocks for an event. A blocked user may still delete each of their messages, as long as the
-// deletion carries no content.
+// checkBlocksFor is checkBlocks for an event. Both users may still delete their messages: see read_only.go.
 func (t *txn) checkBlocksFor(c *conversation, e *event.Event) (*Refusal, error) {
-	if e.Kind != event.KindDelete {
-		return t.checkBlocks(c, e.From)
+	cannotPost, err := t.checkBlocks(c, e.From)
+	if err != nil || cannotPost == nil || e.Kind != event.KindDelete {
+		return cannotPost, err
 	}
-	if isBlocked, err := t.isBlocked(c, e.From); err != nil || !isBlocked {
-		return nil, err
-	}
-	target, err := t.Event(c.id, e.Ref)
-	if err != nil {
-		return nil, err
-	}
-	deletesNothing := target != nil && target.Kind == event.KindDelete
-	if target != nil && !deletesNothing {
-		if deletesNothing, err = t.isDeleted(c.id, e.Ref); err != nil {
+
+	if t.version < versionReadOnlySenders { // only the blocked user's deletions are limited
+		if isBlocked, err := t.isBlocked(c, e.From); err != nil || !isBlocked {
 			return nil, err
 		}
 	}
-	if e.HasContent() || e.Forwarded != "" || deletesNothing {
-		return t.checkBlocks(c, e.From)
-	}
-	return nil, nil
+	return t.checkReadOnlyDeletion(e, cannotPost)
 }
 
 // isBlocked reports whether the other user of a direct conversation blocks a user. It always returns false before

@@ -196,19 +196,37 @@ func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
 	}
 }
 
-// checkSettingsFor refuses an event that the settings of a room do not allow. Deletions are always allowed, and
-// everybody may react to an announcement. A bot may announce if it or its creator is an owner. With asMember, ownership
-// is ignored.
+// checkSettingsFor is checkMayPost for an event. Members who can't post may still delete, and react to an
+// announcement: see read_only.go.
 func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Member, asMember bool) (*Refusal, error) {
-	switch {
-	case c.settings == nil || e.Kind == event.KindDelete:
-		return nil, nil
-	case c.settings.IsArchived():
-		return refuseArchived().Refusal, nil
-	case !c.settings.IsAnnouncement() || e.Kind == event.KindReaction || sender.GetRole() == event.RoleOwner:
+	isOpenReaction := e.Kind == event.KindReaction && !c.settings.IsArchived()
+	if t.version < versionReadOnlySenders && (e.Kind == event.KindDelete || isOpenReaction) {
 		return nil, nil
 	}
-	_, creator, err := t.memberOf(c.id, BotCreator(e.From))
+
+	cannotPost, err := t.checkMayPost(c, sender, asMember)
+	switch {
+	case err != nil || cannotPost == nil:
+		return nil, err
+	case e.Kind == event.KindDelete:
+		return t.checkReadOnlyDeletion(e, cannotPost)
+	case isOpenReaction:
+		return t.checkReadOnlyReaction(c, e), nil
+	}
+	return cannotPost, nil
+}
+
+// checkMayPost refuses a message that the settings of a room do not allow. A bot may announce if it or its creator is
+// an owner. With asMember, ownership is ignored.
+func (t *txn) checkMayPost(c *conversation, sender *logpb.Member, asMember bool) (*Refusal, error) {
+	switch {
+	case c.settings.IsArchived():
+		return refuseArchived().Refusal, nil
+	case !c.settings.IsAnnouncement() || sender.GetRole() == event.RoleOwner:
+		return nil, nil
+	}
+
+	_, creator, err := t.memberOf(c.id, BotCreator(sender.GetUser()))
 	if err != nil || (creator.GetRole() == event.RoleOwner && !asMember) {
 		return nil, err
 	}

@@ -143,7 +143,7 @@ func TestSettingsDecideWhoMayDoWhat(t *testing.T) {
 		{enter(room, "a4"), ""},
 		{attempt(room, "a4", event.KindMessage, none), Forbidden},
 		{administer(room, event.SettingDefault), Conflict},
-		{attempt(room, "a1", event.KindDelete, own), ""},
+		{posting(room, "a1", "undo", event.Event{Kind: event.KindDelete, Ref: own}), ""},
 
 		{configure(room, "a0", event.SettingDiscussion, event.SettingUnarchived), ""},
 		{enter(room, "a2"), ""},

@@ -266,4 +266,7 @@ const (
 	VersionMissingContent = 8
 	// VersionCurrentState is the first version that indexes which events still matter: see current_index.go.
 	VersionCurrentState = 8
+	// versionReadOnlySenders is the first version that limits the deletions and reactions of all members who can't
+	// post: see read_only.go.
+	versionReadOnlySenders = 8
 )

@@ -212,5 +212,8 @@ func (s *testRegion) drawSay(t *rapid.T, conv event.Conv, by string) *logpb.Comm
 	} else {
 		e.Files = []event.File{{ID: fileOf(e), Name: "a", Type: "text/plain", Size: 1}}
 	}
+	if e.Kind == event.KindDelete && rapid.Bool().Draw(t, "bare") { // as a member who can't post must send it
+		e.Text, e.Data, e.Mentions = "", nil, nil
+	}
 	return &logpb.Command{PostEvent: logpb.FromEvent(e)}
 }

@@ -1,0 +1,47 @@
+package state
+
+import "github.com/parley-chat/parley/region/event"
+
+// A member who can't post, because of a block or a room's settings, can still delete, and can react in an announcement
+// room. These checks keep such events from serving as messages. Only the region that accepts an event runs them.
+
+// maxReadOnlyReaction is the size of such a member's reaction, in bytes. The longest emoji has 35.
+const maxReadOnlyReaction = 64
+
+// checkReadOnlyDeletion refuses a deletion that carries content or deletes nothing. cannotPost is the refusal that its
+// sender gets for a message.
+func (t *txn) checkReadOnlyDeletion(e *event.Event, cannotPost *Refusal) (*Refusal, error) {
+	if e.HasContent() || e.Forwarded != "" {
+		return cannotPost, nil
+	}
+
+	deletesNothing, err := t.deletesNothing(e)
+	if err != nil || !deletesNothing {
+		return nil, err
+	}
+	return refuse(Forbidden, "This message has already been deleted.").Refusal, nil
+}
+
+// deletesNothing reports whether a deletion's target is already deleted, or is itself an empty deletion.
+func (t *txn) deletesNothing(e *event.Event) (bool, error) {
+	target, err := t.Event(e.Conv, e.Ref)
+	switch {
+	case err != nil:
+		return false, err
+	case target == nil && t.version < versionReadOnlySenders:
+		return false, nil
+	case target != nil && target.Kind == event.KindDelete:
+		return !target.HasContent() || t.version < versionReadOnlySenders, nil
+	}
+	return t.isDeleted(e.Conv, e.Ref)
+}
+
+// checkReadOnlyReaction refuses a reaction that has more than a short text. The size of a ciphertext depends on the
+// number of recipients, so only the usual limit applies to it.
+func (t *txn) checkReadOnlyReaction(c *conversation, e *event.Event) *Refusal {
+	hasPlainData := len(e.Data) > 0 && !t.isEncrypted(c)
+	if len(e.Text) > maxReadOnlyReaction || hasPlainData || len(e.Mentions) > 0 || e.Forwarded != "" {
+		return refuse(Forbidden, "Only owners can post in this room. You can react with an emoji.").Refusal
+	}
+	return nil
+}
