@@ -6,6 +6,7 @@
 //   - Ask returns within the timeout.
 //   - A request has every field that members would get, except the content that the hook must not see.
 //   - Only a failure of the hook is subject to AcceptsOnFailure. A rejection stands, whatever its message is.
+//   - Status 413 is a rejection, because the sender chooses the size of a request.
 //
 // # Left to others
 //

@@ -28,6 +28,8 @@ const (
 	maxReasonRunes = 500
 	// defaultReason is for a rejection without a message.
 	defaultReason = "This message can't be sent."
+	// tooLargeReason is for a request that the hook finds too large.
+	tooLargeReason = "This message is too long to be checked. Shorten it and try again."
 	// idleConnections is how many connections to the hook are kept for later requests.
 	idleConnections = 256
 )
@@ -136,12 +138,16 @@ func (h *Hook) reasonToWithhold(q Question) string {
 }
 
 func readVerdict(response *http.Response) (rejection string, err error) {
-	if response.StatusCode == http.StatusNoContent {
+	switch response.StatusCode {
+	case http.StatusOK:
+	case http.StatusNoContent:
 		return "", nil
-	}
-	if response.StatusCode != http.StatusOK {
+	case http.StatusRequestEntityTooLarge: // as a failure, it would let a sender pad a message to avoid the check
+		return tooLargeReason, nil
+	default:
 		return "", fmt.Errorf("status %d: want 200 or 204", response.StatusCode)
 	}
+
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	if err != nil {
 		return "", err

@@ -2,9 +2,12 @@ package sendhook
 
 import (
 	"encoding/base64"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -94,6 +97,7 @@ func TestOnlyAClearResponseIsAVerdict(t *testing.T) {
 		{status: 200, body: `{"accept":false}`, rejection: defaultReason},
 		{status: 200, body: `{"accept":false,"message":7}`, rejection: defaultReason},
 		{status: 200, body: `{"accept":false,"message":"` + long + `"}`, rejection: long[:2*499] + "…"},
+		{status: 413, body: `<h1>Too Large</h1>`, rejection: tooLargeReason},
 		{status: 200, body: `{}`, failure: "invalid response"},
 		{status: 200, body: `<h1>Welcome</h1>`, failure: "invalid response"},
 		{status: 302, failure: "status 302"},
@@ -111,6 +115,52 @@ func TestOnlyAClearResponseIsAVerdict(t *testing.T) {
 			require.ErrorContains(t, err, c.failure)
 		}
 	}
+}
+
+// longest returns the longest valid string that consists of a prefix and letters.
+func longest(prefix string, check func(string) error) string {
+	for check(prefix+"a") == nil {
+		prefix += "a"
+	}
+	return prefix
+}
+
+// largestQuestion has every field at its limit, filled with characters that take six bytes in JSON.
+func largestQuestion() Question {
+	region, user := longest("", event.CheckRegion), longest("", event.CheckUser)
+	id := event.ID{Origin: longest(region+".", event.CheckOrigin), Seq: event.MaxSeq}
+	file := event.File{
+		ID:      longest(region+".", event.CheckFile),
+		Name:    strings.Repeat("<", event.MaxFileName),
+		Type:    strings.Repeat("<", event.MaxFileType),
+		Size:    event.MaxSeq,
+		Width:   1 << 20,
+		Height:  1 << 20,
+		Preview: make([]byte, event.MaxPreview),
+	}
+	return Question{Role: auth.RoleParticipant, Region: region, Event: &event.Event{
+		From:      user,
+		Key:       strings.Repeat("<", event.MaxKey),
+		Kind:      event.KindMessage,
+		Text:      strings.Repeat("\x00", event.MaxText),
+		Data:      make([]byte, event.MaxData),
+		Ref:       id,
+		Thread:    id,
+		InThread:  true,
+		Mentions:  slices.Repeat([]string{user}, event.MaxMentions),
+		Files:     slices.Repeat([]event.File{file}, event.MaxFiles),
+		Forwarded: user,
+	}}
+}
+
+func TestManualStatesTheLargestRequest(t *testing.T) {
+	body, err := newHook(t, nil).encode(largestQuestion())
+	require.NoError(t, err)
+	manual, err := os.ReadFile("../../../docs/integrate/send-hook.md")
+	require.NoError(t, err)
+
+	require.Contains(t, string(manual), fmt.Sprintf("The largest request has %d KB", (len(body)+999)/1000))
+	require.LessOrEqual(t, len(body), 256<<10, "backends are told to accept this much")
 }
 
 func TestSilentHookTimesOutWithoutRevealingItsURL(t *testing.T) {
