@@ -139,7 +139,7 @@ func (s *Server) connectParts() {
 		NoSearch:    cfg.NoSearch,
 		RegionURLs:  s.pageURLs,
 		Directory:   func() string { return s.rules.Load().Directory },
-		SendHook:    func() *sendhook.Hook { return s.rules.Load().SendHook },
+		SendHook:    s.SendHook,
 		HookMetrics: sendhook.NewMetrics(cfg.Metrics),
 		OnReport:    s.login.AnnounceReport,
 		Calls:       s.metrics.calls,
@@ -157,6 +157,9 @@ func (s *Server) SetRules(r Rules) {
 	s.rules.Store(&r)
 	s.verifier.SetSigners(r.Verifier, r.Issuer)
 }
+
+// SendHook returns the hook of the current rules, or nil.
+func (s *Server) SendHook() *SendHook { return s.rules.Load().SendHook }
 
 // LastTokenExpiry returns a time at which all tokens that were issued until now have expired. It returns zero if the
 // configuration does not limit how long tokens are valid.

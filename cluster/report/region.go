@@ -71,8 +71,10 @@ type Node struct {
 	LinkLoss            []PacketLoss      `json:"link_loss,omitempty"` // to other regions
 
 	// These are missing if the node did not answer, or runs a version that does not report them.
-	Clock        *Clock        `json:"clock,omitempty"`
-	Certificates []Certificate `json:"certificates,omitempty"`
+	Clock           *Clock        `json:"clock,omitempty"`
+	Certificates    []Certificate `json:"certificates,omitempty"`
+	HasSendHook     *bool         `json:"has_send_hook,omitempty"`
+	SendHookProblem string        `json:"send_hook_problem,omitempty"` // set while the hook is failing
 }
 
 // Disk is the space and the speed of a voter's disk.
@@ -159,6 +161,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.Ready, n.Why, n.Sessions = answer.GetNotReady() == "", answer.GetNotReady(), int(answer.GetSessions())
 	n.NoVote, n.SignInProblem = answer.GetNoVote(), answer.GetSignInProblem()
 	n.FilesProblem = answer.GetFilesProblem()
+	n.HasSendHook, n.SendHookProblem = answer.HasSendHook, answer.GetSendHookProblem()
 	n.CertificateProblem = answer.GetCertificateProblem()
 	n.RestartProblem, n.GossipProblems = answer.GetRestartProblem(), answer.GetGossipProblems()
 	n.NodeLoss = decodeLoss(answer.GetNodeLoss())

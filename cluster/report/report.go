@@ -86,6 +86,8 @@ type Sources struct {
 	RestartProblem func() error
 	// FilesProblem returns why the node can't write to its file storage, or nil. It may be nil.
 	FilesProblem func() error
+	// SendHook returns whether the node has a send hook, and its problem if it is failing. It may be nil.
+	SendHook func() (hasHook bool, problem string)
 	// SignInProblem returns why nobody can sign in at the node, or nil. It may be nil.
 	SignInProblem func() error
 	Now           func() time.Time // nil means time.Now
@@ -187,6 +189,10 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		if err := sources.SignInProblem(); err != nil {
 			n.SignInProblem = err.Error()
 		}
+	}
+	if sources.SendHook != nil {
+		hasHook, problem := sources.SendHook()
+		n.HasSendHook, n.SendHookProblem = &hasHook, problem
 	}
 	n.Certificates = encodeCertificates(sources.Certificates())
 	if sources.Backups != nil {

@@ -43,6 +43,8 @@ type Service struct {
 	// IsCutOff reports whether the node cannot reach the leaders of its log; nil means that it always can. It must be
 	// set before Open.
 	IsCutOff func() bool
+	// HasSendHook reports whether the node has a send hook; nil means that it is unknown. It must be set before Open.
+	HasSendHook func() bool
 
 	opened       chan struct{}
 	region       *region.Region
@@ -203,6 +205,9 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	if q.GetLastRows() {
 		reply.Loss = s.lossTo(q.GetRegion())
+		if s.HasSendHook != nil {
+			reply.HasSendHook = new(s.HasSendHook())
+		}
 		for _, shard := range s.region.Shards() {
 			c, err := shard.Confirmation(ctx, q.GetRegion())
 			if err != nil {

@@ -31,6 +31,8 @@ type Status struct {
 	// LossPercent is the share of that node's packets to this region that the direct link has recently lost, or 0.
 	LossPercent float64
 	LacksBBR    bool // that node sent them without BBR
+
+	HasSendHook *bool // whether that node has one; nil if it is unknown
 }
 
 // Statuses returns the status of the links to all other regions, by name. A region that does not answer before ctx
@@ -114,6 +116,9 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 	}
 	s.LossPercent = reply.GetLoss().GetPercent()
 	s.LacksBBR = reply.GetLoss().GetLacksBbr()
+	if reply != nil {
+		s.HasSendHook = reply.HasSendHook
+	}
 
 	shards := l.region.Shards()
 	if shardCount := len(reply.GetLastRows()); shardCount != len(shards) {

@@ -7,6 +7,7 @@
 //   - A request has every field that members would get, except the content that the hook must not see.
 //   - Only a failure of the hook is subject to AcceptsOnFailure. A rejection stands, whatever its message is.
 //   - Status 413 is a rejection, because the sender chooses the size of a request.
+//   - Problem reveals no part of the URL, the secret or a message.
 //
 // # Left to others
 //

@@ -50,6 +50,7 @@ type Hook struct {
 	cfg    Config
 	key    webhook.Key
 	client *http.Client
+	health health
 }
 
 // New returns a hook. It fails only for an invalid secret.
@@ -84,6 +85,15 @@ type Question struct {
 
 // Ask returns the sentence with which the hook rejects a message, or "" if it accepts it.
 func (h *Hook) Ask(ctx context.Context, q Question) (rejection string, err error) {
+	rejection, err = h.post(ctx, q)
+	if ctx.Err() == nil { // a sender who disconnects says nothing about the hook
+		h.health.record(err)
+	}
+	return rejection, err
+}
+
+// post sends one request, and reads its verdict.
+func (h *Hook) post(ctx context.Context, q Question) (rejection string, err error) {
 	body, err := h.encode(q)
 	if err != nil {
 		return "", err
@@ -145,7 +155,7 @@ func readVerdict(response *http.Response) (rejection string, err error) {
 	case http.StatusRequestEntityTooLarge: // as a failure, it would let a sender pad a message to avoid the check
 		return tooLargeReason, nil
 	default:
-		return "", fmt.Errorf("status %d: want 200 or 204", response.StatusCode)
+		return "", responseError(fmt.Sprintf("status %d: want 200 or 204", response.StatusCode))
 	}
 
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
@@ -157,7 +167,7 @@ func readVerdict(response *http.Response) (rejection string, err error) {
 		Message any   `json:"message"`
 	}
 	if err := json.Unmarshal(body, &verdict); err != nil || verdict.Accept == nil {
-		return "", errors.New(`invalid response: want {"accept": true}, or {"accept": false, "message": "..."}`)
+		return "", responseError(`invalid response: want {"accept": true}, or {"accept": false, "message": "..."}`)
 	}
 	if *verdict.Accept {
 		return "", nil

@@ -172,6 +172,7 @@ func TestSilentHookTimesOutWithoutRevealingItsURL(t *testing.T) {
 	_, err := hook.Ask(t.Context(), question())
 	require.Error(t, err)
 	require.NotContains(t, err.Error(), "private")
+	require.Equal(t, "no response within send_hook.timeout", causeOf(err))
 }
 
 func BenchmarkAsk(b *testing.B) {

@@ -50,6 +50,9 @@ type LinkStatus struct {
 	// LossPercent and LacksBBR describe the packets from Node to this region: see report.PacketLoss.
 	LossPercent float64 `json:"loss_percent,omitempty"`
 	LacksBBR    bool    `json:"lacks_bbr,omitempty"`
+
+	// HasSendHook says whether Node has a send hook. It is nil if that is unknown, as with an earlier version.
+	HasSendHook *bool `json:"has_send_hook,omitempty"`
 }
 
 // IsDown reports whether the other region can't be read. A congested link works, even while its lag is unknown.
@@ -126,6 +129,7 @@ func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 		s.Congested, s.DropsLargePackets = l.IsCongested, l.DropsLargePackets
 		s.LossPercent = l.LossPercent
 		s.LacksBBR = l.LacksBBR
+		s.HasSendHook = l.HasSendHook
 		s.RoundTripMS = float64(l.RoundTrip.Microseconds()) / 1000
 		if l.Err != nil {
 			s.Why = l.Err.Error()

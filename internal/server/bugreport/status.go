@@ -33,6 +33,7 @@ var statusFields = map[string]rule{
 	"nodes.certificate_problem":          keepPhrases,
 	"nodes.sign_in_problem":              keepPhrases,
 	"nodes.files_problem":                keepPhrases,
+	"nodes.send_hook_problem":            keepPhrases,
 	"nodes.url":                          keepOrigin,
 	"nodes.restart_problem":              keepSettingNames,
 	"shards.leader":                      keep,
@@ -94,7 +95,7 @@ var phrases = []string{
 	"stopped or partitioned", "stopped or unreachable", "hung", "overloaded", "no node is responding", "no response",
 	"gossip key differs", "clock", "disk", "older version", "earlier version", "does not support this command",
 	"commit log", "database", "duplicate node", "too large", "too slow", "is damaged", "is missing",
-	"not responding",
+	"not responding", "sent unchecked", "want 200 or 204", "invalid response", "DNS lookup failed",
 	// From the operating system and libraries.
 	"timed out", "timeout", "deadline exceeded", "canceled", "interrupt", "connection refused", "connection reset",
 	"no route to host", "no such host", "broken pipe", "EOF", "TLS handshake", "certificate", "expired",

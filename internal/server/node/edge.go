@@ -60,7 +60,11 @@ func edgePart(n *Node) part {
 			})
 			return nil
 		},
-		status: func(s *report.Sources) { s.Self, s.Misrouted = n.edge, n.misrouted },
+		status: func(s *report.Sources) {
+			s.Self = n.edge
+			s.Misrouted = n.misrouted
+			s.SendHook = n.sendHookStatus
+		},
 		run: func(ctx context.Context) {
 			n.edge.RecordSeen(ctx, homes.Day(n.cfg.Homes.Period), n.admin.CountsVisits)
 		},
@@ -108,6 +112,15 @@ func readSendHook(c *config.Config) (*edge.SendHook, error) {
 		return nil, fmt.Errorf("send_hook.%w", err) // the error names secret_file
 	}
 	return hook, nil
+}
+
+// sendHookStatus returns whether the node has a send hook, and its problem if it is failing.
+func (n *Node) sendHookStatus() (hasHook bool, problem string) {
+	hook := n.edge.SendHook()
+	if hook == nil {
+		return false, ""
+	}
+	return true, hook.Problem()
 }
 
 // clientHandler returns the handler for the edge listener, with the web client.

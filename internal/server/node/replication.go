@@ -19,6 +19,7 @@ func replicationPart(n *Node) part {
 		},
 		start: func(context.Context) error {
 			service.IsCutOff = n.edge.IsCutOff
+			service.HasSendHook = func() bool { return n.edge.SendHook() != nil }
 			service.Open(n.region, n.edge)
 			service.CarryDetours(n.links)
 			n.links.Follow(n.region, n.waitForLeadership)

@@ -54,6 +54,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addStorage(s)
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
+	l.addMissingSendHooks(s)
 	l.addHomes(s)
 	l.addSignUp(s.SignUp)
 	l.addUpgrade(s)
@@ -99,6 +100,9 @@ func (l *problemList) addNode(n report.Node) {
 	}
 	if n.SignInProblem != "" {
 		l.add(n.Name, "users cannot sign in: %s", n.SignInProblem)
+	}
+	if n.SendHookProblem != "" {
+		l.add(n.Name, "the send hook is failing, so %s: check the backend at send_hook.url", n.SendHookProblem)
 	}
 	for _, channel := range slices.Sorted(maps.Keys(n.FailedNotifications)) {
 		l.add(n.Name, "cannot notify users by %s: %s", channel, n.FailedNotifications[channel])

@@ -947,10 +947,11 @@ type GreetReply struct {
 	Failovers     []*logpb.Failover      `protobuf:"bytes,281,rep,name=failovers,proto3" json:"failovers,omitempty"`                       // the regions whose standby it is
 	ReadRows      []uint64               `protobuf:"varint,282,rep,packed,name=read_rows,json=readRows,proto3" json:"read_rows,omitempty"` // by shard: up to which row it has read the log of the region that asks
 	Reachable     []*ReachableRegion     `protobuf:"bytes,760,rep,name=reachable,proto3" json:"reachable,omitempty"`
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                  // those whose rooms its configuration lets it hold
-	CutOff        bool                   `protobuf:"varint,1040,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"` // this node cannot reach the leaders of its region, and another node may
-	Rollback      *logpb.Rollback        `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`            // of any shard; with version
-	Loss          *PacketLoss            `protobuf:"bytes,4000,opt,name=loss,proto3" json:"loss,omitempty"`                    // from this node to the region that asks; with last_rows
+	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                         // those whose rooms its configuration lets it hold
+	CutOff        bool                   `protobuf:"varint,1040,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"`                        // this node cannot reach the leaders of its region, and another node may
+	Rollback      *logpb.Rollback        `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                                   // of any shard; with version
+	Loss          *PacketLoss            `protobuf:"bytes,4000,opt,name=loss,proto3" json:"loss,omitempty"`                                           // from this node to the region that asks; with last_rows
+	HasSendHook   *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"` // of this node; with last_rows; absent from earlier versions
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1081,6 +1082,13 @@ func (x *GreetReply) GetLoss() *PacketLoss {
 		return x.Loss
 	}
 	return nil
+}
+
+func (x *GreetReply) GetHasSendHook() bool {
+	if x != nil && x.HasSendHook != nil {
+		return *x.HasSendHook
+	}
+	return false
 }
 
 // PacketLoss is what a node has recently lost of the packets that it sent on a direct link.
@@ -2283,7 +2291,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
-	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xfd\x03\n" +
+	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xb9\x04\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -2299,7 +2307,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x18\n" +
 	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\x124\n" +
 	"\brollback\x18\xe4\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\x12/\n" +
-	"\x04loss\x18\xa0\x1f \x01(\v2\x1a.parley.link.v1.PacketLossR\x04loss\"C\n" +
+	"\x04loss\x18\xa0\x1f \x01(\v2\x1a.parley.link.v1.PacketLossR\x04loss\x12(\n" +
+	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01B\x10\n" +
+	"\x0e_has_send_hook\"C\n" +
 	"\n" +
 	"PacketLoss\x12\x18\n" +
 	"\apercent\x18\x01 \x01(\x01R\apercent\x12\x1b\n" +
@@ -2580,6 +2590,7 @@ func file_region_link_linkpb_link_proto_init() {
 		return
 	}
 	file_region_link_linkpb_link_proto_msgTypes[10].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[13].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

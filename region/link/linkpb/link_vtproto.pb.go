@@ -914,6 +914,20 @@ func (m *GreetReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.HasSendHook != nil {
+		i--
+		if *m.HasSendHook {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x80
+		i--
+		dAtA[i] = 0xa0
+	}
 	if m.Loss != nil {
 		size, err := m.Loss.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -2651,6 +2665,9 @@ func (m *GreetReply) SizeVT() (n int) {
 	if m.Loss != nil {
 		l = m.Loss.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.HasSendHook != nil {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -5760,6 +5777,27 @@ func (m *GreetReply) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 4100:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field HasSendHook", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			b := bool(v != 0)
+			m.HasSendHook = &b
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

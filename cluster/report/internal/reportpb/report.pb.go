@@ -82,9 +82,11 @@ type Node struct {
 	Encryption          *Encryption            `protobuf:"bytes,1900,opt,name=encryption,proto3" json:"encryption,omitempty"`                               // unset if the node has no keys and the region has never encrypted
 	RestartProblem      string                 `protobuf:"bytes,3360,opt,name=restart_problem,json=restartProblem,proto3" json:"restart_problem,omitempty"` // why the node would not return from a restart
 	GossipProblems      []string               `protobuf:"bytes,3361,rep,name=gossip_problems,json=gossipProblems,proto3" json:"gossip_problems,omitempty"`
-	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"` // why the node can't write to its file storage
-	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`             // to the other nodes of the region
-	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`             // to other regions
+	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"`            // why the node can't write to its file storage
+	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`                        // to the other nodes of the region
+	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                        // to other regions
+	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`      // absent from earlier versions, and while the node starts
+	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"` // the effect and the cause, if the hook is failing
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -264,6 +266,20 @@ func (x *Node) GetLinkLoss() []*PacketLoss {
 		return x.LinkLoss
 	}
 	return nil
+}
+
+func (x *Node) GetHasSendHook() bool {
+	if x != nil && x.HasSendHook != nil {
+		return *x.HasSendHook
+	}
+	return false
+}
+
+func (x *Node) GetSendHookProblem() string {
+	if x != nil {
+		return x.SendHookProblem
+	}
+	return ""
 }
 
 // PacketLoss is what the node has recently lost of the packets that it sent to a node or a region.
@@ -1500,7 +1516,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xe7\a\n" +
+	"\vTellRequest\"\xd0\b\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1524,7 +1540,10 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\x0fgossip_problems\x18\xa1\x1a \x03(\tR\x0egossipProblems\x12$\n" +
 	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\x12:\n" +
 	"\tnode_loss\x18\xa0\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\bnodeLoss\x12:\n" +
-	"\tlink_loss\x18\xa1\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\blinkLoss\"S\n" +
+	"\tlink_loss\x18\xa1\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\blinkLoss\x12(\n" +
+	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01\x12+\n" +
+	"\x11send_hook_problem\x18\x85  \x01(\tR\x0fsendHookProblemB\x10\n" +
+	"\x0e_has_send_hook\"S\n" +
 	"\n" +
 	"PacketLoss\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\tR\x02to\x12\x18\n" +
@@ -1699,6 +1718,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 	if File_cluster_report_internal_reportpb_report_proto != nil {
 		return
 	}
+	file_cluster_report_internal_reportpb_report_proto_msgTypes[1].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
