@@ -117,6 +117,7 @@ test('the server says whether a room is archived or for announcements', () => {
   for (const [request, message] of [
     [{ t: 'send' }, 'Only owners can post in this room.'],
     [{ t: 'send', kind: 'edit' }, 'This room is archived.'],
+    [{ t: 'send', kind: 'delete' }, 'This message has already been deleted.'],
     [{ t: 'rename' }, 'This room is archived.'],
   ]) assert.equal(explain({ code: 'forbidden', message }, request), message);
 });

@@ -40,7 +40,7 @@ const RECOVERING = 'This room is being restored. Try again in a few minutes.';
 /** The actions that a room's zone or a ban can forbid. Only the server knows the cause. */
 const ZONED_ACTIONS = ['create', 'add', 'join', 'join_room', 'attach', 'forward'];
 /** The other actions that an archived room or an announcement room can forbid. The server says which it is. */
-const RESTRICTED_ACTIONS = ['message', 'edit', 'reaction', 'pin', 'unpin', 'rename', 'topic', 'invite'];
+const RESTRICTED_ACTIONS = ['message', 'edit', 'delete', 'reaction', 'pin', 'unpin', 'rename', 'topic', 'invite'];
 
 const USER = /^@?[A-Za-z0-9._:@-]{1,64}$/;
 const DATE = /^\d{4}-\d\d-\d\d(T.+)?$/;
