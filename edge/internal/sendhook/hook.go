@@ -63,6 +63,7 @@ func New(cfg Config) (*Hook, error) {
 		Timeout: cfg.Timeout,
 		Transport: &http.Transport{
 			Proxy:               http.ProxyFromEnvironment,
+			DialContext:         dial,
 			ForceAttemptHTTP2:   true,
 			MaxIdleConnsPerHost: idleConnections,
 			IdleConnTimeout:     time.Minute,

@@ -163,6 +163,22 @@ func TestManualStatesTheLargestRequest(t *testing.T) {
 	require.LessOrEqual(t, len(body), 256<<10, "backends are told to accept this much")
 }
 
+func TestResponseCountsEvenIfTheHookClosesWithoutReading(t *testing.T) {
+	for response, want := range map[string]string{"HTTP/1.0 413 Too Large\r\n\r\n": tooLargeReason, "": ""} {
+		hook := newHook(t, func(w http.ResponseWriter, _ *http.Request) {
+			conn, _, _ := http.NewResponseController(w).Hijack()
+			_, _ = io.WriteString(conn, response)
+			_ = conn.Close()
+		})
+		for range 30 { // the response races with the failing write
+			rejection, err := hook.Ask(t.Context(), largestQuestion())
+			require.Equal(t, want, rejection, err)
+			require.Equal(t, want == "", err != nil, err)
+			require.False(t, os.IsTimeout(err))
+		}
+	}
+}
+
 func TestSilentHookTimesOutWithoutRevealingItsURL(t *testing.T) {
 	hook := newHook(t, func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
