@@ -979,7 +979,7 @@ components:
     limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     conv: { type: string, pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$', description: 'A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`.' }
     user: { type: string, pattern: '^[A-Za-z0-9._:@-]{1,64}$' }
-    typedName: { type: string, minLength: 1, maxLength: 128, description: 'A username in any case or, with `display_names`, a display name.' }
+    typedName: { type: string, minLength: 1, maxLength: 128, description: 'A username in any case or, with `display_names`, a display name. A service must use the exact case.' }
     typedNames: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'At most 20 of the names in a request can be something other than an exact username.' }
     displayNames: { type: boolean, default: false, description: 'A person has typed the names, so they may be display names too.' }
     users: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/user' } }
@@ -995,7 +995,7 @@ components:
     invitationToken: { type: string, maxLength: 128 }
     text: { type: string, maxLength: 16384 }
     data: { type: string, maxLength: 87384, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', contentEncoding: base64, description: 'Up to 64 KiB of arbitrary binary data. It is opaque to the server. Webhooks use it for a layout, and encrypted conversations for the ciphertext.' }
-    mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list.' }
+    mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list.' }
     inThread: { type: boolean, description: 'The reply stays in its thread. The room doesn''t show it.' }
     counter: { type: integer, minimum: 0, maximum: 65535, description: 'Orders events within the same millisecond.' }
     epoch: { type: integer, minimum: 0, maximum: 2047, description: 'Takes precedence over `ts` when sorting. Defaults to 0. A new epoch begins after events whose timestamps are far in the future.' }

@@ -2049,7 +2049,7 @@ components:
       name: conv
       in: path
       required: true
-      description: A conversation ID, or `@` followed by a username in any case for a direct conversation. The name is matched against the users with whom you have one, and an ambiguous name is `not_found`. For a first message, it is matched as when you create a conversation
+      description: A conversation ID, or `@` followed by a username in any case for a direct conversation. The name is matched against the users with whom you have one, and an ambiguous name is `not_found`. For a first message, it is matched as when you create a conversation. A service must use the exact username
       schema: { type: string }
       examples:
         room: { value: b0010203-0405-4607-8809-0a0b0c0d0e0f }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/request"
@@ -28,6 +29,7 @@ func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *w
 		return api.Caller{}, request.Unavailable(0, "Authorization: cannot verify the token right now: try again")
 	}
 	c := api.Caller{User: identity.User, Holder: identity.User, IsUnchecked: scope != nil && scope.IsUnchecked}
+	c.IsService = identity.Role == auth.RoleService
 	if scope != nil {
 		c.Holder = fmt.Sprintf("%x", sha256.Sum256([]byte(token)))
 	}

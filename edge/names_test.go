@@ -3,6 +3,7 @@ package edge
 import (
 	"fmt"
 	"log/slog"
+	"net/http"
 	"net/url"
 	"testing"
 	"time"
@@ -138,4 +139,38 @@ func TestSearchResolvesNamesAndDays(t *testing.T) {
 	require.Len(t, body["results"], 1)
 	_, problem := find("tea", "Mars/Olympus")
 	require.Contains(t, problem, "time_zone: ")
+}
+
+func TestServiceNeverReachesAUserInAnotherCase(t *testing.T) {
+	t.Parallel()
+	n := start(t, func(c *Config) {
+		c.Directory = request.DirectoryAll
+		c.Admin = func(w http.ResponseWriter, r *http.Request, _, _ string, _ []byte) {
+			w.Header().Set("Was-Exact", r.Header.Get("Parley-Exact-User"))
+			w.WriteHeader(http.StatusNoContent)
+		}
+	})
+	o := n.newOrder()
+	n.named("xK9a", "Kim")
+	o.shop.isRefused(404, "POST", "/v1/conversations", `{"members":["Xk9A"]}`)
+	o.shop.isRefused(404, "POST", o.path+"/members", `{"users":["Xk9A"]}`)
+	o.shop.isRefused(404, "POST", o.path+"/members", `{"users":["KIM"],"display_names":true}`)
+	o.shop.must("POST", o.path+"/members", `{"users":["Kim"],"display_names":true}`)
+	o.shop.isRefused(404, "PATCH", o.path+"/members/Xk9A", `{"role":"owner"}`)
+	o.shop.isRefused(404, "DELETE", o.path+"/members/Xk9A", "")
+
+	o.shop.must("POST", "/v1/conversations/@xK9a/messages", `{"text":"for Kim"}`)
+	o.shop.isRefused(404, "POST", "/v1/conversations/@Xk9A/messages", `{"text":"for someone else"}`)
+	o.shop.isRefused(404, "GET", "/v1/conversations/@Xk9A/messages", "")
+
+	for sender, want := range map[*apiUser]string{o.shop: "Xk9A", o.ann: "xK9a"} {
+		sender.must("POST", o.path+"/messages", `{"text":"hello","mentions":["Xk9A","@here"]}`)
+		require.Equal(t, []any{want, "@room"}, sender.must("GET", o.path, "")["last"].(map[string]any)["mentions"])
+	}
+
+	for sender, want := range map[*apiUser]string{o.shop: "true", n.apiUser("root"): ""} {
+		sender.doc = nil
+		_, _, header := sender.call("POST", "/v1/admin/users/move", `{"user":"Xk9A"}`)
+		require.Equal(t, want, header.Get("Was-Exact"))
+	}
 }

@@ -1971,8 +1971,9 @@ type Send struct {
 	// The reply stays in its thread. The room doesn't show it.
 	InThread bool
 	// The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the
-	// server neither counts it nor notifies of it. The server corrects the case of usernames, stores `@here` and
-	// `@channel` as `@room`, and ignores non-members. An edit replaces the list. Decoding removes duplicates.
+	// server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent
+	// them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. Decoding
+	// removes duplicates.
 	Mentions []string
 	// Uploaded files to attach to the message. These are their IDs.
 	Files   []string

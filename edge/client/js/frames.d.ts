@@ -232,7 +232,7 @@ export type SendRequest = {
   ref?: string;
   /** The `thread` of the event in `ref`, if it has one. The server needs it for events from before its region had the conversation. */
   thread?: string;
-  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. */
+  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. */
   mentions?: Array<string>;
   /** The reply stays in its thread. The room doesn't show it. */
   in_thread?: boolean;
@@ -871,7 +871,7 @@ export type EventFrame = {
   ref?: string;
   /** The first event in the thread. Omitted if it is the same as `ref`. */
   thread?: string;
-  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. */
+  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. */
   mentions?: Array<string>;
   files?: Array<File>;
   /** The original author of a forwarded message. */

@@ -28,6 +28,10 @@ func AdminRoutes(admin AdminFunc) []Route {
 	}
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		c := callOf(r)
+		if c.isService {
+			r = r.Clone(r.Context())
+			r.Header.Set("Parley-Exact-User", "true")
+		}
 		admin(w, r, c.user, strings.TrimPrefix(r.URL.Path, AdminPrefix), c.body)
 	}
 	return []Route{

@@ -23,7 +23,7 @@ func (h *handler) inConversation(
 	r *http.Request, s *tokenSession, fields frameFields, do func() (answer, *wire.Error),
 ) (answer, *wire.Error) {
 	a, failure := do()
-	if name, isMissing := missingDirect(r, failure); isMissing {
+	if name, isMissing := missingDirect(r, failure); isMissing && h.mayGuessCase(r) {
 		if user, err := h.server.ResolveUser(r.Context(), name); err == nil && user != name {
 			fields.set("conv", event.Direct(s.user, user).String())
 			if a, second := do(); second == nil || second.Code != wire.CodeNotFound {
@@ -32,6 +32,12 @@ func (h *handler) inConversation(
 		}
 	}
 	return a, failure
+}
+
+// mayGuessCase reports whether a request is known to come from someone other than a service.
+func (h *handler) mayGuessCase(r *http.Request) bool {
+	caller, failure := h.server.Authenticate(r.Context(), callOf(r).token)
+	return failure == nil && !caller.IsService
 }
 
 // sendFirst creates the direct conversation with the user whom a name means, and sends a message to it.

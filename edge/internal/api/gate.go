@@ -51,6 +51,8 @@ type call struct {
 	user   string
 	holder string // see Caller; not set with policy.ByFrame
 	body   []byte
+
+	isService bool // see Caller; not set with policy.ByFrame
 }
 
 type callKey struct{}
@@ -157,6 +159,7 @@ func (h *handler) authorize(ctx context.Context, route *Route, r *http.Request, 
 		return failure
 	}
 	c.user, c.holder = caller.User, caller.Holder
+	c.isService = caller.IsService
 	return caller.Admit(route.Pattern, route.Policy)
 }
 

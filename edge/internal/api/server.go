@@ -54,6 +54,8 @@ type Caller struct {
 	Holder string
 	// IsUnchecked means that the token belongs to a bot that only its home region knows so far.
 	IsUnchecked bool
+	// IsService means that the token belongs to an app's backend, whose usernames are always exact.
+	IsService bool
 	// Admit returns an error if they may not send a request now. Otherwise it charges the request to their rate limits.
 	Admit func(route string, p policy.Policy) *wire.Error
 }

@@ -56,6 +56,7 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 		Files:        attached,
 		Forwarded:    forwarded,
 		AsMember:     s.isParticipant(), // they may have inherited the room
+		ExactNames:   s.isService(),
 	}
 	if hook := s.SendHook(); (hook != nil && s.Role != auth.RoleService) || s.hooked.count.Load() > 0 {
 		s.startHooked(hook, &hookedSend{frame: f, event: x, receivedAt: receivedAt})

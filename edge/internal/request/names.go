@@ -26,6 +26,8 @@ const maxDirectoryLookups = 20
 //
 // Unlike Bindings.ResolveUser, it lists nobody whom the directory hides. It finds a hidden user only by their whole
 // username: as typed, in lowercase, or in the only spelling that exists.
+//
+// For a service, nothing matches in another case.
 type nameResolver struct {
 	*Session
 
@@ -55,6 +57,10 @@ func (r *nameResolver) resolve(ctx context.Context, name string) (string, error)
 
 // matches returns the users who match a name best.
 func (r *nameResolver) matches(ctx context.Context, name string) (users []string, err error) {
+	if r.isService() {
+		return r.exactMatches(ctx, name)
+	}
+
 	if event.CheckUser(name) == nil {
 		if isExact, err := r.exists(ctx, name); err != nil || isExact {
 			return []string{name}, err
@@ -88,6 +94,26 @@ func (r *nameResolver) matches(ctx context.Context, name string) (users []string
 		return exact, err
 	}
 	return folded, err
+}
+
+// exactMatches returns the user with exactly that username, or else those with exactly that display name.
+func (r *nameResolver) exactMatches(ctx context.Context, name string) (users []string, err error) {
+	if event.CheckUser(name) == nil {
+		if isExact, err := r.exists(ctx, name); err != nil || isExact {
+			return []string{name}, err
+		}
+	}
+	if !r.hasDisplayNames {
+		return nil, nil
+	}
+
+	profiles, err := r.lookUp(ctx, name)
+	for _, x := range profiles {
+		if x.GetName() == name {
+			users = append(users, x.GetUser())
+		}
+	}
+	return users, err
 }
 
 // onlySpelling returns the user who has a username in another case, unless there are several. Single sign-on keeps the

@@ -96,6 +96,9 @@ type Session struct {
 // conversations than their own.
 func (s *Session) isParticipant() bool { return s.Role == auth.RoleParticipant }
 
+// isService reports whether the sender is an app's backend. Its usernames are IDs, whose case must not be guessed.
+func (s *Session) isService() bool { return s.Role == auth.RoleService }
+
 // checkKnownMember refuses a conversation if the hub does not know the user as a member. It needs no query, but the hub
 // may learn of a removal late, and knows nothing about sessions without a Subscriber. Reads from the commit log must
 // therefore check the member too.

@@ -26,7 +26,7 @@ types:
     type: string
     min: 1
     max: event.MaxDisplayName
-    description: A username in any case or, with `display_names`, a display name.
+    description: A username in any case or, with `display_names`, a display name. A service must use the exact case.
   - name: typedNames
     type: array
     items: typedName

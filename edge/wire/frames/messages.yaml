@@ -179,8 +179,8 @@ types:
     read: r.users($name, $min, $max)
     description: >-
       The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the
-      server neither counts it nor notifies of it. The server corrects the case of usernames, stores `@here` and
-      `@channel` as `@room`, and ignores non-members. An edit replaces the list.
+      server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent
+      them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list.
   - { name: inThread, type: boolean, description: "The reply stays in its thread. The room doesn't show it." }
   - name: counter
     type: integer

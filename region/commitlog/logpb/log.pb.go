@@ -157,8 +157,9 @@ type Event struct {
 	Mentions      []string               `protobuf:"bytes,380,rep,name=mentions,proto3" json:"mentions,omitempty"`                             // from version 3 on
 	ThreadOrigin  string                 `protobuf:"bytes,381,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // from version 3 on
 	ThreadSeq     uint64                 `protobuf:"varint,382,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
-	AsMember      bool                   `protobuf:"varint,19,opt,name=as_member,json=asMember,proto3" json:"as_member,omitempty"` // only in a command: the sender has no owner's rights; from version 7 on
-	Forwarded     string                 `protobuf:"bytes,830,opt,name=forwarded,proto3" json:"forwarded,omitempty"`               // the author of the original message, if it was forwarded; from version 3 on
+	AsMember      bool                   `protobuf:"varint,19,opt,name=as_member,json=asMember,proto3" json:"as_member,omitempty"`       // only in a command: the sender has no owner's rights; from version 7 on
+	ExactNames    bool                   `protobuf:"varint,20,opt,name=exact_names,json=exactNames,proto3" json:"exact_names,omitempty"` // only in a command: the case of mentions isn't corrected; from version 8 on
+	Forwarded     string                 `protobuf:"bytes,830,opt,name=forwarded,proto3" json:"forwarded,omitempty"`                     // the author of the original message, if it was forwarded; from version 3 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -357,6 +358,13 @@ func (x *Event) GetThreadSeq() uint64 {
 func (x *Event) GetAsMember() bool {
 	if x != nil {
 		return x.AsMember
+	}
+	return false
+}
+
+func (x *Event) GetExactNames() bool {
+	if x != nil {
+		return x.ExactNames
 	}
 	return false
 }
@@ -7805,7 +7813,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xb0\x05\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xd1\x05\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -7833,7 +7841,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\rthread_origin\x18\xfd\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
 	"\n" +
 	"thread_seq\x18\xfe\x02 \x01(\x04R\tthreadSeq\x12\x1b\n" +
-	"\tas_member\x18\x13 \x01(\bR\basMember\x12\x1d\n" +
+	"\tas_member\x18\x13 \x01(\bR\basMember\x12\x1f\n" +
+	"\vexact_names\x18\x14 \x01(\bR\n" +
+	"exactNames\x12\x1d\n" +
 	"\tforwarded\x18\xbe\x06 \x01(\tR\tforwarded\"\xa1\x01\n" +
 	"\aChanges\x12\"\n" +
 	"\x02of\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x02of\x12,\n" +

@@ -8,14 +8,14 @@ import (
 )
 
 // resolveMentions returns mentions with the usernames as the members spell them, without duplicates. A name stays as it
-// is if it exactly matches a current or former member, or if it matches no member or several.
-func (t *txn) resolveMentions(c *conversation, names []string) ([]string, error) {
+// is if it exactly matches a current or former member, if it matches no member or several, or with areExact.
+func (t *txn) resolveMentions(c *conversation, names []string, areExact bool) ([]string, error) {
 	if t.version < versionMentionCase || len(names) == 0 || len(names) > event.MaxMentions {
 		return names, nil
 	}
 	users := make([]string, 0, len(names))
 	for _, name := range names {
-		user, err := t.resolveMention(c, name)
+		user, err := t.resolveMention(c, name, areExact)
 		if err != nil {
 			return nil, err
 		}
@@ -26,7 +26,7 @@ func (t *txn) resolveMentions(c *conversation, names []string) ([]string, error)
 	return users, nil
 }
 
-func (t *txn) resolveMention(c *conversation, name string) (string, error) {
+func (t *txn) resolveMention(c *conversation, name string, isExact bool) (string, error) {
 	if name == event.MentionRoom || event.CheckUser(name) != nil {
 		return name, nil
 	}
@@ -36,6 +36,10 @@ func (t *txn) resolveMention(c *conversation, name string) (string, error) {
 	if slices.Contains([]string{event.MentionRoom, "@here", "@channel"}, strings.ToLower(name)) {
 		return event.MentionRoom, nil
 	}
+	if isExact && t.version >= versionExactMentions {
+		return name, nil
+	}
+
 	spellings, err := t.spellings(membershipKey(c.id, ""), name)
 	if err != nil {
 		return "", err

@@ -85,7 +85,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 			return Result{}, err
 		}
 	}
-	if e.Mentions, err = t.resolveMentions(c, e.Mentions); err != nil {
+	if e.Mentions, err = t.resolveMentions(c, e.Mentions, x.GetExactNames()); err != nil {
 		return Result{}, err
 	}
 	t.assignSeq(c, e)

@@ -238,6 +238,8 @@ const (
 const (
 	// versionKeptKeys is the first version that keeps an idempotency key until the last of its events is dropped.
 	versionKeptKeys = 8
+	// versionExactMentions is the first version in which a sender can keep the case of their mentions.
+	versionExactMentions = 8
 	// versionRelayedEvents is the first version in which replicas pass on the events of a former replica: see
 	// former_replicas.go.
 	versionRelayedEvents = 8
