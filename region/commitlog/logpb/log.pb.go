@@ -1324,17 +1324,19 @@ func (x *Gap) GetUpto() uint64 {
 
 // ReadMark is the cursor up to which a user has read a conversation. Marks are merged by the maximum for each origin.
 type ReadMark struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"` // unset in a snapshot or ConversationInfo
-	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	Upto          []*Pos                 `protobuf:"bytes,3,rep,name=upto,proto3" json:"upto,omitempty"`
-	Members       uint32                 `protobuf:"varint,4,opt,name=members,proto3" json:"members,omitempty"`                              // in a row: the number of members
-	DmSettings    *DMSettings            `protobuf:"bytes,60,opt,name=dm_settings,json=dmSettings,proto3" json:"dm_settings,omitempty"`      // in a direct conversation, from version 3 on
-	Private       bool                   `protobuf:"varint,150,opt,name=private,proto3" json:"private,omitempty"`                            // in a row: only the user themselves receives it
-	Others        []string               `protobuf:"bytes,300,rep,name=others,proto3" json:"others,omitempty"`                               // in Command.read_marks: further users with the same mark
-	RaisedAfter   uint64                 `protobuf:"varint,280,opt,name=raised_after,json=raisedAfter,proto3" json:"raised_after,omitempty"` // in the state: the number of the last row before the mark was raised
-	RoomOnly      bool                   `protobuf:"varint,1700,opt,name=room_only,json=roomOnly,proto3" json:"room_only,omitempty"`         // in a command, from version 4 on: replies that stay in their thread remain unread
-	Thread        *ThreadMark            `protobuf:"bytes,1701,opt,name=thread,proto3" json:"thread,omitempty"`                              // in a row or replication item, from version 4 on: this has changed instead of upto
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Conv        []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"` // unset in a snapshot or ConversationInfo
+	User        string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Upto        []*Pos                 `protobuf:"bytes,3,rep,name=upto,proto3" json:"upto,omitempty"`
+	Members     uint32                 `protobuf:"varint,4,opt,name=members,proto3" json:"members,omitempty"`                              // in a row: the number of members
+	DmSettings  *DMSettings            `protobuf:"bytes,60,opt,name=dm_settings,json=dmSettings,proto3" json:"dm_settings,omitempty"`      // in a direct conversation, from version 3 on
+	Private     bool                   `protobuf:"varint,150,opt,name=private,proto3" json:"private,omitempty"`                            // in a row: only the user themselves receives it
+	Others      []string               `protobuf:"bytes,300,rep,name=others,proto3" json:"others,omitempty"`                               // in Command.read_marks: further users with the same mark
+	RaisedAfter uint64                 `protobuf:"varint,280,opt,name=raised_after,json=raisedAfter,proto3" json:"raised_after,omitempty"` // in the state: the number of the last row before the mark was raised
+	RoomOnly    bool                   `protobuf:"varint,1700,opt,name=room_only,json=roomOnly,proto3" json:"room_only,omitempty"`         // in a command, from version 4 on: replies that stay in their thread remain unread
+	Thread      *ThreadMark            `protobuf:"bytes,1701,opt,name=thread,proto3" json:"thread,omitempty"`                              // in a row or replication item, from version 4 on: this has changed instead of upto
+	// In the state and in snapshots, from version 8 on: the part of upto that joins have marked as read, if it is known.
+	Joined        []*Pos `protobuf:"bytes,3900,rep,name=joined,proto3" json:"joined,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1435,6 +1437,13 @@ func (x *ReadMark) GetRoomOnly() bool {
 func (x *ReadMark) GetThread() *ThreadMark {
 	if x != nil {
 		return x.Thread
+	}
+	return nil
+}
+
+func (x *ReadMark) GetJoined() []*Pos {
+	if x != nil {
+		return x.Joined
 	}
 	return nil
 }
@@ -7933,7 +7942,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x03Gap\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x12\n" +
-	"\x04upto\x18\x03 \x01(\x04R\x04upto\"\xda\x02\n" +
+	"\x04upto\x18\x03 \x01(\x04R\x04upto\"\x87\x03\n" +
 	"\bReadMark\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12&\n" +
@@ -7945,7 +7954,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06others\x18\xac\x02 \x03(\tR\x06others\x12\"\n" +
 	"\fraised_after\x18\x98\x02 \x01(\x04R\vraisedAfter\x12\x1c\n" +
 	"\troom_only\x18\xa4\r \x01(\bR\broomOnly\x122\n" +
-	"\x06thread\x18\xa5\r \x01(\v2\x19.parley.log.v1.ThreadMarkR\x06thread\"\xac\x01\n" +
+	"\x06thread\x18\xa5\r \x01(\v2\x19.parley.log.v1.ThreadMarkR\x06thread\x12+\n" +
+	"\x06joined\x18\xbc\x1e \x03(\v2\x12.parley.log.v1.PosR\x06joined\"\xac\x01\n" +
 	"\n" +
 	"ThreadMark\x12&\n" +
 	"\x04root\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x04root\x12&\n" +
@@ -8778,203 +8788,204 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	76,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	76,  // 25: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	76,  // 26: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	76,  // 27: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	76,  // 28: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	76,  // 29: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	76,  // 30: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
-	18,  // 31: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
-	18,  // 32: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	76,  // 33: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	76,  // 34: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	76,  // 35: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	84,  // 36: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	21,  // 37: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
-	22,  // 38: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	63,  // 39: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
-	32,  // 40: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	85,  // 41: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	86,  // 42: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
-	2,   // 43: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	39,  // 44: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	39,  // 45: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	40,  // 46: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	87,  // 47: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
-	39,  // 48: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	39,  // 49: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	43,  // 50: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
-	13,  // 51: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	38,  // 52: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	43,  // 53: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	36,  // 54: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	37,  // 55: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	35,  // 56: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	88,  // 57: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	89,  // 58: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	90,  // 59: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	88,  // 60: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	39,  // 61: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	91,  // 62: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	92,  // 63: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	93,  // 64: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	94,  // 65: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	95,  // 66: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	96,  // 67: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
-	23,  // 68: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	97,  // 69: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	97,  // 70: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	98,  // 71: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	98,  // 72: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	99,  // 73: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	100, // 74: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
-	13,  // 75: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
-	15,  // 76: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	39,  // 77: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	39,  // 78: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	39,  // 79: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	101, // 80: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	61,  // 81: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	102, // 82: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
-	28,  // 83: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	33,  // 84: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
-	29,  // 85: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
-	30,  // 86: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
-	31,  // 87: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	103, // 88: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
-	25,  // 89: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
-	25,  // 90: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
-	34,  // 91: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	46,  // 92: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	48,  // 93: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	62,  // 94: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	56,  // 95: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	58,  // 96: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	43,  // 97: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
-	32,  // 98: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	60,  // 99: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	53,  // 100: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	61,  // 101: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	85,  // 102: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	104, // 103: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	105, // 104: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	24,  // 105: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	76,  // 106: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	106, // 107: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	43,  // 108: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	43,  // 109: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	76,  // 110: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	10,  // 111: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	76,  // 112: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 113: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	76,  // 114: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	6,   // 115: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	76,  // 116: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	82,  // 117: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	6,   // 118: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	6,   // 119: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	41,  // 120: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	42,  // 121: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 122: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 123: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	107, // 124: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	23,  // 125: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	46,  // 126: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	97,  // 127: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	100, // 128: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	49,  // 129: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	25,  // 130: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	93,  // 131: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	91,  // 132: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	88,  // 133: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	90,  // 134: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	103, // 135: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	58,  // 136: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	96,  // 137: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	45,  // 138: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	76,  // 139: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	76,  // 140: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	84,  // 141: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	47,  // 142: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	46,  // 143: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	47,  // 144: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	54,  // 145: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	55,  // 146: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	52,  // 147: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	84,  // 148: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	108, // 149: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	50,  // 150: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	51,  // 151: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	51,  // 152: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	84,  // 153: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	76,  // 154: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	54,  // 155: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	55,  // 156: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	52,  // 157: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	76,  // 158: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	76,  // 159: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	76,  // 160: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	76,  // 161: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	57,  // 162: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	57,  // 163: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	57,  // 164: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	57,  // 165: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	106, // 166: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	59,  // 167: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 168: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	59,  // 169: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 170: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 171: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	65,  // 172: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	64,  // 173: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 174: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	76,  // 175: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 176: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 177: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	66,  // 178: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 179: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	109, // 180: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	44,  // 181: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	76,  // 182: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	76,  // 183: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	76,  // 184: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	70,  // 185: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	69,  // 186: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 187: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	76,  // 188: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	76,  // 189: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 190: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	81,  // 191: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	82,  // 192: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	83,  // 193: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	80,  // 194: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	76,  // 195: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 196: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	27,  // 197: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	76,  // 198: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	76,  // 199: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	32,  // 200: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	85,  // 201: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	86,  // 202: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	73,  // 203: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	87,  // 204: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	73,  // 205: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	75,  // 206: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 207: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 208: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	109, // 209: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	44,  // 210: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 211: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	76,  // 212: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 213: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 214: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	81,  // 215: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	82,  // 216: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	217, // [217:217] is the sub-list for method output_type
-	217, // [217:217] is the sub-list for method input_type
-	217, // [217:217] is the sub-list for extension type_name
-	217, // [217:217] is the sub-list for extension extendee
-	0,   // [0:217] is the sub-list for field type_name
+	76,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
+	76,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	76,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	76,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	76,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	76,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	76,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	18,  // 32: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
+	18,  // 33: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
+	76,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	76,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	76,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	84,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	21,  // 38: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
+	22,  // 39: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
+	63,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	32,  // 41: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	85,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	86,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	2,   // 44: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
+	39,  // 45: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	39,  // 46: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	40,  // 47: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
+	87,  // 48: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	39,  // 49: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	39,  // 50: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	43,  // 51: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	13,  // 52: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
+	38,  // 53: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	43,  // 54: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	36,  // 55: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	37,  // 56: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	35,  // 57: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	88,  // 58: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	89,  // 59: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	90,  // 60: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	88,  // 61: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	39,  // 62: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	91,  // 63: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	92,  // 64: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	93,  // 65: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	94,  // 66: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	95,  // 67: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	96,  // 68: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	23,  // 69: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
+	97,  // 70: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	97,  // 71: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	98,  // 72: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	98,  // 73: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	99,  // 74: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	100, // 75: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	13,  // 76: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
+	15,  // 77: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
+	39,  // 78: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	39,  // 79: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	39,  // 80: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	101, // 81: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	61,  // 82: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	102, // 83: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	28,  // 84: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
+	33,  // 85: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	29,  // 86: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
+	30,  // 87: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
+	31,  // 88: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
+	103, // 89: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	25,  // 90: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
+	25,  // 91: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
+	34,  // 92: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	46,  // 93: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	48,  // 94: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	62,  // 95: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	56,  // 96: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	58,  // 97: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	43,  // 98: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	32,  // 99: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
+	60,  // 100: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	53,  // 101: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	61,  // 102: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	85,  // 103: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	104, // 104: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	105, // 105: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	24,  // 106: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	76,  // 107: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	106, // 108: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	43,  // 109: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	43,  // 110: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	76,  // 111: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 112: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	76,  // 113: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 114: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	76,  // 115: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 116: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	76,  // 117: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	82,  // 118: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 119: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 120: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	41,  // 121: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	42,  // 122: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 123: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 124: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	107, // 125: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	23,  // 126: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	46,  // 127: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	97,  // 128: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	100, // 129: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	49,  // 130: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	25,  // 131: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	93,  // 132: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	91,  // 133: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	88,  // 134: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	90,  // 135: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	103, // 136: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	58,  // 137: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	96,  // 138: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	45,  // 139: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	76,  // 140: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	76,  // 141: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	84,  // 142: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	47,  // 143: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	46,  // 144: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	47,  // 145: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	54,  // 146: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	55,  // 147: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	52,  // 148: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	84,  // 149: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	108, // 150: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	50,  // 151: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	51,  // 152: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	51,  // 153: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	84,  // 154: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	76,  // 155: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	54,  // 156: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	55,  // 157: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	52,  // 158: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	76,  // 159: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	76,  // 160: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	76,  // 161: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	76,  // 162: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	57,  // 163: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	57,  // 164: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	57,  // 165: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	57,  // 166: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	106, // 167: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	59,  // 168: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 169: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	59,  // 170: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 171: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 172: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	65,  // 173: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	64,  // 174: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 175: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	76,  // 176: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 177: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 178: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	66,  // 179: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 180: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	109, // 181: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	44,  // 182: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	76,  // 183: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	76,  // 184: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	76,  // 185: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	70,  // 186: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	69,  // 187: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 188: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	76,  // 189: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	76,  // 190: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 191: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	81,  // 192: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	82,  // 193: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	83,  // 194: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	80,  // 195: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	76,  // 196: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 197: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	27,  // 198: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	76,  // 199: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	76,  // 200: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	32,  // 201: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	85,  // 202: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	86,  // 203: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	73,  // 204: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	87,  // 205: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	73,  // 206: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	75,  // 207: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 208: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 209: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	109, // 210: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	44,  // 211: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 212: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	76,  // 213: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 214: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 215: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	81,  // 216: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	82,  // 217: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	218, // [218:218] is the sub-list for method output_type
+	218, // [218:218] is the sub-list for method input_type
+	218, // [218:218] is the sub-list for extension type_name
+	218, // [218:218] is the sub-list for extension extendee
+	0,   // [0:218] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

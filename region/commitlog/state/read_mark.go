@@ -85,7 +85,7 @@ func (t *txn) raiseReadMark(c *conversation, user string, upto event.Cursor) (ev
 	return have, t.putReadMark(c, m, have)
 }
 
-// raiseReadMarks is raiseReadMark for several users.
+// raiseReadMarks is raiseReadMark for the users of a join.
 func (t *txn) raiseReadMarks(c *conversation, memberships []*logpb.Membership, upto event.Cursor) error {
 	users := make([]string, len(memberships))
 	for i, membership := range memberships {
@@ -100,7 +100,8 @@ func (t *txn) raiseReadMarks(c *conversation, memberships []*logpb.Membership, u
 		if m == nil {
 			m = &logpb.ReadMark{User: user}
 		}
-		if have := logpb.ToCursor(m.GetUpto()); !have.Covers(upto) {
+		isRecorded := t.recordJoin(m, upto, max(c.memberCount(), len(users)))
+		if have := logpb.ToCursor(m.GetUpto()); isRecorded || !have.Covers(upto) {
 			if err := t.putReadMark(c, m, have.Max(upto)); err != nil {
 				return err
 			}

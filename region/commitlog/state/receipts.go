@@ -8,6 +8,23 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
+// maxJoinedMarks is the number of members above which joins aren't recorded in read marks. Such a room has no receipts,
+// and its snapshots are large already.
+const maxJoinedMarks = 100
+
+// recordJoin notes in a read mark that a join has marked events as read, and reports whether that has changed it. A
+// replica that starts later lacks the join's event, and couldn't tell otherwise whether the user has read anything.
+func (t *txn) recordJoin(m *logpb.ReadMark, upto event.Cursor, members int) bool {
+	joined := logpb.ToCursor(m.GetJoined())
+	isNeeded := members <= maxJoinedMarks || len(joined) > 0
+	if t.version < versionJoinedMarks || !isNeeded || joined.Covers(upto) {
+		return false
+	}
+
+	m.Joined = logpb.FromCursor(joined.Max(upto))
+	return true
+}
+
 // Receipts returns the given members' read marks, as far as other members may see them. It returns none if the
 // conversation has more than maxMembers, or if a user of a direct conversation has blocked the other.
 func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int) (marks []*logpb.ReadMark, err error) {
@@ -24,16 +41,16 @@ func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int
 	}
 	events := make(map[event.ID]*event.Event) // a cache, because most marks end at the same few events
 	for _, member := range members {
-		upto, err := r.ReadUpTo(conv, member.User)
+		m, err := r.readMark(conv, member.User)
 		if err != nil {
 			return nil, err
 		}
-		hasRead, err := r.hasRead(conv, member.User, upto, events)
+		hasRead, err := r.hasRead(c, member.User, m, events)
 		if err != nil {
 			return nil, err
 		}
 		if hasRead {
-			marks = append(marks, &logpb.ReadMark{User: member.User, Upto: logpb.FromCursor(upto)})
+			marks = append(marks, &logpb.ReadMark{User: member.User, Upto: m.GetUpto()})
 		}
 	}
 	return marks, nil
@@ -42,21 +59,23 @@ func (r Reader) Receipts(conv event.Conv, members []event.Member, maxMembers int
 // hasRead reports whether a user's read mark certainly covers more than their joins have marked as read. events caches
 // the events that have been loaded so far.
 func (r Reader) hasRead(
-	conv event.Conv, user string, mark event.Cursor, events map[event.ID]*event.Event,
+	c *conversation, user string, m *logpb.ReadMark, events map[event.ID]*event.Event,
 ) (bool, error) {
-	var unproven event.Cursor
+	mark := logpb.ToCursor(m.GetUpto())
+	unproven := logpb.ToCursor(m.GetJoined())
 	for _, pos := range mark {
 		id := event.ID(pos)
 		last, isKnown := events[id]
 		if !isKnown {
 			var err error
-			if last, err = r.Event(conv, id); err != nil {
+			if last, err = r.Event(c.id, id); err != nil {
 				return false, err
 			}
 			events[id] = last
 		}
 		isUser := func(m event.Member) bool { return m.User == user }
 		switch {
+		case last == nil && len(m.GetJoined()) > 0 && c.isBelowHistoryStart(id): // unproven covers it if it is a join
 		case last == nil: // it precedes this replica or has expired, and may be a join
 			unproven = unproven.Max(event.Cursor{pos})
 		case last.Kind == event.KindJoin && slices.ContainsFunc(last.Members, isUser):

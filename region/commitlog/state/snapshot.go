@@ -241,7 +241,11 @@ func (t *txn) addReadMarks(c *conversation, marks []*logpb.ReadMark) error {
 		}
 		last = m.GetUser()
 		if upto := logpb.ToCursor(m.GetUpto()); len(upto) > 0 {
-			if err := t.putReadMark(c, &logpb.ReadMark{User: last}, upto); err != nil {
+			stored := &logpb.ReadMark{User: last}
+			if t.version >= versionJoinedMarks {
+				stored.Joined = m.GetJoined()
+			}
+			if err := t.putReadMark(c, stored, upto); err != nil {
 				return err
 			}
 		}

@@ -240,6 +240,8 @@ const (
 	versionKeptKeys = 8
 	// versionExactMentions is the first version in which a sender can keep the case of their mentions.
 	versionExactMentions = 8
+	// versionJoinedMarks is the first version whose read marks say how far joins have raised them: see receipts.go.
+	versionJoinedMarks = 8
 	// versionRelayedEvents is the first version in which replicas pass on the events of a former replica: see
 	// former_replicas.go.
 	versionRelayedEvents = 8

@@ -1,0 +1,44 @@
+package scenarios
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// addAndWait adds a user to a room, and waits until their region has the join.
+func (w *world) addAndWait(t *testing.T, by *worldtest.User, room event.Conv, added *worldtest.User) {
+	t.Helper()
+	require.NoError(t, by.Add(t.Context(), room, added.Name))
+	w.WaitUntil("the room has arrived", func(ctx context.Context) error {
+		_, err := added.Info(ctx, room)
+		return err
+	})
+}
+
+func TestFirstMemberFromARegionGetsTheMarks(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		ann, ben, eva := w.Region("aa").SignIn("ann"), w.Region("aa").SignIn("ben"), w.Region("bb").SignIn("eva")
+		room := ann.CreateRoom("ticket", ben)
+		marksFor := func(u *worldtest.User) []wire.MemberMark {
+			members, err := u.Members(t.Context(), wire.Members{Conv: room, Limit: wire.MaxPage})
+			require.NoError(t, err)
+			return members.Marks
+		}
+
+		read := event.Cursor{event.Pos(ann.Say(room, "help"))}
+		ben.WaitFor(room, "help")
+		require.NoError(t, ben.Mark(room, read))
+		w.Eventually("ben has read it", func() bool { return len(marksFor(ann)) > 0 })
+		w.addAndWait(t, ann, room, w.Region("aa").SignIn("cyd"))
+
+		w.addAndWait(t, ann, room, eva)
+		w.Cut("aa", "bb")
+		require.Equal(t, []wire.MemberMark{{From: "ben", Upto: read}}, marksFor(eva), "cyd has only joined")
+	})
+}
