@@ -1064,7 +1064,8 @@ type Conversation struct {
 	// so derive a title from the members.
 	Group bool
 	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is
-	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.
+	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only
+	// another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
 	// LatestMessage covers that case.
 	LastMessage *event.Event
 }

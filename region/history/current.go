@@ -26,6 +26,31 @@ func (h *History) HasCurrentState(ctx context.Context, conv event.Conv) (bool, e
 	return c != nil && len(c.HistoryStart) == 0, err
 }
 
+// LastMessage returns a conversation's state.View.LastMessage from whichever region has it. It returns nil if there is
+// none, or without HasCurrentState.
+func (h *History) LastMessage(ctx context.Context, conv event.Conv, member string) (*event.Event, error) {
+	if isSupported, err := h.HasCurrentState(ctx, conv); err != nil || !isSupported {
+		return nil, err
+	}
+
+	// It reads a few, because the history region may not know yet that the latest is deleted.
+	page, err := h.Page(ctx, conv, Query{Select: state.RoomMessages, Limit: 3, Bytes: event.MaxText, Member: member})
+	if err != nil {
+		return nil, err
+	}
+
+	for i, e := range slices.Backward(page.Events) {
+		if e.Kind != event.KindMessage || e.InThread || !e.HasContent() {
+			continue
+		}
+		if edit := page.Changes[i].Edit; edit != nil {
+			return withEdit(e, edit), nil
+		}
+		return e, nil
+	}
+	return nil, nil
+}
+
 // addChanges sets page.Changes, which so far has those from other regions, and shortens the page to q.Bytes.
 func (h *History) addChanges(ctx context.Context, c *state.View, page Page, q Query) (Page, error) {
 	if err := replaceEvents(ctx, page.Changes, h.withOwnDeletions); err != nil {

@@ -85,7 +85,7 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 // user's first page differs only in that it counts replies.
 func (q Query) mayBeBackfill() bool {
 	isLatest := !q.Forward && q.Before.IsZero() && q.BeforeAt.Origin == ""
-	isPlain := q.Thread.IsZero() && len(q.Messages) == 0 && !q.CountReplies
+	isPlain := q.Thread.IsZero() && len(q.Messages) == 0 && !q.CountReplies && q.Select == state.AllEvents
 	return isLatest && isPlain && len(q.AskedRegions) > 0 && len(q.Upto) > 0
 }
 

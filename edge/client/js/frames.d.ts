@@ -718,7 +718,7 @@ export type ConversationFrame = {
   unread?: Unread;
   /** It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members. */
   group?: true;
-  /** The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. */
+  /** The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region. */
   last_message?: EventFrame;
 };
 

@@ -37,7 +37,17 @@ func describe(ctx context.Context, s *Session, id uint64, conv event.Conv) (wire
 	if err != nil {
 		return nil, err
 	}
-	frame := withHeads(s, []*state.View{view})[0]
+
+	r := &listReader{Session: s}
+	views, err := r.withLastMessages(ctx, []*state.View{view})
+	if err != nil {
+		return nil, err
+	}
+	if len(views) == 0 {
+		return nil, state.NotMember(conv)
+	}
+
+	frame := withHeads(s, views)[0]
 	frame.Re = id
 	return frame, nil
 }
@@ -142,6 +152,12 @@ func list(ctx context.Context, s *Session, f *wire.List) (wire.ServerFrame, erro
 			}
 		}
 	}
+
+	page, err := r.withLastMessages(ctx, page)
+	if err != nil {
+		return nil, err
+	}
+
 	if len(rest) == 0 {
 		s.listing.setOrder(nil, false)
 	}

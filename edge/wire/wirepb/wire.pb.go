@@ -5586,7 +5586,8 @@ type Conversation struct {
 	// so derive a title from the members.
 	Group *bool `protobuf:"varint,3540,opt,name=group,proto3,oneof" json:"group,omitempty"`
 	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is
-	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.
+	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only
+	// another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
 	LastMessage   *Event `protobuf:"bytes,10,opt,name=last_message,json=lastMessage,proto3,oneof" json:"last_message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

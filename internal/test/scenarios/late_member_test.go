@@ -42,3 +42,31 @@ func TestFirstMemberFromARegionGetsTheMarks(t *testing.T) {
 		require.Equal(t, []wire.MemberMark{{From: "ben", Upto: read}}, marksFor(eva), "cyd has only joined")
 	})
 }
+
+func TestFirstMemberFromARegionGetsTheLastMessage(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		ann, eva := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("eva")
+		room := ann.CreateRoom("ticket")
+		listed := func() *event.Event {
+			list, err := eva.List(t.Context(), wire.List{Limit: wire.MaxPage})
+			require.NoError(t, err)
+			require.Len(t, list.Conversations, 1)
+			return list.Conversations[0].LastMessage
+		}
+
+		first, second := ann.Say(room, "first"), ann.Say(room, "second")
+		w.aa.postMany(room, 1, event.Event{Kind: event.KindEdit, Ref: first, Text: "edited"})
+		w.aa.postMany(room, 5, event.Event{Kind: event.KindMessage, Ref: first, InThread: true, Text: "reply"})
+		w.addAndWait(t, ann, room, eva)
+		require.NotNil(t, listed())
+		require.Equal(t, "second", listed().Text)
+
+		w.aa.postMany(room, 1, event.Event{Kind: event.KindDelete, Ref: second})
+		info, err := eva.Info(t.Context(), room)
+		require.NoError(t, err)
+		require.Equal(t, "edited", info.LastMessage.Text)
+
+		w.Cut("aa", "bb")
+		require.Nil(t, listed(), "the list works without it")
+	})
+}

@@ -233,7 +233,7 @@ func (s *testRegion) checkCurrentIndexes(conv event.Conv) {
 
 		isExcluded, err := s.exclusionsOf(e)
 		require.NoError(t, err)
-		for selection := Entries; selection <= roomMessages; selection++ {
+		for selection := Entries; selection <= RoomMessages; selection++ {
 			seq, err := (&bitmaps{r: s.Reader, conv: conv, origin: e.Origin}).nearest(selection, 0, e.Seq, false)
 			require.NoError(t, err)
 			require.True(t, seq == e.Seq || isExcluded[selection], "%s hides %s from %d", s.region, e.ID(), selection)

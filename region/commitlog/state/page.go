@@ -43,8 +43,8 @@ type Query struct {
 // Page returns the events that a query selects, the oldest first, and whether there are more. It does not include
 // events below the conversation's history start.
 func (r Reader) Page(conv event.Conv, q Query) (events []*event.Event, more bool, err error) {
-	if q.Select > AllMessages {
-		return nil, false, fmt.Errorf("selection %d: want at most %d", q.Select, AllMessages)
+	if q.Select > RoomMessages {
+		return nil, false, fmt.Errorf("selection %d: want at most %d", q.Select, RoomMessages)
 	}
 
 	c, err := r.conversation(conv)

@@ -26,10 +26,10 @@ const (
 	// AllMessages are the messages and missed calls that aren't deleted. A page of them may include other events until
 	// an upgrade has indexed those.
 	AllMessages
-	// roomMessages are those of AllMessages that don't stay in a thread.
-	roomMessages
+	// RoomMessages are those of AllMessages that don't stay in a thread.
+	RoomMessages
 
-	selections = int(roomMessages) // how many there are, besides AllEvents
+	selections = int(RoomMessages) // how many there are, besides AllEvents
 )
 
 // exclusions says, for each Selection, whether it leaves an event out.
@@ -56,7 +56,7 @@ func (r Reader) exclusionsOf(e *event.Event) (exclusions, error) {
 		Entries:      !isEntry,
 		RoomEntries:  !isEntry || e.InThread,
 		AllMessages:  !isMessage,
-		roomMessages: !isMessage || e.InThread,
+		RoomMessages: !isMessage || e.InThread,
 	}, nil
 }
 

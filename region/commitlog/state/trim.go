@@ -133,7 +133,7 @@ func (t *txn) isLastMessage(c *conversation, e *event.Event) (bool, error) {
 	if err != nil || last == nil || isShownMessage(last) {
 		return false, err
 	}
-	message, err := t.latestWhere(c, roomMessages, isShownMessage)
+	message, err := t.latestWhere(c, RoomMessages, isShownMessage)
 	return message != nil && message.ID() == e.ID(), err
 }
 

@@ -61,7 +61,7 @@ func (r Reader) countUnread(
 
 	// Replies in threads must not hide the messages in the room.
 	if unread.InThreads > 0 {
-		counted, _, err = r.latestUnread(c, roomMessages, read, skipped, min(limit.events, unread.InThreads))
+		counted, _, err = r.latestUnread(c, RoomMessages, read, skipped, min(limit.events, unread.InThreads))
 		if err != nil {
 			return nil, err
 		}

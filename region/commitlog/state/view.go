@@ -53,6 +53,12 @@ type View struct {
 // IsKeptOpen reports whether this region has the current copy of an empty public room.
 func (v *View) IsKeptOpen() bool { return v.IsKept && v.Settings.IsPublic() }
 
+// MayLackLastMessage reports whether the last message of a member's view may be below the history start.
+func (v *View) MayLackLastMessage() bool {
+	hasMessage := v.LastMessage != nil || (v.Last != nil && isShownMessage(v.Last))
+	return !hasMessage && len(v.HistoryStart) > 0
+}
+
 // Conversation returns a conversation, or nil.
 func (r Reader) Conversation(id event.Conv) (*View, error) {
 	c, err := r.conversation(id)
@@ -93,7 +99,7 @@ func (r Reader) complete(v *View, c *conversation, user string, limit *countLimi
 		return nil
 	}
 	var err error
-	v.LastMessage, err = preview(r.latestWhere(c, roomMessages, isShownMessage))
+	v.LastMessage, err = preview(r.latestWhere(c, RoomMessages, isShownMessage))
 	return err
 }
 
