@@ -1662,6 +1662,7 @@ components:
         current: { type: boolean, description: 'The page has messages in their current state, as `history` requested.' }
         newer: { type: boolean, description: 'With `around`, there are messages after the page. `more` is about those before it.' }
         more_reactions: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'The messages that have older reactions than those in the page. Request them with `reactions`.' }
+        authors: { type: array, items: { $ref: '#/components/schemas/author' }, description: 'In a participant''s `history`, up to 200 of the users in the events'' `from`, including former members. A user whose profile can''t be read right now is left out.' }
     server.gap:
       type: object
       required: [t, conv, head]
@@ -1992,6 +1993,14 @@ components:
       required: [id]
       properties:
         id: { $ref: '#/components/schemas/fileId' }
+    author:
+      type: object
+      description: 'The current name and image of an event''s sender.'
+      required: [user, name]
+      properties:
+        user: { $ref: '#/components/schemas/user' }
+        name: { type: string, description: 'The display name. Empty if the user has not set one, or was erased.' }
+        picture: { type: string, description: 'The path of the profile image, relative to any region''s URL.' }
     effect:
       type: object
       description: 'Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a client can apply it. Without it, a concurrent change may prevail: request `info` and `members`.'

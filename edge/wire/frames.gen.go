@@ -1679,6 +1679,9 @@ type Page struct {
 	Newer bool
 	// The messages that have older reactions than those in the page. Request them with `reactions`.
 	MoreReactions []event.ID
+	// In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
+	// whose profile can't be read right now is left out.
+	Authors []Author
 }
 
 // Type returns "page".
@@ -1705,6 +1708,9 @@ func (f *Page) appendTo(dst []byte) []byte {
 	if len(f.MoreReactions) > 0 {
 		dst = appendItems(append(dst, `,"more_reactions":`...), f.MoreReactions, appendID)
 	}
+	if len(f.Authors) > 0 {
+		dst = appendItems(append(dst, `,"authors":`...), f.Authors, appendAuthor)
+	}
 	return append(dst, '}')
 }
 
@@ -1717,6 +1723,7 @@ func (f *Page) decode(r reader) *Error {
 	f.Current = r.boolean("current")
 	f.Newer = r.boolean("newer")
 	f.MoreReactions = r.eventIDs("more_reactions")
+	f.Authors = objects(&r, "authors", (*reader).author)
 	return r.err
 }
 
@@ -1744,6 +1751,32 @@ func (f *Gap) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	f.Head = r.cursor("head")
 	return r.err
+}
+
+// Author is what a participant may know about the sender of an event.
+type Author struct {
+	User string
+	// The display name. Empty if the user has not set one, or was erased.
+	Name string
+	// The path of the profile image, relative to any region's URL.
+	Picture string
+}
+
+func appendAuthor(dst []byte, f Author) []byte {
+	start := len(dst)
+	dst = appendString(append(dst, `,"user":`...), f.User)
+	dst = appendString(append(dst, `,"name":`...), f.Name)
+	if f.Picture != "" {
+		dst = appendString(append(dst, `,"picture":`...), f.Picture)
+	}
+	return endObject(dst, start)
+}
+
+func (r *reader) author() (f Author) {
+	f.User = r.str("user", anySize)
+	f.Name = r.str("name", anySize)
+	f.Picture = r.optStr("picture", anySize)
+	return f
 }
 
 // Invite creates an invitation to a room.

@@ -271,6 +271,7 @@ func serverFrames() []ServerFrame {
 		&Page{Re: 4, Conv: convA, Events: []*event.Event{sampleEvent(), full}, More: true},
 		&Page{Re: 4, Conv: convA},
 		&Page{Re: 4, Conv: convA, Current: true, Newer: true, MoreReactions: []event.ID{sampleEvent().ID()}},
+		&Page{Re: 4, Conv: convA, Authors: []Author{{User: "bob", Name: "Bob", Picture: "/v1/pictures/bob/01"}, {User: "eva"}}},
 		&Page{Re: 4, Conv: convA, Events: []*event.Event{sampleEvent(), inThread}, Replies: map[event.ID]int{sampleEvent().ID(): 2}},
 		expiring,
 		&Gap{Conv: convA, Head: curA},

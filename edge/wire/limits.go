@@ -4,7 +4,7 @@ package wire
 const (
 	// FrameBytes is the default size limit of a client's message.
 	FrameBytes = 256 << 10
-	// PageBytes is the maximum size of a page. A page that would exceed it is shortened and has More set.
+	// PageBytes is the maximum size of a page without its Authors. A larger page is shortened and has More set.
 	PageBytes = 256 << 10
 	// MaxPage is the maximum limit of history, list and members. DefaultPage is used if the request has no limit.
 	MaxPage     = 200

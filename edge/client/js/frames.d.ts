@@ -781,6 +781,8 @@ export type PageFrame = {
   newer?: true;
   /** The messages that have older reactions than those in the page. Request them with `reactions`. */
   more_reactions?: Array<string>;
+  /** In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user whose profile can't be read right now is left out. */
+  authors?: Array<Author>;
 };
 
 /** The client missed too many events to replay. Fetch them with `history`. */
@@ -1237,6 +1239,14 @@ export type File = {
 export type UploadedFile = {
   /** The ID of an uploaded file. */
   id: string;
+};
+
+export type Author = {
+  user: string;
+  /** The display name. Empty if the user has not set one, or was erased. */
+  name: string;
+  /** The path of the profile image, relative to any region's URL. */
+  picture?: string;
 };
 
 export type Effect = {

@@ -50,6 +50,9 @@ const page = await client.request({ t: 'history', conv: sent.conv, limit: 20 });
 events.push(...page.events);
 const linked = await client.request({ t: 'history', conv: sent.conv, current: true, around: 'us-east.k1/17' });
 console.log(linked.current, linked.newer, linked.more_reactions?.length);
+console.log(page.authors?.map(({ user, name, picture }) => [user, name.length, picture?.length]));
+// @ts-expect-error An author has only a name and a picture.
+console.log(page.authors?.[0].status);
 // @ts-expect-error A page has no such field.
 console.log(page.messages);
 // @ts-expect-error The type is misspelled.

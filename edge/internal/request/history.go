@@ -12,8 +12,17 @@ var historyFrames = []declaration{
 	declare(getHistory, parallel, readPolicy.WithParticipants()).route("GET /v1/conversations/{conv}/messages"),
 }
 
-// getHistory returns a page of a conversation or of a thread, or one message.
+// getHistory responds with a page. A participant, who can't request the profiles of former members, gets its authors.
 func getHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFrame, error) {
+	response, err := readHistory(ctx, s, f)
+	if page, ok := response.(*wire.Page); ok && s.isParticipant() {
+		page.Authors = describeAuthors(ctx, s, authorsOf(page.Events))
+	}
+	return response, err
+}
+
+// readHistory returns a page of a conversation or of a thread, or one message.
+func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerFrame, error) {
 	if err := s.checkMember(ctx, f.Conv); err != nil {
 		return nil, err
 	}

@@ -99,6 +99,13 @@ server:
         items: eventId
         read: r.eventIDs($name)
         description: The messages that have older reactions than those in the page. Request them with `reactions`.
+      - name: authors
+        number: 3900
+        type: array
+        items: author
+        description: >-
+          In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
+          whose profile can't be read right now is left out.
 
   - name: gap
     number: 8
@@ -112,3 +119,19 @@ server:
         type: cursor
         required: true
         description: Live delivery resumes after this cursor, which is never below the client's own.
+
+objects:
+  - name: author
+    description: The current name and image of an event's sender.
+    doc: Author is what a participant may know about the sender of an event.
+    fields:
+      - { name: user, number: 1, type: user, required: true }
+      - name: name
+        number: 2
+        type: string
+        required: true
+        description: The display name. Empty if the user has not set one, or was erased.
+      - name: picture
+        number: 3
+        type: string
+        description: The path of the profile image, relative to any region's URL.

@@ -6065,6 +6065,9 @@ type Page struct {
 	Newer *bool `protobuf:"varint,3801,opt,name=newer,proto3,oneof" json:"newer,omitempty"`
 	// The messages that have older reactions than those in the page. Request them with `reactions`.
 	MoreReactions []string `protobuf:"bytes,3802,rep,name=more_reactions,json=moreReactions,proto3" json:"more_reactions,omitempty"`
+	// In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
+	// whose profile can't be read right now is left out.
+	Authors       []*Author `protobuf:"bytes,3900,rep,name=authors,proto3" json:"authors,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6151,6 +6154,13 @@ func (x *Page) GetNewer() bool {
 func (x *Page) GetMoreReactions() []string {
 	if x != nil {
 		return x.MoreReactions
+	}
+	return nil
+}
+
+func (x *Page) GetAuthors() []*Author {
+	if x != nil {
+		return x.Authors
 	}
 	return nil
 }
@@ -8788,6 +8798,69 @@ func (x *FileID) GetId() string {
 	return ""
 }
 
+// The current name and image of an event's sender.
+type Author struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The display name. Empty if the user has not set one, or was erased.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// The path of the profile image, relative to any region's URL.
+	Picture       *string `protobuf:"bytes,3,opt,name=picture,proto3,oneof" json:"picture,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Author) Reset() {
+	*x = Author{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Author) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Author) ProtoMessage() {}
+
+func (x *Author) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Author.ProtoReflect.Descriptor instead.
+func (*Author) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+}
+
+func (x *Author) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Author) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Author) GetPicture() string {
+	if x != nil && x.Picture != nil {
+		return *x.Picture
+	}
+	return ""
+}
+
 // Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a
 // client can apply it. Without it, a concurrent change may prevail: request `info` and `members`.
 type Effect struct {
@@ -8802,7 +8875,7 @@ type Effect struct {
 
 func (x *Effect) Reset() {
 	*x = Effect{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8814,7 +8887,7 @@ func (x *Effect) String() string {
 func (*Effect) ProtoMessage() {}
 
 func (x *Effect) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8827,7 +8900,7 @@ func (x *Effect) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Effect.ProtoReflect.Descriptor instead.
 func (*Effect) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Effect) GetMemberCount() uint64 {
@@ -8855,7 +8928,7 @@ type Original struct {
 
 func (x *Original) Reset() {
 	*x = Original{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8867,7 +8940,7 @@ func (x *Original) String() string {
 func (*Original) ProtoMessage() {}
 
 func (x *Original) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8880,7 +8953,7 @@ func (x *Original) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Original.ProtoReflect.Descriptor instead.
 func (*Original) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Original) GetConv() string {
@@ -8910,7 +8983,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8922,7 +8995,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8935,7 +9008,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -8969,7 +9042,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8981,7 +9054,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8994,7 +9067,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Bookmark) GetConv() string {
@@ -9025,7 +9098,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9037,7 +9110,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9050,7 +9123,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -9085,7 +9158,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9097,7 +9170,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9110,7 +9183,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -9139,7 +9212,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9151,7 +9224,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9164,7 +9237,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -9191,7 +9264,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9203,7 +9276,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9216,7 +9289,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -9253,7 +9326,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9265,7 +9338,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9278,7 +9351,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Room) GetId() string {
@@ -9349,7 +9422,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9361,7 +9434,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9374,7 +9447,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Member) GetUser() string {
@@ -9410,7 +9483,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9422,7 +9495,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9435,7 +9508,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -9465,7 +9538,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9477,7 +9550,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9490,7 +9563,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -9522,7 +9595,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9534,7 +9607,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9547,7 +9620,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -9603,7 +9676,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9615,7 +9688,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9628,7 +9701,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Place) GetName() string {
@@ -9660,7 +9733,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9672,7 +9745,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9685,7 +9758,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Preview) GetId() string {
@@ -9727,7 +9800,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9739,7 +9812,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9752,7 +9825,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -9780,7 +9853,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9792,7 +9865,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9805,7 +9878,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -9833,7 +9906,7 @@ type ConvCursor struct {
 
 func (x *ConvCursor) Reset() {
 	*x = ConvCursor{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9845,7 +9918,7 @@ func (x *ConvCursor) String() string {
 func (*ConvCursor) ProtoMessage() {}
 
 func (x *ConvCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9858,7 +9931,7 @@ func (x *ConvCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConvCursor.ProtoReflect.Descriptor instead.
 func (*ConvCursor) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ConvCursor) GetConv() string {
@@ -9886,7 +9959,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9898,7 +9971,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9911,7 +9984,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{110}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -10541,7 +10614,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bretry_ms\x18\x05 \x01(\x04H\x02R\aretryMs\x88\x01\x01B\x05\n" +
 	"\x03_reB\a\n" +
 	"\x05_convB\v\n" +
-	"\t_retry_ms\"\x9e\x02\n" +
+	"\t_retry_ms\"\xd3\x02\n" +
 	"\x04Page\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12/\n" +
@@ -10550,7 +10623,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\athreads\x18\xa4\r \x03(\v2\x18.parley.client.v1.ThreadR\athreads\x12\x1e\n" +
 	"\acurrent\x18\xd8\x1d \x01(\bH\x00R\acurrent\x88\x01\x01\x12\x1a\n" +
 	"\x05newer\x18\xd9\x1d \x01(\bH\x01R\x05newer\x88\x01\x01\x12&\n" +
-	"\x0emore_reactions\x18\xda\x1d \x03(\tR\rmoreReactionsB\n" +
+	"\x0emore_reactions\x18\xda\x1d \x03(\tR\rmoreReactions\x123\n" +
+	"\aauthors\x18\xbc\x1e \x03(\v2\x18.parley.client.v1.AuthorR\aauthorsB\n" +
 	"\n" +
 	"\b_currentB\b\n" +
 	"\x06_newer\"-\n" +
@@ -10870,7 +10944,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"\b_preview\"\x18\n" +
 	"\x06FileID\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"s\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"[\n" +
+	"\x06Author\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1d\n" +
+	"\apicture\x18\x03 \x01(\tH\x00R\apicture\x88\x01\x01B\n" +
+	"\n" +
+	"\b_picture\"s\n" +
 	"\x06Effect\x12&\n" +
 	"\fmember_count\x18\x01 \x01(\x04H\x00R\vmemberCount\x88\x01\x01\x120\n" +
 	"\x06joined\x18\x02 \x03(\v2\x18.parley.client.v1.MemberR\x06joinedB\x0f\n" +
@@ -10978,7 +11058,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 111)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 112)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -11072,25 +11152,26 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*RecordSet)(nil),        // 89: parley.client.v1.RecordSet
 	(*File)(nil),             // 90: parley.client.v1.File
 	(*FileID)(nil),           // 91: parley.client.v1.FileID
-	(*Effect)(nil),           // 92: parley.client.v1.Effect
-	(*Original)(nil),         // 93: parley.client.v1.Original
-	(*BannedUser)(nil),       // 94: parley.client.v1.BannedUser
-	(*Bookmark)(nil),         // 95: parley.client.v1.Bookmark
-	(*QuietHours)(nil),       // 96: parley.client.v1.QuietHours
-	(*PushSubscription)(nil), // 97: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 98: parley.client.v1.PushKeys
-	(*MemberMark)(nil),       // 99: parley.client.v1.MemberMark
-	(*Room)(nil),             // 100: parley.client.v1.Room
-	(*Member)(nil),           // 101: parley.client.v1.Member
-	(*FoundMessage)(nil),     // 102: parley.client.v1.FoundMessage
-	(*Wait)(nil),             // 103: parley.client.v1.Wait
-	(*Limits)(nil),           // 104: parley.client.v1.Limits
-	(*Place)(nil),            // 105: parley.client.v1.Place
-	(*Preview)(nil),          // 106: parley.client.v1.Preview
-	(*LevelOfConv)(nil),      // 107: parley.client.v1.LevelOfConv
-	(*Span)(nil),             // 108: parley.client.v1.Span
-	(*ConvCursor)(nil),       // 109: parley.client.v1.ConvCursor
-	(*RegionRTT)(nil),        // 110: parley.client.v1.RegionRTT
+	(*Author)(nil),           // 92: parley.client.v1.Author
+	(*Effect)(nil),           // 93: parley.client.v1.Effect
+	(*Original)(nil),         // 94: parley.client.v1.Original
+	(*BannedUser)(nil),       // 95: parley.client.v1.BannedUser
+	(*Bookmark)(nil),         // 96: parley.client.v1.Bookmark
+	(*QuietHours)(nil),       // 97: parley.client.v1.QuietHours
+	(*PushSubscription)(nil), // 98: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 99: parley.client.v1.PushKeys
+	(*MemberMark)(nil),       // 100: parley.client.v1.MemberMark
+	(*Room)(nil),             // 101: parley.client.v1.Room
+	(*Member)(nil),           // 102: parley.client.v1.Member
+	(*FoundMessage)(nil),     // 103: parley.client.v1.FoundMessage
+	(*Wait)(nil),             // 104: parley.client.v1.Wait
+	(*Limits)(nil),           // 105: parley.client.v1.Limits
+	(*Place)(nil),            // 106: parley.client.v1.Place
+	(*Preview)(nil),          // 107: parley.client.v1.Preview
+	(*LevelOfConv)(nil),      // 108: parley.client.v1.LevelOfConv
+	(*Span)(nil),             // 109: parley.client.v1.Span
+	(*ConvCursor)(nil),       // 110: parley.client.v1.ConvCursor
+	(*RegionRTT)(nil),        // 111: parley.client.v1.RegionRTT
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	45,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -11188,16 +11269,16 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	50,  // 92: parley.client.v1.FromServer.blocks:type_name -> parley.client.v1.Blocks
 	88,  // 93: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
 	91,  // 94: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	93,  // 95: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	96,  // 96: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	97,  // 97: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	109, // 98: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	110, // 99: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	103, // 100: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	94,  // 95: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	97,  // 96: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	98,  // 97: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	110, // 98: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	111, // 99: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	104, // 100: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
 	84,  // 101: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
 	51,  // 102: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
 	86,  // 103: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	101, // 104: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	102, // 104: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
 	65,  // 105: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
 	65,  // 106: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
 	87,  // 107: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
@@ -11206,39 +11287,40 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	89,  // 110: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
 	65,  // 111: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
 	81,  // 112: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	62,  // 113: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	90,  // 114: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	92,  // 115: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
-	94,  // 116: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	107, // 117: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	96,  // 118: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	95,  // 119: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	95,  // 120: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	70,  // 121: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	99,  // 122: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	85,  // 123: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	100, // 124: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	101, // 125: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	99,  // 126: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
-	102, // 127: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	55,  // 128: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	104, // 129: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	105, // 130: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	105, // 131: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	106, // 132: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	106, // 133: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	81,  // 134: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	65,  // 135: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	65,  // 136: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	101, // 137: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
-	98,  // 138: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	65,  // 139: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	108, // 140: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	141, // [141:141] is the sub-list for method output_type
-	141, // [141:141] is the sub-list for method input_type
-	141, // [141:141] is the sub-list for extension type_name
-	141, // [141:141] is the sub-list for extension extendee
-	0,   // [0:141] is the sub-list for field type_name
+	92,  // 113: parley.client.v1.Page.authors:type_name -> parley.client.v1.Author
+	62,  // 114: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	90,  // 115: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	93,  // 116: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
+	95,  // 117: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	108, // 118: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	97,  // 119: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	96,  // 120: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	96,  // 121: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	70,  // 122: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	100, // 123: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	85,  // 124: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	101, // 125: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	102, // 126: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	100, // 127: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
+	103, // 128: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	55,  // 129: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	105, // 130: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	106, // 131: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	106, // 132: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	107, // 133: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	107, // 134: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	81,  // 135: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	65,  // 136: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	65,  // 137: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	102, // 138: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
+	99,  // 139: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	65,  // 140: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	109, // 141: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	142, // [142:142] is the sub-list for method output_type
+	142, // [142:142] is the sub-list for method input_type
+	142, // [142:142] is the sub-list for extension type_name
+	142, // [142:142] is the sub-list for extension extendee
+	0,   // [0:142] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -11403,19 +11485,20 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[96].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[97].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[101].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[103].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[102].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[104].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[106].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[105].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[107].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   111,
+			NumMessages:   112,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
