@@ -51,3 +51,19 @@ test('a newcomer’s name is requested again when they first write', async () =>
   await t.socket.answer('users', { t: 'profiles', users: [{ user: 'grace', name: 'Grace' }] });
   assert.equal(profiles.name('grace'), 'Grace');
 });
+
+test('a former member has the name that a page gives its author', async () => {
+  const t = await Tab.start();
+  const { profiles, pages } = t.client;
+  pages.load(t.conv);
+  const authors = [{ user: 'eva', name: 'Eva', picture: '/v1/pictures/eva/1' }];
+  await t.socket.answer('history', { t: 'page', conv: t.conv.id, events: [], more: false, authors });
+  assert.equal(profiles.name('eva'), 'Eva');
+
+  await t.time.pass(30);
+  await t.socket.answer('users', { t: 'profiles', users: [{ user: 'eva', name: '' }] });
+  assert.deepEqual([profiles.name('eva'), profiles.of('eva').picture], ['Eva', '/v1/pictures/eva/1']);
+
+  await t.socket.frame({ t: 'profile', user: 'eva', name: '' });
+  assert.equal(profiles.name('eva'), 'eva');
+});

@@ -41,7 +41,7 @@ func (m *model) fetchBacklog(c *conversation) tea.Cmd {
 			}
 
 			c.openBacklog(page, eventWindow{isCut: true, upto: read, backlog: head, limit: m.maxOpenEvents / 2})
-			m.people.want(namedIn(page.Events...)...)
+			m.learnFromPage(page)
 			return nil
 		}
 	})

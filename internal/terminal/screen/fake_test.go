@@ -36,6 +36,8 @@ type fake struct {
 
 	directory fakeDirectory
 	files     fakeFiles
+
+	authors []wire.Author // of every page
 }
 
 // post is something said, and what waits for its answer.
@@ -66,6 +68,7 @@ func (f *fake) History(_ context.Context, h wire.History) (*wire.Page, error) {
 	if h.Current && !f.isOld {
 		page = currentPage(log, h)
 	}
+	page.Authors = f.authors
 	f.bytes += len(wire.AppendServer(nil, page))
 	return page, nil
 }

@@ -252,6 +252,7 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 	case answerMsg: // of a transfer
 		return msg(m)
 	case *wire.Profile:
+		delete(m.people.authors, msg.User)
 		m.learn(*msg)
 	case client.State:
 		return m.handleState(msg)

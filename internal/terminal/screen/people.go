@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -26,6 +27,8 @@ const (
 type people struct {
 	profiles map[string]wire.Profile
 	holders  map[string]int // how many of them have a name as their username or display name, by nameKey
+	// authors has the names from pages, by user. To a participant, the profile of a former member looks empty.
+	authors map[string]string
 
 	wantedAt   map[string]time.Time // when each profile was last queued
 	queue      []string             // users whose profiles are yet to be requested
@@ -33,7 +36,11 @@ type people struct {
 }
 
 func newPeople() people {
-	return people{profiles: make(map[string]wire.Profile), wantedAt: make(map[string]time.Time)}
+	return people{
+		profiles: make(map[string]wire.Profile),
+		authors:  make(map[string]string),
+		wantedAt: make(map[string]time.Time),
+	}
 }
 
 // roster has the first page of a room's members.
@@ -72,11 +79,27 @@ func namedIn(events ...*event.Event) (users []string) {
 	return slices.DeleteFunc(users, func(name string) bool { return !hasProfile(name) })
 }
 
+// learnFromPage stores the names of a page's authors, and queues the profiles of the users whom it names.
+func (m *model) learnFromPage(page *wire.Page) {
+	m.people.want(namedIn(page.Events...)...)
+
+	var profiles []wire.Profile
+	for _, author := range page.Authors {
+		m.people.authors[author.User] = author.Name
+		x := m.people.profiles[author.User]
+		x.User, x.Name = author.User, author.Name
+		profiles = append(profiles, x)
+	}
+	if len(profiles) > 0 {
+		m.learn(profiles...)
+	}
+}
+
 // learn stores profiles, and draws the conversations again with their names.
 func (m *model) learn(profiles ...wire.Profile) {
 	p := &m.people
 	for _, x := range profiles {
-		x.Name = oneLine(x.Name)
+		x.Name = oneLine(cmp.Or(x.Name, p.authors[x.User]))
 		x.IsBot = x.IsBot || p.profiles[x.User].IsBot // announcements of changes don't have it
 		p.profiles[x.User] = x
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -191,4 +192,20 @@ func TestOnlyBansAmongSettingsNameAUser(t *testing.T) {
 	} {
 		require.Equal(t, want, namedIn(&event.Event{From: "alice", Kind: event.KindSetting, Text: text}), text)
 	}
+}
+
+func TestFormerMemberHasTheNameFromAPage(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		hello := bob(room.ID, 1, "hello")
+		p.logs[room.ID] = []*event.Event{hello}
+		p.authors = []wire.Author{{User: "bob", Name: "Bob Lee"}}
+		ticket := *room
+		ticket.Head = event.Cursor{event.Pos(hello.ID())}
+		p.join(&ticket)
+		require.Contains(t, p.screen(), "Bob Lee: hello")
+
+		p.in.put(&wire.Profile{User: "bob"})
+		synctest.Wait()
+		require.Contains(t, p.screen(), "bob: hello")
+	})
 }

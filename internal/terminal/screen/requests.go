@@ -102,7 +102,7 @@ func (m *model) history(c *conversation, f wire.History, take func(*wire.Page)) 
 			if err == nil {
 				c.loading = false
 				take(page)
-				m.people.want(namedIn(page.Events...)...)
+				m.learnFromPage(page)
 				if c != m.currentConversation() || !c.scroll.follow { // otherwise the screen needs the page
 					m.trim(c)
 				}

@@ -5,10 +5,10 @@ import { useMembers, useMessages } from './hooks.jsx';
 
 /** Shows the messages of an order and who has read the last one, and lets the user post. */
 export function Chat({ client, user, conversation: { id: conv, name, head } }) {
-  const messages = useMessages(client, conv, head);
+  const { messages, authors } = useMessages(client, conv, head);
   const { names, marks } = useMembers(client, conv);
   const [error, setError] = useState('');
-  const nameOf = (id) => names[id] || id;
+  const nameOf = (id) => names[id] || authors[id] || id;
   const last = messages.at(-1);
   const readers = Object.keys(marks).filter((id) => id !== user && last?.from === user && Cursor.has(marks[id], last));
 

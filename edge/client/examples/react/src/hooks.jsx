@@ -70,10 +70,11 @@ export function useConversations(client) {
   return conversations;
 }
 
-/** Returns the latest messages of a conversation, and marks them as read while the page is visible. */
+/** Returns a conversation's latest messages and their authors' names, and marks it as read while it is visible. */
 export function useMessages(client, conv, head) {
   const [firstHead] = useState(head);
   const [messages, setMessages] = useState([]);
+  const [authors, setAuthors] = useState({});
   useEffect(() => {
     const events = new Map(); // by ID, because a live event can also be in the page of history
     let upto = new Map();
@@ -96,6 +97,7 @@ export function useMessages(client, conv, head) {
       if (!page) return;
       upto = Cursor.max(upto, Cursor.parse(firstHead)); // the page leaves out events, such as replies in threads
       add(page.events);
+      setAuthors(Object.fromEntries((page.authors ?? []).map(({ user, name }) => [user, name])));
     });
     return () => {
       isMounted = false;
@@ -103,7 +105,7 @@ export function useMessages(client, conv, head) {
       document.removeEventListener('visibilitychange', markRead);
     };
   }, [client, conv, firstHead]);
-  return messages;
+  return { messages, authors };
 }
 
 /** Applies edits and deletions to sorted events, and returns the messages that are left. */

@@ -140,6 +140,7 @@ export class Pages {
   #onPage(c, page, crossed = []) {
     const { threads, me } = this.client;
     noteMoreReactions(page);
+    this.client.profiles.noteAuthors(page);
     if (page.current) attachCounts(page, c.log.ahead);
     threads.onPage(c, page.events, page.threads);
     if (page.current) for (const event of crossed) threads.summarize(c, event);

@@ -19,6 +19,8 @@ export const KEEP_TYPING = 'Keep typing to find more people.';
 export class Profiles {
   /** @type {Map<string, Details>} by user. They aren't stored, because they go out of date */
   #details = new Map();
+  /** @type {Map<string, {name: string, picture: string}>} by user: what pages have said about their authors */
+  #authors = new Map();
   #date;
   #isTicking = false;
 
@@ -30,7 +32,10 @@ export class Profiles {
     this.known = new Map(); // user -> {name, picture, bot?, deactivated?}
     this.asked = new Map(); // user whose profile was requested on this connection -> local time
     this.waiting = new Set(); // users whose profile is to be requested
-    client.onFrame('profile', (profile) => this.#take({ ...this.#marksOf(profile.user), ...profile }));
+    client.onFrame('profile', (profile) => {
+      this.#authors.delete(profile.user);
+      this.#take({ ...this.#marksOf(profile.user), ...profile });
+    });
     const joined = new Set(); // users who haven't written since they joined: a newcomer's name is saved after that
     client.onFrame('event', ({ from, kind, text = '', own }) => {
       if (own && kind === 'message') this.#reportZone(true);
@@ -60,7 +65,16 @@ export class Profiles {
       if (this.waiting.size === 0) client.after(() => this.#ask(), TOGETHER);
       this.waiting.add(user);
     }
-    return this.known.get(user) ?? { name: '', picture: '' };
+    const profile = this.known.get(user) ?? { name: '', picture: '' };
+    return profile.name || profile.picture ? profile : { ...profile, ...this.#authors.get(user) };
+  }
+
+  /**
+   * Keeps the authors of a page. To a participant, the profile of a former member looks empty.
+   * @param {{authors?: {user: string, name?: string, picture?: string}[]}} page
+   */
+  noteAuthors({ authors = [] }) {
+    for (const { user, name = '', picture = '' } of authors) this.#authors.set(user, { name, picture });
   }
 
   /**

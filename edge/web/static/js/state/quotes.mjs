@@ -88,7 +88,8 @@ export class Quotes {
   async #load(entry, conv, id) {
     entry.isStale = false;
     try {
-      const { events } = await this.#client.request({ t: 'history', conv, message: id });
+      const { events, authors } = await this.#client.request({ t: 'history', conv, message: id });
+      this.#client.profiles.noteAuthors({ authors });
       await this.#client.directory.find(conv);
       entry.event = events.length === 1 && events[0].kind === 'message' ? events[0] : null; // an earlier server sends a page
     } catch (error) {

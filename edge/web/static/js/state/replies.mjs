@@ -122,6 +122,7 @@ export class Thread {
     else if (around && current) log.around(page, log.events);
     else if (before || !log.loaded) log.page(events, more, current); // a raw page ignores `around`
     noteMoreReactions(page);
+    client.profiles.noteAuthors(page);
 
     this.id = threads?.[0]?.root ?? this.id; // a link may name any event of the thread
     if (current && !before && !since && !more && !newer) this.#share(events);
