@@ -144,8 +144,7 @@ export class ComposerView {
 
   #insert(emoji) {
     this.focus();
-    this.field.setRangeText(emoji, this.field.selectionStart, this.field.selectionEnd, 'end');
-    this.#typed();
+    document.execCommand('insertText', false, emoji); // unlike setRangeText, it can be undone
   }
 
   get #takesFiles() {
