@@ -97,6 +97,12 @@ test('messages wait for an upload in every tab, and reactions don’t', async ()
   assert.deepEqual([a.store.names('u'), a.client.files.added.size], [[], 0]);
 });
 
+test('a room and its threads don’t wait for each other’s uploads', async () => {
+  const { a } = await uploading();
+  a.client.send(CONV, { text: 'a reply', ref: `${US}/3`, inThread: true });
+  assert.equal((await a.socket.answer('send', sent(4))).text, 'a reply');
+});
+
 test('an earlier version finds a failed message that still names its files', async () => {
   const { a, key } = await uploading();
   const { state, files } = a.store.get(`unsent.alice/${key}`);

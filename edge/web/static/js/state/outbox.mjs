@@ -70,10 +70,26 @@ export class Outbox {
     return true;
   }
 
-  /** Returns the item of a conversation whose turn it is. Only messages wait for an upload. */
+  /** Returns the item of a conversation whose turn it is. */
   #next(conv) {
-    const open = this.of(conv).filter(({ state }) => state !== 'failed');
-    return open[0]?.state === 'uploading' ? open.find(({ kind }) => kind !== 'message') : open[0];
+    const waiting = this.waitingForUploads(conv);
+    return this.of(conv).find((item) => item.state !== 'failed' && !waiting.has(item));
+  }
+
+  /**
+   * Returns the messages that are uploading, and those behind them in the room or the same thread.
+   * @param {string} conv
+   * @returns {Set<object>}
+   */
+  waitingForUploads(conv) {
+    const places = new Set();
+    const waiting = new Set();
+    for (const item of this.of(conv)) {
+      const place = item.inThread ? item.thread ?? item.ref : conv;
+      if (item.state === 'uploading') places.add(place);
+      if (item.kind === 'message' && places.has(place)) waiting.add(item);
+    }
+    return waiting;
   }
 
   #beginWait() {

@@ -73,8 +73,7 @@ function statusOf(item, { connection, files, outbox }) {
     return uploads.find(({ problem }) => problem)?.problem ?? 'Uploading…';
   }
 
-  const first = outbox.of(item.conv).find((/** @type {any} */ other) => other === item || other.state === 'uploading');
-  return first === item ? 'Sending…' : 'Waiting for an earlier upload…';
+  return outbox.waitingForUploads(item.conv).has(item) ? 'Waiting for an earlier upload…' : 'Sending…';
 }
 
 /**
