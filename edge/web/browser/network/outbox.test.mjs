@@ -142,7 +142,7 @@ test('what is typed after Enter isn’t sent to everyone', async () => {
   await page.route('**/dialogs/index.mjs', () => {});
   await page.reload();
   await alice.field.fill('@room lunch');
-  await page.keyboard.type('\nmore');
+  await page.keyboard.type('\nsee you\n');
   await alice.answer('Send to everyone');
   await shows('@room lunch');
   await page.unrouteAll();

@@ -11,7 +11,8 @@ import { dialog, form } from './view_dialog.mjs';
  */
 export function confirmRoomMention(client, c, send) {
   const box = dialog(`Notify all ${c.count.toLocaleString()} members?`,
-    h('p', {}, 'Everyone in ', h('bdi', {}, client.title(c)), ' will be notified, including people who are offline. ',
+    h('p', { tabindex: -1, autofocus: true }, // on a button, a space would answer the question
+      'Everyone in ', h('bdi', {}, client.title(c)), ' will be notified, including people who are offline. ',
       'To reach only those who are active now, use @here.'),
     form('Send to everyone', () => {
       box.close();
