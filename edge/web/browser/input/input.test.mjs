@@ -246,3 +246,15 @@ test('Back closes a menu or a dialog', async (t) => {
     await alice.choose('Launch');
   }
 });
+
+test('a held Enter doesn’t send the draft, and Space on the list doesn’t change it', async (t) => {
+  const { page, field, keyboard, textOf } = await start(t);
+  await field.fill('not yet');
+  await textOf(QUESTION).click();
+  await keyboard.down('Enter');
+  await keyboard.down('Enter');
+  await keyboard.up('Enter');
+  await page.locator('[tabindex="0"]:has(.msg)').focus();
+  await keyboard.press('Space');
+  assert.equal(await field.inputValue(), 'not yet');
+});

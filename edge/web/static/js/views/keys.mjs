@@ -25,6 +25,7 @@ export class Keys {
   #key(event) {
     const command = this.#command(event);
     const move = this.#move(event);
+    const isPaging = event.key === ' ' && event.target === this.scroller;
     if (command) {
       event.preventDefault();
       command();
@@ -32,7 +33,7 @@ export class Keys {
       event.preventDefault();
       move();
       this.#reached = document.activeElement.closest('[data-id]')?.dataset.id;
-    } else if (isTyping(event)) {
+    } else if (isTyping(event) && !isPaging) {
       if (event.key === 'Enter') event.preventDefault(); // it neither sends the draft nor adds a line
       this.on.leave(); // the browser inserts the text where the focus is now
     }

@@ -381,8 +381,9 @@ export class ComposerView {
     if (event.altKey || this.formatting.key(event)) return; // with Alt, the arrows lead to other conversations
     const touch = matchMedia('(pointer: coarse)').matches; // there Enter begins a new line
     const isInCode = !isControl(event) && endsInCode(this.field.value.slice(0, this.field.selectionStart)); // and here
-    if (event.key === 'Enter' && !event.shiftKey && !touch && !isInCode) this.#send();
-    else if (event.key === 'Escape' && this.about) this.#cancel();
+    if (event.key === 'Enter' && !event.shiftKey && !touch && !isInCode) {
+      if (!event.repeat) this.#send(); // a held key may have brought the focus here
+    } else if (event.key === 'Escape' && this.about) this.#cancel();
     else if (event.key === 'Escape') this.on.leave();
     else if (event.key !== 'ArrowUp' || this.field.value || this.about || !this.on.editLast()) return;
     event.preventDefault();
