@@ -13,7 +13,10 @@ import { field } from './controls.mjs';
  * @param {string} hint
  */
 export function people(client, label, hint, props = {}) {
-  const onkeydown = (/** @type {KeyboardEvent} */ event) => { if (completion.key(event)) event.preventDefault(); };
+  const onkeydown = (/** @type {KeyboardEvent} */ event) => {
+    const isEarly = event.key === 'Enter' && completion.isRefreshing; // half of a name may be someone else's
+    if (completion.key(event) || isEarly) event.preventDefault();
+  };
   const part = field(label, hint, { ...props, onkeydown, oninput: () => completion.update() });
   const find = async (/** @type {string} */ text) => {
     /** @type {{results: {user: string, name?: string}[], isIncomplete?: boolean}} */

@@ -22,6 +22,11 @@ export class Completion {
     for (const type of ['keyup', 'click']) field.addEventListener(type, () => this.#closeIfStale());
   }
 
+  /** Whether the suggestions that were shown are about to be replaced. */
+  get isRefreshing() {
+    return this.#isRefreshing;
+  }
+
   get #state() {
     const { selectionStart, selectionEnd, value } = this.field;
     return `${selectionStart} ${selectionEnd} ${value}`;
