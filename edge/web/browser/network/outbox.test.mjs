@@ -98,6 +98,7 @@ test('an upload can be canceled, and a reload keeps the text of one in a thread'
   await alice.send('canceled');
   await alice.send('root');
   await click('Cancel');
+  assert.ok(await alice.field.evaluate((el) => el === document.activeElement));
   await shows('root');
 
   await alice.act('root', 'Reply in thread');

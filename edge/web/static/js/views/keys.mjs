@@ -40,9 +40,11 @@ export class Keys {
   }
 
   // clicked focuses the composer for an input method, which gets no key while the focus is outside a field.
+  // It also does after a button of an unsent message, which disappears with its row.
   #clicked({ target }) {
-    if (!usesInputMethod() || matchMedia('(pointer: coarse)').matches) return;
-    if (getSelection().isCollapsed && !target.closest(CONTROLS)) this.on.leave();
+    if (matchMedia('(pointer: coarse)').matches) return;
+    const isOnText = getSelection().isCollapsed && !target.closest(CONTROLS);
+    if (target.matches('.unsent-action') || (isOnText && usesInputMethod())) this.on.leave();
   }
 
   // command returns what a key does with the message in focus, if anything.

@@ -20,7 +20,7 @@ const ACTIONS = {
  * @param {string} label
  * @param {() => void} onclick
  */
-const link = (label, onclick) => h('button', { class: 'link', type: 'button', onclick }, label);
+const link = (label, onclick) => h('button', { class: 'link unsent-action', type: 'button', onclick }, label);
 
 /**
  * Returns what the buttons of the rows do.
