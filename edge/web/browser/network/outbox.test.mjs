@@ -123,6 +123,21 @@ test('another tab takes over from a closed one, and an edit is kept beside the d
   await interruptEdit('Tabs');
 });
 
+test('a page from the back/forward cache drops a message that was discarded meanwhile', async () => {
+  await enterRoom('Cached');
+  await stallUploads(alice);
+  await attach(alice);
+  await alice.send('the plan');
+  await page.locator('.upload').waitFor();
+  await page.evaluate(() => {
+    dispatchEvent(new Event('pagehide'));
+    localStorage.removeItem(Object.keys(localStorage).find((key) => key.includes('unsent.')));
+    dispatchEvent(new Event('pageshow'));
+  });
+  await page.locator('.upload').waitFor({ state: 'detached' });
+  await page.unrouteAll();
+});
+
 test('sending a draft leaves a different one in another tab', async () => {
   await enterRoom('Drafts');
   const other = await anotherTab();

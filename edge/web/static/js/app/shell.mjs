@@ -306,6 +306,7 @@ export class Shell {
     listen(window, 'pagehide', this.#save);
     listen(window, 'pagehide', () => client.attachments.leave());
     listen(window, 'pagehide', () => client.drafts.save());
+    store.replayMissedChanges(signal); // before the uploads go on: another tab may have discarded their messages
     listen(window, 'pageshow', () => client.attachments.comeBack());
     listen(window, 'beforeunload', (event) => {
       const isStored = store.isLasting && client.encrypted.secrets.unsaved.size === 0;

@@ -62,6 +62,24 @@ export class Store {
       f(key.slice(PREFIX.length), newValue === null ? valueOf(oldValue) : null);
     }, { signal });
   }
+
+  /**
+   * Dispatches the storage events that a page has missed in the back/forward cache, when it is shown again.
+   * @param {AbortSignal} signal
+   */
+  replayMissedChanges(signal) {
+    const { storage: storageArea } = this;
+    let before = null;
+    window.addEventListener('pagehide', () => { before = { ...storageArea }; }, { signal });
+    window.addEventListener('pageshow', () => {
+      if (!before) return;
+      const after = { ...storageArea };
+      for (const key of Object.keys({ ...before, ...after })) {
+        const change = { key, oldValue: before[key], newValue: after[key], storageArea };
+        if (change.oldValue !== change.newValue) window.dispatchEvent(new StorageEvent('storage', change));
+      }
+    }, { signal });
+  }
 }
 
 // moveFormer takes over what an earlier version kept in a tab: drafts, and messages that were not sent.
