@@ -167,8 +167,10 @@ for (const [id, left] of [['same', undefined], ['other', 'typed here']]) {
     a.client.drafts.set(name, { id: 'same', text: 'typed here' });
     b.client.drafts.set(name, { id, text: 'typed there' });
     await settle();
+    assert.equal(a.client.drafts.hasConflict, id === 'other');
     b.client.drafts.remove(name);
     await settle();
+    assert.ok(!a.client.drafts.hasConflict);
     a.client.drafts.save();
     assert.deepEqual([a.client.drafts.get(name)?.text, a.store.get(name)?.text], [left, left]);
   });

@@ -310,7 +310,8 @@ export class Shell {
     listen(window, 'pageshow', () => client.attachments.comeBack());
     listen(window, 'beforeunload', (event) => {
       const isStored = store.isLasting && client.encrypted.secrets.unsaved.size === 0;
-      if (client.files.isBusy || (client.outbox.items.length > 0 && !isStored)) event.preventDefault(); // or it's lost
+      const losesMessages = client.outbox.items.length > 0 && !isStored;
+      if (losesMessages || client.files.isBusy || client.drafts.hasConflict) event.preventDefault();
     });
     watchAttention(() => {
       connection.retryNow();

@@ -1,5 +1,5 @@
 // Drafts, and edits that aren't saved yet. Tabs share them: what is typed in one appears in the others, and vanishes
-// there once it is sent. If the user starts over in one tab, that is a new draft, and what they typed elsewhere stays.
+// there once it is sent. If the user types over it, that is a new draft, and what they typed elsewhere stays.
 
 /** @import { Client } from './client.mjs' */
 
@@ -66,6 +66,11 @@ export class Drafts {
       if (!typed.isDisplaced) typed.draft = stored;
     } else if (!typed?.isDisplaced) this.#typed.delete(name);
     this.#client.on.changed();
+  }
+
+  /** Whether `save` would replace a draft of another tab. */
+  get hasConflict() {
+    return [...this.#typed].some(([name, { isDisplaced }]) => isDisplaced && this.#storeOf(name).get(name) !== null);
   }
 
   /** Stores the displaced drafts, which would end with this page. */
