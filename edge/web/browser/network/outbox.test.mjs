@@ -177,6 +177,13 @@ test('an encrypted room keeps messages and edits in the same way', async () => {
   await alice.choose('Secret');
   await closeDuringUpload();
   await interruptEdit('Secret');
+
+  const held = new Promise((resolve) => { page.route('**/e2e/vault.mjs', resolve); });
+  await page.reload();
+  await page.getByPlaceholder('Loading your draft…').press('x');
+  await (await held).continue();
+  await holds(alice, 'a draft');
+  await page.unrouteAll();
 });
 
 test('a sign-out in another tab leaves nothing of this tab’s outbox', async () => {

@@ -1,6 +1,8 @@
 // Drafts, and edits that aren't saved yet. Tabs share them: what is typed in one appears in the others, and vanishes
 // there once it is sent. If the user types over it, that is a new draft, and what they typed elsewhere stays.
 
+import { SEALED_PREFIX } from './encrypted.mjs';
+
 /** @import { Client } from './client.mjs' */
 
 /** @typedef {{id?: string, text: string, about: any, rooms?: [string, string][]}} Draft */
@@ -29,6 +31,15 @@ export class Drafts {
    */
   get(name) {
     return this.#typed.get(name)?.draft ?? this.#storeOf(name).get(name);
+  }
+
+  /**
+   * Reports whether a draft is stored that can't be read until the keys are loaded.
+   * @param {string} name
+   */
+  isLocked(name) {
+    const { encrypted, store } = this.#client;
+    return !encrypted.keyring && store.get(SEALED_PREFIX + name) !== null;
   }
 
   /** @param {string} name */

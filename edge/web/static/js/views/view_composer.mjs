@@ -110,6 +110,8 @@ export class ComposerView {
     if (hadFocus && wasReadOnly === this.readOnly.el.hidden) this.focus();
     const to = `${c.isEncrypted && !c.direct ? 'the room ' : ''}${brief(this.client.title(c))}`; // not a person's name
     this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${to}` : 'You’re no longer a member';
+    this.field.readOnly = c.isEncrypted && this.client.drafts.isLocked(this.#shown); // or typing would replace it
+    if (this.field.readOnly) this.field.placeholder = 'Loading your draft…';
   }
 
   // people are the members whose name begins so, and then those that have it within.
@@ -314,7 +316,7 @@ export class ComposerView {
     const typed = this.field.value.trim();
     const text = this.rooms.linked(this.#emoji && hasCodes(typed) ? withEmoji(typed, this.#emoji) : typed);
     const uploads = client.files.of(this.#shown);
-    if ((!text && uploads.length === 0) || this.field.disabled) return;
+    if ((!text && uploads.length === 0) || this.field.disabled || this.field.readOnly) return;
 
     const hasFailed = uploads.some(({ state }) => state === 'failed');
     this.problem.textContent = hasFailed ? 'A file failed to upload. Remove it to send your message.'
