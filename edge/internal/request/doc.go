@@ -26,6 +26,6 @@
 // # Ownership
 //
 // Inline handlers run on the goroutine that reads from the client, and the others concurrently. Handlers see no lock
-// of another package. listCursor.mu, hookedSends.mu and MarkWriter.mu are taken alone, and never held during I/O.
-// typingBatch.mu is taken before the locks of package presence.
+// of another package. listCursor.mu, hookedSends.mu, lastMessageCache.mu and MarkWriter.mu are taken alone, and never
+// held during I/O. typingBatch.mu is taken before the locks of package presence.
 package request

@@ -2,6 +2,7 @@ package request
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -16,49 +17,90 @@ const (
 	lastMessagesTimeout = time.Second
 	// parallelLastMessages is how many of them it reads at once.
 	parallelLastMessages = 50
+	// lastMessageAttempts is how often it reads one whose conversation changes during the read.
+	lastMessageAttempts = 2
 )
 
 // withLastMessages completes the views of conversations that have had no message since their replica started here.
-// If there are any, it reads all views again after the wait, and leaves out those that the user has left meanwhile.
+// It leaves out those that the user has left while it waited for another region.
 func (r *listReader) withLastMessages(ctx context.Context, views []*state.View) ([]*state.View, error) {
-	if !slices.ContainsFunc(views, (*state.View).MayLackLastMessage) {
+	missing := r.addCachedMessages(views)
+	if len(missing) == 0 {
 		return views, nil
 	}
 
-	messages := r.fetchLastMessages(ctx, views)
-	views, err := r.readViews(ctx, idsOf(views), nil)
-	if err != nil {
-		return nil, err
-	}
+	waiting, cancel := context.WithTimeout(ctx, lastMessagesTimeout)
+	defer cancel()
+	canFetch := r.checkFinalized(waiting, r.User, state.VersionCurrentState, errors.ErrUnsupported) == nil
 
-	for i, v := range views {
-		if v != nil && v.MayLackLastMessage() {
-			v.LastMessage = messages[i]
+	for attempt := 0; canFetch && attempt < lastMessageAttempts; attempt++ {
+		r.fetchLastMessages(waiting, missing)
+
+		var err error
+		if views, err = r.reread(ctx, views, missing); err != nil {
+			return nil, err
 		}
+		missing = r.addCachedMessages(views)
+		canFetch = len(missing) > 0 && waiting.Err() == nil
 	}
-	return slices.DeleteFunc(views, func(v *state.View) bool { return v == nil }), nil
+	return views, nil
 }
 
-// fetchLastMessages returns the message that each view lacks, or nil. A list must work during a partition, so it does
-// without the messages that it can't get in time.
-func (r *listReader) fetchLastMessages(ctx context.Context, views []*state.View) []*event.Event {
-	ctx, cancel := context.WithTimeout(ctx, lastMessagesTimeout)
-	defer cancel()
+// addCachedMessages completes the views that the token may read, and returns those that the cache knows nothing about.
+func (r *listReader) addCachedMessages(views []*state.View) (missing []*state.View) {
+	for _, v := range views {
+		if !v.MayLackLastMessage() || !r.Scope.CanRead() || !r.Scope.HasConv(v.ID) {
+			continue
+		}
 
-	messages := make([]*event.Event, len(views))
+		var isCached bool
+		v.LastMessage, isCached = r.lastMessages.get(v, time.Now())
+		if !isCached {
+			missing = append(missing, v)
+		}
+	}
+	return missing
+}
+
+// fetchLastMessages caches the messages that views lack. A list must work during a partition, so it does without
+// those that it can't get in time.
+func (r *listReader) fetchLastMessages(ctx context.Context, views []*state.View) {
 	var reads errgroup.Group
 	reads.SetLimit(parallelLastMessages)
-	for i, v := range views {
-		if v.MayLackLastMessage() && ctx.Err() == nil {
-			reads.Go(func() (err error) {
-				messages[i], err = r.Region.History.LastMessage(ctx, v.ID, r.User)
-				return err
-			})
-		}
+	for _, v := range views {
+		reads.Go(func() error {
+			var message *event.Event
+			err := ctx.Err()
+			if err == nil {
+				message, err = r.Region.History.LastMessage(ctx, v.ID, r.User)
+			}
+
+			// Other users must not inherit this one's refusal or disconnect.
+			var refused *state.Refusal
+			if err == nil {
+				r.lastMessages.put(v, message, time.Now().Add(lastMessageTTL))
+			} else if !errors.As(err, &refused) && !errors.Is(ctx.Err(), context.Canceled) {
+				r.lastMessages.put(v, nil, time.Now().Add(lastMessageFailureTTL))
+			}
+			return err
+		})
 	}
 
 	if err := reads.Wait(); err != nil {
 		r.Log.Debug("cannot read a last message", "err", err)
 	}
-	return messages
+}
+
+// reread updates views after a wait. The fetched ones need their membership and head checked again. The others matter
+// only with a Subscriber, where an old view would undo the marks, blocks and removals that were delivered meanwhile.
+func (r *listReader) reread(ctx context.Context, views, fetched []*state.View) ([]*state.View, error) {
+	kept := make(map[event.Conv]*state.View)
+	for _, v := range views {
+		if r.Subscriber == nil && !slices.Contains(fetched, v) {
+			kept[v.ID] = v
+		}
+	}
+
+	views, err := r.readViews(ctx, idsOf(views), kept)
+	return slices.DeleteFunc(views, func(v *state.View) bool { return v == nil }), err
 }

@@ -60,6 +60,7 @@ type Node struct {
 
 	finalized     atomic.Uint32 // a version of entries that this region is known to have finalized
 	recordWatches recordWatches
+	lastMessages  lastMessageCache
 	typingBatch   typingBatch
 	ringing       atomic.Int32 // the calls in awaitAnswer
 	hookedCount   atomic.Int32 // the messages of all sessions that wait for the send hook

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -61,12 +62,22 @@ func TestFirstMemberFromARegionGetsTheLastMessage(t *testing.T) {
 		require.NotNil(t, listed())
 		require.Equal(t, "second", listed().Text)
 
-		w.aa.postMany(room, 1, event.Event{Kind: event.KindDelete, Ref: second})
+		deletion := w.aa.postMany(room, 1, event.Event{Kind: event.KindDelete, Ref: second})
+		w.Eventually("the deletion has arrived", func() bool {
+			e, err := w.bb.ShardOf(room).Event(t.Context(), room, deletion)
+			return err == nil && e != nil
+		})
 		info, err := eva.Info(t.Context(), room)
 		require.NoError(t, err)
 		require.Equal(t, "edited", info.LastMessage.Text)
 
 		w.Cut("aa", "bb")
+		require.NotNil(t, listed(), "it is cached")
+
+		time.Sleep(time.Minute) // virtual time
 		require.Nil(t, listed(), "the list works without it")
+		start := time.Now()
+		require.Nil(t, listed())
+		require.Less(t, time.Since(start), time.Second, "the failure is cached") // virtual time
 	})
 }

@@ -1,0 +1,62 @@
+package request
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// lateView returns the view of a replica that has no events.
+func lateView(seq uint64) *state.View {
+	head := event.Cursor{}.With("aa", seq)
+	return &state.View{ID: event.Direct("ann", "eva"), Head: head, HistoryStart: head}
+}
+
+func TestCachedLastMessageEnds(t *testing.T) {
+	var c lastMessageCache
+	v, now, message := lateView(1), time.Now(), &event.Event{Text: "help"}
+	c.put(v, message, now.Add(lastMessageTTL))
+	c.put(v, nil, now.Add(lastMessageFailureTTL))
+	got, _ := c.get(v, now)
+	require.Same(t, message, got, "a failure doesn't replace it")
+
+	_, isCached := c.get(lateView(2), now)
+	require.False(t, isCached, "after an event")
+	_, isCached = c.get(v, now.Add(lastMessageTTL))
+	require.False(t, isCached, "after its time")
+
+	v.ExpiredBefore = 1
+	got, _ = c.get(v, now)
+	require.Nil(t, got, "after its retention period")
+
+	large := &event.Event{Data: make([]byte, event.MaxData)}
+	for i := range uint64(maxCachedMessageBytes / event.MaxData) {
+		c.put(lateView(i+2), large, now)
+	}
+	_, isCached = c.get(v, now)
+	require.False(t, isCached, "once the cache is full")
+}
+
+func TestLastMessagesThatNeedNoRead(t *testing.T) {
+	r := &listReader{Session: &Session{Node: &Node{}}} // any read would panic
+	complete := func() {
+		views, err := r.withLastMessages(t.Context(), []*state.View{lateView(1)})
+		require.NoError(t, err)
+		require.Len(t, views, 1)
+	}
+
+	r.Scope = &policy.Scope{Access: wire.AccessWrite}
+	complete()
+	r.Scope = &policy.Scope{Convs: []event.Conv{event.Direct("ann", "ben")}}
+	complete()
+
+	r.Scope = nil
+	r.lastMessages.put(lateView(1), nil, time.Now().Add(time.Hour))
+	complete()
+}
