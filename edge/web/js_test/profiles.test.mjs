@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Tab } from './fake.mjs';
+import { Tab, US, event } from './fake.mjs';
 
 test('names are requested together when they are needed, and once', async () => {
   const t = await Tab.start();
@@ -67,3 +67,23 @@ test('a former member has the name that a page gives its author', async () => {
   await t.socket.frame({ t: 'profile', user: 'eva', name: '' });
   assert.equal(profiles.name('eva'), 'eva');
 });
+
+for (const [when, act] of Object.entries({
+  'after a reconnect': (t) => t.again(),
+  'when its user writes': (t) => {
+    t.time.t += 300_001;
+    return t.socket.frame(event(US, 4, 40, { from: 'eva' }));
+  },
+})) {
+  test(`a cleared name doesn’t come back from an earlier page ${when}`, async () => {
+    const t = await Tab.start();
+    const { profiles } = t.client;
+    profiles.noteAuthors({ authors: [{ user: 'eva', name: 'Eva' }] });
+    assert.equal(profiles.name('eva'), 'Eva');
+    await t.time.pass(30);
+    await t.socket.answer('users', { t: 'profiles', users: [{ user: 'eva', name: '' }] });
+
+    await act(t);
+    assert.equal(profiles.name('eva'), 'eva');
+  });
+}

@@ -54,6 +54,7 @@ func (p *people) want(users ...string) {
 	for _, user := range users {
 		if time.Since(p.wantedAt[user]) > profileAge && hasProfile(user) {
 			p.wantedAt[user], p.queue = time.Now(), append(p.queue, user)
+			delete(p.authors, user) // the name may have been erased since
 		}
 	}
 }

@@ -209,3 +209,22 @@ func TestFormerMemberHasTheNameFromAPage(t *testing.T) {
 		require.Contains(t, p.screen(), "bob: hello")
 	})
 }
+
+func TestErasedNameDoesNotComeBackFromAnOldPage(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.join(room)
+		var name string
+		p.look(func(m *model) {
+			m.learnFromPage(&wire.Page{
+				Events:  []*event.Event{bob(room.ID, 1, "hello")},
+				Authors: []wire.Author{{User: "bob", Name: "Bob Lee"}},
+			})
+
+			m.people.wantedAt["bob"] = time.Now().Add(-2 * profileAge)
+			m.people.want("bob")
+			m.learn(wire.Profile{User: "bob"})
+			name = m.name("bob")
+		})
+		require.Equal(t, "bob", name)
+	})
+}

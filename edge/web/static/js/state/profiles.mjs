@@ -19,7 +19,7 @@ export const KEEP_TYPING = 'Keep typing to find more people.';
 export class Profiles {
   /** @type {Map<string, Details>} by user. They aren't stored, because they go out of date */
   #details = new Map();
-  /** @type {Map<string, {name: string, picture: string}>} by user: what pages have said about their authors */
+  /** @type {Map<string, {name: string, picture: string}>} by user: the authors of this connection's pages */
   #authors = new Map();
   #date;
   #isTicking = false;
@@ -39,13 +39,17 @@ export class Profiles {
     const joined = new Set(); // users who haven't written since they joined: a newcomer's name is saved after that
     client.onFrame('event', ({ from, kind, text = '', own }) => {
       if (own && kind === 'message') this.#reportZone(true);
-      if (joined.delete(from) || this.asked.get(from) < client.now() - FRESH) this.asked.delete(from);
+      if (joined.delete(from) || this.asked.get(from) < client.now() - FRESH) {
+        this.asked.delete(from);
+        if (kind === 'message') this.#authors.delete(from); // a member's profile can be read
+      }
       if (kind !== 'join') return;
       for (const user of text.split(' ')) if (!this.known.get(user)?.name) joined.add(user);
     });
     client.onFrame('welcome', () => {
       this.isSupported = true;
       this.asked.clear(); // changes can have been missed
+      this.#authors.clear();
     });
   }
 
