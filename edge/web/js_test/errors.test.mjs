@@ -127,3 +127,8 @@ test('a user with too many connections is told to close some, until the cause ch
   connection.network(false);
   assert.match(explainDisconnect(connection), /You’re offline/);
 });
+
+test('a block doesn’t hide why a deletion was refused', () => {
+  const message = 'This message has already been deleted.';
+  assert.equal(explain({ code: 'forbidden', message }, { t: 'send', kind: 'delete' }, 'You blocked bob.'), message);
+});

@@ -192,7 +192,8 @@ export function explain({ code = '', message = '' }, request = {}, blocked = nul
   const action = actionOf(request);
   const canBeAboutZone = code === 'unavailable' || (code === 'forbidden' && ZONED_ACTIONS.includes(action));
   if (canBeAboutZone && isForUsers(message)) return message;
-  if (code === 'forbidden' && blocked && ['send', 'pin', 'unpin'].includes(request.t ?? '')) return blocked;
+  const canBeBlocked = action !== 'delete' && ['send', 'pin', 'unpin'].includes(request.t ?? '');
+  if (code === 'forbidden' && blocked && canBeBlocked) return blocked;
   if (code === 'forbidden' && RESTRICTED_ACTIONS.includes(action) && isForUsers(message)) return message;
   const sentence = BY_ACTION[action]?.[code] ?? GENERAL[code] ?? UNEXPECTED;
   return typeof sentence === 'function' ? sentence(request, message) : sentence;

@@ -4,6 +4,8 @@ import { Conversation } from './conversation.mjs';
 import { isEncrypted } from './encrypted.mjs';
 
 const HEAD_START = 3000; // ms in which only the tab that has queued a message sends it
+// The refusal of a repeated deletion where the user can't post. This tab may not hold the first deletion.
+const ALREADY_DELETED = 'This message has already been deleted.';
 
 export class Sender {
   constructor(client) {
@@ -68,6 +70,12 @@ export class Sender {
       }
     } catch (error) {
       if (error.code === 'lost') return; // said again after welcome
+      if (said.kind === 'delete' && error.message === ALREADY_DELETED) {
+        client.outbox.settle(said.key);
+        this.flush();
+        return;
+      }
+
       error.message = client.explain(error, { t, ...said });
       const wait = client.outbox.refused(said.key, error, client.connection.hasOutage);
       if (wait > 0) this.#flushAfter(wait);
