@@ -41,8 +41,9 @@ function addLastMessage(conversation) {
   if (hasContent && last.kind === 'message' && !last.in_thread) conversation.last_message ??= last;
 }
 
-// untilAborted settles like the promise of a message, unless a signal aborts first.
-function untilAborted(sent, signal, key) {
+// untilAborted settles like a step of sending a message, unless a signal aborts first.
+function untilAborted(step, signal, key) {
+  if (!signal) return step;
   return new Promise((resolve, reject) => {
     const abort = () => {
       const error = new RequestError({ code: 'aborted', message: 'The send was aborted. The message may be stored' });
@@ -50,7 +51,7 @@ function untilAborted(sent, signal, key) {
     };
     if (signal.aborted) abort();
     signal.addEventListener('abort', abort);
-    sent.then(resolve, reject).then(() => signal.removeEventListener('abort', abort));
+    step.then(resolve, reject).then(() => signal.removeEventListener('abort', abort));
   });
 }
 
@@ -194,7 +195,7 @@ export class Client {
     this.#sends.set(frame.conv, sent);
     const forget = () => { if (this.#sends.get(frame.conv) === sent) this.#sends.delete(frame.conv); };
     sent.then(forget, forget);
-    return signal ? untilAborted(sent, signal, frame.key) : sent;
+    return untilAborted(sent, signal, frame.key);
   }
 
   // upload resolves with the ID of a file, for the `files` of a message.
@@ -209,7 +210,7 @@ export class Client {
 
   async #sendOnce(frame, start, signal) {
     for (;;) {
-      await this.connected();
+      await untilAborted(this.connected(), signal, frame.key);
       signal?.throwIfAborted();
       try {
         const sentAt = this.env.now();
@@ -217,7 +218,7 @@ export class Client {
         this.connection.acknowledged(this.env.now() - start.at, this.env.now() - sentAt, start.node);
         return sent;
       } catch (error) {
-        if (LATER.has(error.code)) await this.#pause(error);
+        if (LATER.has(error.code)) await untilAborted(this.#pause(error), signal, frame.key);
         else if (error.code !== 'lost') throw error;
       }
     }

@@ -96,6 +96,21 @@ test('an aborted send fails with its key, is not repeated, and keeps its place w
   assert.equal((await next).seq, 4);
 });
 
+test('a send that is aborted between attempts frees its conversation', async () => {
+  const { client, net, online } = await startApp();
+  await online();
+  const aborting = new AbortController();
+  const first = client.send({ conv: CONV, text: 'first' }, { signal: aborting.signal });
+  client.send({ conv: CONV, text: 'next' });
+  await settle();
+  await net.last().answer('send', { t: 'error', code: 'unavailable', retry_ms: 60_000 });
+
+  aborting.abort();
+  await assert.rejects(first, { code: 'aborted' });
+  await settle();
+  assert.equal((await net.last().answer('send', { t: 'sent', seq: 4 })).text, 'next');
+});
+
 test('errors of listeners are reported, and disturb nothing', async (t) => {
   const logged = t.mock.method(console, 'error', () => {});
   const { client, net, online } = await startApp();
