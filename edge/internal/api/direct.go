@@ -23,21 +23,26 @@ func (h *handler) inConversation(
 	r *http.Request, s *tokenSession, fields frameFields, do func() (answer, *wire.Error),
 ) (answer, *wire.Error) {
 	a, failure := do()
-	if name, isMissing := missingDirect(r, failure); isMissing && h.mayGuessCase(r) {
-		if user, err := h.server.ResolveUser(r.Context(), name); err == nil && user != name {
-			fields.set("conv", event.Direct(s.user, user).String())
-			if a, second := do(); second == nil || second.Code != wire.CodeNotFound {
-				return a, second
-			}
+	name, isMissing := missingDirect(r, failure)
+	if !isMissing {
+		return a, failure
+	}
+
+	caller, unverified := h.server.Authenticate(r.Context(), callOf(r).token)
+	if unverified != nil {
+		return answer{}, unverified
+	}
+	if caller.IsService { // its usernames are IDs, whose case must not be guessed
+		return a, failure
+	}
+
+	if user, err := h.server.ResolveUser(r.Context(), name); err == nil && user != name {
+		fields.set("conv", event.Direct(s.user, user).String())
+		if a, second := do(); second == nil || second.Code != wire.CodeNotFound {
+			return a, second
 		}
 	}
 	return a, failure
-}
-
-// mayGuessCase reports whether a request is known to come from someone other than a service.
-func (h *handler) mayGuessCase(r *http.Request) bool {
-	caller, failure := h.server.Authenticate(r.Context(), callOf(r).token)
-	return failure == nil && !caller.IsService
 }
 
 // sendFirst creates the direct conversation with the user whom a name means, and sends a message to it.

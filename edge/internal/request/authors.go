@@ -33,6 +33,9 @@ func describeAuthors(ctx context.Context, s *Session, users []string) (authors [
 	ctx, cancel := context.WithTimeout(ctx, authorsTimeout)
 	defer cancel()
 	found, err := s.Region.Directory.Profiles(ctx, users)
+	if err != nil {
+		s.Log.Debug("cannot read the profiles of authors", "err", err)
+	}
 
 	profiles := make(map[string]wire.Profile, len(found))
 	for _, x := range found {
