@@ -57,22 +57,24 @@ func (r *nameResolver) resolve(ctx context.Context, name string) (string, error)
 
 // matches returns the users who match a name best.
 func (r *nameResolver) matches(ctx context.Context, name string) (users []string, err error) {
-	if r.isService() {
-		return r.exactMatches(ctx, name)
-	}
-
-	if event.CheckUser(name) == nil {
+	isUsername := event.CheckUser(name) == nil
+	if isUsername {
 		if isExact, err := r.exists(ctx, name); err != nil || isExact {
 			return []string{name}, err
 		}
-		if lower := strings.ToLower(name); lower != name {
-			if isUser, err := r.exists(ctx, lower); err != nil {
-				return nil, err
-			} else if isUser {
-				users = []string{lower}
-			}
+	}
+	if r.isService() {
+		return r.withDisplayName(ctx, name)
+	}
+
+	if lower := strings.ToLower(name); isUsername && lower != name {
+		if isUser, err := r.exists(ctx, lower); err != nil {
+			return nil, err
+		} else if isUser {
+			users = []string{lower}
 		}
 	}
+
 	profiles, err := r.lookUp(ctx, name)
 	var exact, folded []string // by display name
 	for _, x := range profiles {
@@ -96,13 +98,8 @@ func (r *nameResolver) matches(ctx context.Context, name string) (users []string
 	return folded, err
 }
 
-// exactMatches returns the user with exactly that username, or else those with exactly that display name.
-func (r *nameResolver) exactMatches(ctx context.Context, name string) (users []string, err error) {
-	if event.CheckUser(name) == nil {
-		if isExact, err := r.exists(ctx, name); err != nil || isExact {
-			return []string{name}, err
-		}
-	}
+// withDisplayName returns the users with exactly that display name.
+func (r *nameResolver) withDisplayName(ctx context.Context, name string) (users []string, err error) {
 	if !r.hasDisplayNames {
 		return nil, nil
 	}
