@@ -12,7 +12,7 @@ import (
 
 const (
 	// MaxNoticeMembers is the size of a conversation up to which members receive the read marks and typing notices of
-	// others.
+	// others. Package state has a copy, maxJoinedMarks, which can only change with a new entry version.
 	MaxNoticeMembers = 100
 	// minReceiptInterval is the delay between two notifications of a conversation's members about read marks of
 	// others. It doubles each time, up to maxReceiptInterval, until there is a new event.
