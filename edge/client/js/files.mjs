@@ -2,11 +2,10 @@
 
 import { RequestError } from './connection.mjs';
 import { credentialsFor } from './cookie.mjs';
-import { Upload } from './uploads.mjs';
+import { FETCH_CHUNK, Upload } from './uploads.mjs';
 
 /** @import { UploadOptions } from './index.d.ts' */
 
-const CHUNK = 1024 * 1024; // fetch reports no progress within a request
 const URL_WITHIN = 30_000; // ms for the response with a file's URL
 const RETRY_AFTER = 1000; // ms
 
@@ -17,6 +16,7 @@ const RETRY_AFTER = 1000; // ms
  * @property {Record<string, string>} [headers]
  * @property {Blob} [body]
  * @property {AbortSignal} [signal]
+ * @property {string} [credentials] "omit" overrides those of the token
  * @property {number} [patience] the ms to wait for the response
  */
 
@@ -74,7 +74,7 @@ export class Files {
     /** @type {any} */
     const upload = new Upload(name ? new File([blob], name, { type: blob.type }) : blob, /** @type {any} */ ({
       conv,
-      chunk: CHUNK,
+      chunk: FETCH_CHUNK,
       token: '', // #send adds the current one
       base: () => '',
       put: async (/** @type {Request} */ request) => {
@@ -124,7 +124,7 @@ export class Files {
    * @param {Request} request
    * @returns {Promise<Answer>}
    */
-  async #send({ method, url, headers, body, signal, patience = URL_WITHIN }) {
+  async #send({ method, url, headers, body, signal, credentials, patience = URL_WITHIN }) {
     await this.#client.connected();
     signal?.throwIfAborted();
     const { connection, env } = this.#client;
@@ -140,7 +140,7 @@ export class Files {
         method,
         body,
         headers: { ...headers, Authorization: `Bearer ${token}` },
-        credentials: credentialsFor(token),
+        credentials: credentials === 'omit' ? credentials : credentialsFor(token),
         signal: limit.signal,
       });
       const answer = {

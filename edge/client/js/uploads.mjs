@@ -1,10 +1,11 @@
 // Uploads: files on their way to the server, by version 1.0 of the tus protocol. An interrupted upload continues where the server
 // has it.
 
-import { credentialsFor } from './cookie.mjs';
+import { credentialsFor, isCookie } from './cookie.mjs';
 
 const CHUNK = 32 * 1024 * 1024; // bytes in one request
 const PROXY_CHUNK = 1024 * 1024; // what nginx accepts by default
+export const FETCH_CHUNK = 1024 * 1024; // fetch reports no progress within a request
 const MIN_CHUNK = 16 * 1024; // what the server demands
 const RETRY_FIRST = 1000; // ms
 const RETRY_LONGEST = 30_000;
@@ -33,6 +34,7 @@ export class Upload {
   #grace = GRACE_FIRST;
   #attempt = null; // the AbortController of the unanswered request
   #isPoolSuspect = false; // idle connections may be dead
+  #usesSparePool = false; // requests omit the browser's credentials
   #unconfirmedFrom = -1; // the offset of the last part, until the server confirms it
 
   // file is a File. put({method, url, headers, body, signal, progress, credentials}) sends a request, and resolves with {status, header(name), text}.
@@ -136,23 +138,44 @@ export class Upload {
   /**
    * Sends harmless requests until one gets any response. A browser reuses idle connections before it opens a new one.
    * With HTTP/1.1, each abandoned request closes one. With HTTP/2, a request makes the browser check its connection.
-   * If none gets a response, the link may just be slow, so the upload continues with its usual patience.
+   * If none gets a response, the upload moves to the spare pool. If that fails too, the link may just be slow, so the
+   * upload continues with its usual patience.
    */
   async #dropDeadConnections() {
     const { signal } = this.aborted;
-    for (let i = 0; i < POOL_SIZE && !signal.aborted; i++) {
-      const isStalled = await this.#put('HEAD', {}, { signal, patience: PROBE_WITHIN })
+    this.#usesSparePool = false;
+    let isStalled = true;
+    for (let i = 0; i < POOL_SIZE && isStalled && !signal.aborted; i++) {
+      isStalled = await this.#put('HEAD', {}, { signal, patience: PROBE_WITHIN })
         .then(() => false, (error) => error.isStalled);
-      if (!isStalled) break;
     }
+
+    if (isStalled && !signal.aborted) this.#usesSparePool = await this.#probeSparePool();
     this.#isPoolSuspect = false;
+  }
+
+  /**
+   * Reports whether the server accepts requests without the browser's credentials, which have their own connections.
+   * They are the only way around an HTTP/2 connection whose send buffer is full: Chromium never checks that one.
+   */
+  async #probeSparePool() {
+    if (isCookie(this.token)) return false;
+
+    const answer = await this.#put('HEAD', {}, {
+      url: `${this.base()}/v1/files/${this.id ?? 'none'}`,
+      credentials: 'omit',
+      signal: this.aborted.signal,
+      patience: 2 * PROBE_WITHIN, // includes the handshakes
+    }).catch(() => null);
+    return Boolean(answer?.header('Tus-Resumable')); // missing if a gateway demands its own cookie
   }
 
   /** Sends the next part. If a proxy refuses its size, the next step sends a smaller one. */
   async #sendPart() {
     const from = this.sent;
     const base = this.base();
-    const body = (this.sealed ?? this).file.slice(from, from + Math.min(this.#chunk, chunkLimits.get(base) ?? CHUNK));
+    const size = Math.min(this.#chunk, chunkLimits.get(base) ?? CHUNK, this.#usesSparePool ? FETCH_CHUNK : CHUNK);
+    const body = (this.sealed ?? this).file.slice(from, from + size);
     const headers = { 'Upload-Offset': String(from), 'Content-Type': 'application/offset+octet-stream' };
     /** @param {number} bytes */
     const progress = (bytes) => {
@@ -172,7 +195,7 @@ export class Upload {
   }
 
   #put(method, headers, more) {
-    const credentials = credentialsFor(this.token);
+    const credentials = this.#usesSparePool ? 'omit' : credentialsFor(this.token);
     return this.put({ method, url: this.#url, headers: this.#headers(headers), credentials, ...more });
   }
 

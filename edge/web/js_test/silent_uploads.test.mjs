@@ -67,6 +67,14 @@ for (const [where, start] of [['the page', uploadInPage], ['an app', uploadInApp
     });
   }
 
+  test(`in ${where}, an upload starts although only requests without credentials get a response`, async () => {
+    const { pass, reconnect, isDone } = await start(({ credentials }) => (credentials === 'omit' ? 300 : Infinity));
+    await pass(5);
+    await reconnect();
+    await pass(59);
+    assert.ok(isDone());
+  });
+
   test(`in ${where}, an upload ends on a link so slow that the chat keeps reconnecting`, async () => {
     const { pass, reconnect, isDone } = await start(({ method }) => (method === 'PATCH' ? 55_000 : 8000));
     for (let i = 0; i < 30 && !isDone(); i++) {

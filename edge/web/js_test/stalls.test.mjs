@@ -83,6 +83,67 @@ test('an upload that stalls resumes, with more patience', async (t) => {
   assert.equal(parts.length, 3);
 });
 
+/** Uploads 2.5 MiB. Requests with credentials get no response from the first part on, and fetch gets `respond`'s. */
+function uploadOnBlockedConnection(t, token, respond) {
+  const time = fakeNetwork(t);
+  fetch.mock.mockImplementation(async (url, request) => respond(request));
+  globalThis.XMLHttpRequest = class {
+    upload = {};
+    status = 201;
+    open(method) { this.method = method; }
+    setRequestHeader() {}
+    getResponseHeader() { return '/v1/files/1'; }
+    abort() {
+      this.onabort();
+      this.onloadend();
+    }
+    send() {
+      if (this.method !== 'POST') return;
+      this.onload();
+      this.onloadend();
+    }
+  };
+  const options = { base: () => '', token, put, after: time.env().setTimeout, changed: () => {} };
+  const upload = new Upload(new File([new Uint8Array(2.5 * 2 ** 20)], 'a.bin'), options);
+  time.env().setTimeout(() => upload.noteReconnect(), 1000);
+  return { time, upload };
+}
+
+const offsetAt = (offset) => new Response(null, { headers: { 'Tus-Resumable': '1.0.0', 'Upload-Offset': offset } });
+
+test('an upload gets around a blocked connection within a minute, in small parts without credentials', async (t) => {
+  const offsets = [2 ** 18];
+  const { time, upload } = uploadOnBlockedConnection(t, 't', ({ body, credentials }) => {
+    assert.equal(credentials, 'omit');
+    if (body) offsets.push(offsets.at(-1) + body.size);
+    return offsetAt(offsets.at(-1));
+  });
+  await passSeconds(time, 60);
+  assert.equal(upload.state, 'done');
+  assert.deepEqual(offsets.map((offset) => offset / 2 ** 20), [0.25, 1.25, 2.25, 2.5]);
+});
+
+test('a part without credentials is repeated when it stalls, and can be canceled', async (t) => {
+  const parts = [];
+  const { time, upload } = uploadOnBlockedConnection(t, 't', ({ body, signal }) => {
+    if (!body) return offsetAt(0);
+    parts.push(signal);
+    return silence(signal);
+  });
+  await passSeconds(time, 150);
+  assert.deepEqual(parts.map(({ aborted }) => aborted), [true, false]);
+  upload.cancel();
+  assert.ok(parts[1].aborted);
+});
+
+for (const [what, token, probes] of [['a session', 'cookie:alice', 0], ['a gateway', 't', 1]]) {
+  test(`an upload that needs the cookie of ${what} waits for a blocked connection instead of failing`, async (t) => {
+    const { time, upload } = uploadOnBlockedConnection(t, token, () => new Response('', { status: 401 }));
+    await passSeconds(time, 60);
+    assert.deepEqual([upload.state, fetch.mock.callCount()], ['sending', probes]);
+  });
+}
+
 test('the page sends no request without a watchdog', () => {
   const folder = new URL('../static/js/', import.meta.url);
   const sends = (name) => /\bfetch\(|new XMLHttpRequest/.test(readFileSync(new URL(name, folder), 'utf8'));

@@ -45,11 +45,13 @@ function direction(delay) {
  * in which each was sent after the previous one had arrived, and one for TCP's handshake.
  * @param {string} url the node's URL
  * @param {number} roundTrip in ms
+ * @param {number} [port] where to listen
  */
-export async function startDistance(url, roundTrip) {
+export async function startDistance(url, roundTrip, port = 0) {
   const node = new URL(url);
   let counts = [];
   let era = 0; // connections of an earlier one are silent
+  let readable = Infinity; // bytes until the silence
   let onSent = () => {};
   const up = direction(roundTrip / 2);
   const down = direction(roundTrip / 2);
@@ -60,7 +62,8 @@ export async function startDistance(url, roundTrip) {
     const born = era;
     const isSilent = () => born < era;
     client.unref().on('data', (data) => {
-      if (isSilent()) client.pause(); // so that the sender's buffers fill up
+      readable -= data.length;
+      if (isSilent() || readable <= 0) client.pause(); // so that the sender's buffers fill up
       const trip = count.answered + 1;
       up.send(data, (packet) => {
         if (isSilent()) return;
@@ -85,7 +88,7 @@ export async function startDistance(url, roundTrip) {
     client.setNoDelay().on('error', () => {});
     setTimeout(() => client.destroyed || forward(client), roundTrip);
   });
-  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  await once(server.listen(port, '127.0.0.1').unref(), 'listening');
   return {
     /** The argument that leads Chromium through this network. */
     flag: `--host-resolver-rules=MAP ${node.host} 127.0.0.1:${server.address().port}`,
@@ -99,6 +102,7 @@ export async function startDistance(url, roundTrip) {
      * @param {number} bytes how many more reach the node before that
      */
     async silenceAfter(bytes) {
+      readable = bytes;
       let left = bytes;
       await new Promise((resolve) => {
         onSent = (sent) => {
@@ -107,6 +111,7 @@ export async function startDistance(url, roundTrip) {
         };
       });
       era++;
+      readable = Infinity;
     },
     reset() { counts = []; },
     /** Returns the round trips of the busiest connection, and the bytes that the browser has received on all. */

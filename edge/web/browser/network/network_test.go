@@ -62,11 +62,6 @@ func TestPageOfANodeWithTLS(t *testing.T) {
 	browser.Run(t, "node.test.mjs", startNode(t)...)
 }
 
-func TestUploadResumesAfterSilence(t *testing.T) {
-	slowtest.Mark(t, "check-web")
-	t.Logf("%s", browser.Run(t, "silence.test.mjs", startNode(t)...))
-}
-
 func TestWhatIsTypedIsSent(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	browser.Run(t, "outbox.test.mjs", startNode(t)...)
