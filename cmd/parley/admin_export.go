@@ -88,7 +88,7 @@ func saveExport(
 	}
 
 	var downloadErr error
-	err = atomicfile.WriteFunc(path, 0o600, func(file *os.File) error {
+	err = atomicfile.WriteOutput(path, func(file *os.File) error {
 		m, downloadErr = downloadExport(ctx, api, req, file)
 		return downloadErr
 	})

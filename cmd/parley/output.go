@@ -54,7 +54,7 @@ func writeFile(name string, write func(io.Writer) error) error {
 
 // writeAtomically is like writeFile, but readers never see a partial file.
 func writeAtomically(file string, write func(io.Writer) error) error {
-	err := atomicfile.WriteFunc(file, 0o600, func(f *os.File) error {
+	err := atomicfile.WriteOutput(file, func(f *os.File) error {
 		return errors.Join(write(f), f.Chmod(0o644)) // regardless of the umask
 	})
 	if err != nil {

@@ -50,5 +50,5 @@ func (l *Login) save(s session) error {
 	if err := os.MkdirAll(l.cfg.Dir, 0o700); err != nil {
 		return err
 	}
-	return atomicfile.WriteFunc(l.file(), 0o600, func(f *os.File) error { return json.NewEncoder(f).Encode(s) })
+	return atomicfile.WriteOutput(l.file(), func(f *os.File) error { return json.NewEncoder(f).Encode(s) })
 }

@@ -165,7 +165,9 @@ func issue(dir, name string, template *x509.Certificate, ca *tls.Certificate) er
 
 // write replaces a PEM file atomically. Only the owner can read it.
 func write(file, kind string, der []byte) error {
-	return atomicfile.Write(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600)
+	return atomicfile.WriteOutput(file, func(f *os.File) error {
+		return pem.Encode(f, &pem.Block{Type: kind, Bytes: der})
+	})
 }
 
 func earlier(a, b time.Time) time.Time {

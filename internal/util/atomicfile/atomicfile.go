@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/google/renameio/v2"
@@ -48,12 +47,32 @@ func WriteFunc(name string, perm fs.FileMode, write func(*os.File) error) error 
 	if err := pending.CloseAtomicallyReplace(); err != nil {
 		return err
 	}
+	return SyncDir(dir)
+}
 
-	err = SyncDir(dir)
-	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
-		return nil // write-only directories and some network file systems can't be synced
+// WriteOutput is like WriteFunc with the mode 0600, for a file that a command saves in a directory of the user's
+// choice. The temporary file is NAME.NUMBER.part, so that the user sees what a killed command has left. The directory
+// is synced only if possible: it may be write-only, or on a network file system.
+func WriteOutput(name string, write func(*os.File) error) error {
+	dir := filepath.Dir(name)
+	part, err := os.CreateTemp(dir, filepath.Base(name)+".*.part") // renameio always hides its files
+	if err != nil {
+		return err
 	}
-	return err
+	defer func() { _ = os.Remove(part.Name()) }() // fails after the rename
+
+	if err := write(part); err != nil {
+		return errors.Join(err, part.Close())
+	}
+	if err := errors.Join(part.Sync(), part.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(part.Name(), name); err != nil {
+		return err
+	}
+
+	_ = SyncDir(dir)
+	return nil
 }
 
 // SyncDir makes the names in a directory durable.

@@ -80,3 +80,26 @@ func TestWriteRemovesOnlyAbandonedTemporaryFiles(t *testing.T) {
 	require.NoError(t, err)
 	require.ElementsMatch(t, append(others, inUse), left)
 }
+
+func TestOutputIsAVisibleAndPrivatePartUntilItIsWhole(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "bob.zip")
+	save := func(content string, result error) error {
+		return WriteOutput(name, func(f *os.File) error {
+			parts, err := filepath.Glob(name + ".*.part")
+			require.NoError(t, err)
+			require.Equal(t, []string{f.Name()}, parts)
+
+			info, err := f.Stat()
+			require.NoError(t, err)
+			require.Equal(t, fs.FileMode(0o600), info.Mode())
+
+			_, err = f.WriteString(content)
+			require.NoError(t, err)
+			return result
+		})
+	}
+
+	require.NoError(t, save("whole", nil))
+	require.ErrorIs(t, save("partial", io.ErrUnexpectedEOF), io.ErrUnexpectedEOF)
+	requireOnly(t, name, "whole")
+}
