@@ -18,14 +18,18 @@ import (
 // keepAddress is how long the address of a node that has left or died is kept.
 const keepAddress = 30 * 24 * time.Hour
 
+// lastSaveTimeout is how long a stopping node waits for its addresses to be saved.
+const lastSaveTimeout = 2 * time.Second
+
 // addressBook stores the gossip addresses of the region's other nodes in a file. After a restart, the node can then
 // join them even if none of the nodes in Config.Join exists any more.
 type addressBook struct {
-	file string // "" for none
-	log  *slog.Logger
+	file      string // "" for none
+	log       *slog.Logger
+	writeFile func(name string, data []byte, perm fs.FileMode) error // replaced in tests
 
 	mu    sync.Mutex
-	nodes map[string]knownAddress // by name of the node
+	nodes map[string]knownAddress // by name of the node; replaced, never changed
 }
 
 // knownAddress is the last known gossip address of a node.
@@ -38,7 +42,7 @@ type knownAddress struct {
 // openAddressBook reads the file. A missing or damaged file is treated as empty, because Config.Join suffices as long
 // as one of its nodes exists.
 func openAddressBook(file string, log *slog.Logger) *addressBook {
-	b := &addressBook{file: file, log: log, nodes: make(map[string]knownAddress)}
+	b := &addressBook{file: file, log: log, writeFile: atomicfile.Write, nodes: make(map[string]knownAddress)}
 	if file == "" {
 		return b
 	}
@@ -84,11 +88,10 @@ func (b *addressBook) nameOf(address string) string {
 	return name
 }
 
-// update records the current addresses of the other nodes by name, and writes the file if they have changed. Only one
-// goroutine may call it.
-func (b *addressBook) update(present map[string]string, now time.Time) {
+// update records the current addresses of the other nodes by name, and reports whether the book needs saving.
+func (b *addressBook) update(present map[string]string, now time.Time) bool {
 	if b.file == "" {
-		return
+		return false
 	}
 
 	next := make(map[string]knownAddress, len(present))
@@ -97,6 +100,7 @@ func (b *addressBook) update(present map[string]string, now time.Time) {
 	}
 
 	b.mu.Lock()
+	defer b.mu.Unlock()
 	for name, known := range b.nodes {
 		if _, isPresent := present[name]; isPresent {
 			continue
@@ -108,14 +112,48 @@ func (b *addressBook) update(present map[string]string, now time.Time) {
 			next[name] = known
 		}
 	}
-	changed := !maps.Equal(b.nodes, next)
+
+	hasChanged := !maps.Equal(b.nodes, next)
 	b.nodes = next
+	return hasChanged
+}
+
+// startSaving starts a goroutine that saves the book on request, so that a hung disk blocks nothing else. stop waits
+// for the last save, but no longer than lastSaveTimeout.
+func (b *addressBook) startSaving() (request, stop func()) {
+	requests := make(chan struct{}, 1)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for range requests {
+			b.save()
+		}
+	}()
+
+	request = func() {
+		select {
+		case requests <- struct{}{}:
+		default: // already requested
+		}
+	}
+	stop = func() {
+		close(requests)
+		select {
+		case <-done:
+		case <-time.After(lastSaveTimeout):
+			b.log.Warn("timed out saving the addresses of the region's nodes", "file", b.file)
+		}
+	}
+	return request, stop
+}
+
+// save writes the file. Only one goroutine may call it.
+func (b *addressBook) save() {
+	b.mu.Lock()
+	nodes := b.nodes
 	b.mu.Unlock()
 
-	if !changed {
-		return
-	}
-	if err := b.write(next); err != nil {
+	if err := b.write(nodes); err != nil {
 		b.log.Warn("cannot save the addresses of the region's nodes", "err", err)
 	}
 }
@@ -128,5 +166,5 @@ func (b *addressBook) write(nodes map[string]knownAddress) error {
 	if err := os.MkdirAll(filepath.Dir(b.file), 0o750); err != nil {
 		return err
 	}
-	return atomicfile.Write(b.file, data, 0o600)
+	return b.writeFile(b.file, data, 0o600)
 }

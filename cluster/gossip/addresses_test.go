@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -31,18 +32,27 @@ func TestNodeFindsItsRegionAfterAllOthersWereReplaced(t *testing.T) {
 	sees(t, c, "b", "c")
 }
 
-func TestListChangesWhileSavingAddressesHangs(t *testing.T) {
+func TestGossipWorksAndClosesWhileSavingAddressesHangs(t *testing.T) {
 	t.Parallel()
 	cfg := member("a")
-	cfg.AddressFile = filepath.Join(t.TempDir(), "nodes.json")
+	cfg.AddressFile = "never-written.json"
 	a := start(t, cfg)
-	a.addresses.mu.Lock() // blocks update, as a hung disk would
-	defer a.addresses.mu.Unlock()
+	hanging := make(chan struct{}, 2) // for this save and one that waits
+	a.addresses.mu.Lock()
+	a.addresses.writeFile = func(string, []byte, fs.FileMode) error {
+		hanging <- struct{}{}
+		<-t.Context().Done()
+		return nil
+	}
+	a.addresses.mu.Unlock()
 
-	start(t, member("b", a))
-	sees(t, a, "a", "b")
-	start(t, member("c", a))
+	b := start(t, member("b", a))
+	<-hanging
+	c := start(t, member("c", a))
 	sees(t, a, "a", "b", "c")
+
+	a.Close()
+	require.Equal(t, []string{b.Addr(), c.Addr()}, a.addresses.missing(nil))
 }
 
 func TestAddressesOfLostNodesAreKeptForAMonth(t *testing.T) {
@@ -51,11 +61,13 @@ func TestAddressesOfLostNodesAreKeptForAMonth(t *testing.T) {
 	b := openAddressBook(file, slog.New(slog.DiscardHandler))
 	b.update(map[string]string{"a": "10.0.0.1:7947", "b": "10.0.0.2:7947"}, start)
 	b.update(map[string]string{"b": "10.0.0.3:7947"}, start.Add(time.Hour))
+	b.save()
 
 	b = openAddressBook(file, slog.New(slog.DiscardHandler))
 	require.Equal(t, []string{"10.0.0.1:7947"}, b.missing([]Node{{Name: "b"}}))
 	require.Equal(t, []string{"10.0.0.1:7947", "10.0.0.3:7947"}, b.missing(nil))
 	b.update(map[string]string{"b": "10.0.0.3:7947"}, start.Add(time.Hour+keepAddress))
+	b.save()
 	require.Equal(t, []string{"10.0.0.3:7947"}, openAddressBook(file, slog.New(slog.DiscardHandler)).missing(nil), "b has never left")
 
 	for _, damaged := range []string{"null", "{", `{"a":`} {

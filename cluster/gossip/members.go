@@ -216,14 +216,8 @@ func (m *Members) publish(nodes, rivals []Node) {
 
 // follow updates the list after changes of the roster until ctx ends.
 func (m *Members) follow(ctx context.Context) {
-	// Another goroutine saves the addresses, so that a slow disk doesn't delay the list.
-	unsaved := make(chan struct{}, 1)
-	defer close(unsaved)
-	m.running.Go(func() {
-		for range unsaved {
-			m.addresses.update(m.roster.gossipAddresses(), time.Now())
-		}
-	})
+	requestSave, stopSaving := m.addresses.startSaving()
+	defer stopSaving()
 
 	logged := make(map[string]string) // the reasons by node; refused nodes try repeatedly
 	for {
@@ -247,10 +241,8 @@ func (m *Members) follow(ctx context.Context) {
 		}
 
 		m.refresh()
-
-		select {
-		case unsaved <- struct{}{}:
-		default: // already signalled
+		if m.addresses.update(m.roster.gossipAddresses(), time.Now()) {
+			requestSave()
 		}
 	}
 }
