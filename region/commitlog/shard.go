@@ -176,6 +176,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 		err = s.startRaft(ctx, cfg, number, dir, meta)
 	}
 	if err != nil {
+		err = errors.Join(err, s.stopRaft())
 		s.stop()
 		s.behind.close()
 		s.closing.Lock() // another voter may be calling already
@@ -296,10 +297,21 @@ func (s *Shard) startRaft(ctx context.Context, cfg Config, number int, dir strin
 	if err == nil && !cfg.isOwnerKnown {
 		err = checkVoter(cfg, s.raft.GetConfiguration().Configuration())
 	}
-	if err != nil {
-		return errors.Join(err, s.raft.Shutdown().Error())
+	return err
+}
+
+// stopRaft stops whatever startRaft has started, even if it failed partway.
+func (s *Shard) stopRaft() error {
+	if s.transport == nil {
+		return nil
 	}
-	return nil
+	if s.raft == nil {
+		return s.transport.Close()
+	}
+
+	ended := s.raft.Shutdown()
+	err := s.transport.Close() // otherwise the shutdown might wait for another voter
+	return errors.Join(err, ended.Error())
 }
 
 // close closes the shard. If this voter leads, it first hands the leadership to another voter.
@@ -312,9 +324,7 @@ func (s *Shard) close() error {
 
 	s.stop()
 	s.running.Wait() // must come first: Raft does not answer pending requests when it shuts down
-	ended := s.raft.Shutdown()
-	err := s.transport.Close() // otherwise the shutdown might wait for another voter
-	err = errors.Join(err, ended.Error())
+	err := s.stopRaft()
 	s.behind.close()
 
 	s.closing.Lock()
