@@ -303,6 +303,22 @@ func insertMessages(t testing.TB, url string, n int) {
 		FROM generate_series(1, $1::int) AS s RETURNING ''`, n)
 }
 
+func TestRotationReportsDamagedDetailsAndKeepsThem(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	migrate(t, url)
+	insertMessages(t, url, 3)
+	damaged := rows(t, url, `UPDATE events SET mentions = '{"ben": 1}' WHERE seq = 2 RETURNING mentions::text`)
+	st, err := Open(Config{URL: url, Region: "us-east", Keyring: keyringtest.New(t, 1)})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, st.Close()) }()
+
+	counts, err := rotateOnce(t, st)
+	require.ErrorContains(t, err, "event "+event.ID{Origin: "us-east.1", Seq: 2}.String())
+	require.Equal(t, keyring.Counts{keyring.Plaintext: 1, keyringtest.ID(1): 2}, counts)
+	require.Equal(t, damaged, rows(t, url, "SELECT mentions::text FROM events WHERE sealed IS NULL"))
+}
+
 func TestRotationNeitherWaitsForADeletionNorUndoesIt(t *testing.T) {
 	slowtest.Mark(t, "check-encryption")
 	t.Parallel()

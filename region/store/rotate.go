@@ -238,11 +238,16 @@ func (r *rewrite) accept(shard int, key keyring.ID, decrypt func() error) *chang
 
 func (r *rewrite) readEvent(row pgx.CollectableRow) error {
 	e, err := scanEvent(row)
-	if err != nil || (e.sealed == nil && !hasContent(e.Event)) {
+	if err != nil || (e.sealed == nil && e.damage == nil && !hasContent(e.Event)) {
 		return err
 	}
 
-	c := r.accept(0, keyring.KeyOf(e.sealed), func() error { return r.s.decryptEvent(e.Event, e.sealed) })
+	c := r.accept(0, keyring.KeyOf(e.sealed), func() error {
+		if e.damage != nil { // rewriting the row would drop what can't be read
+			return fmt.Errorf("event %s of conversation %s: %w", e.ID(), e.Conv, e.damage)
+		}
+		return r.s.decryptEvent(e.Event, e.sealed)
+	})
 	if c != nil {
 		c.events[eventID{e.Conv, e.ID()}] = e.Event
 	}
