@@ -13,6 +13,13 @@ import (
 
 func TestUploadTokenWorksOnlyForUploadsOfItsSession(t *testing.T) {
 	t.Parallel()
+	t.Run("until sign-out", func(t *testing.T) { testUploadToken(t, false) })
+	t.Run("until deactivation", func(t *testing.T) { testUploadToken(t, true) })
+}
+
+func testUploadToken(t *testing.T, isDeactivated bool) {
+	t.Helper()
+	t.Parallel()
 	b, provider := startWithIssuer(t, false, "alice")
 	b.signInAt(provider, "alice")
 	tab := b.socket(b.http.URL, "alice")
@@ -54,8 +61,12 @@ func TestUploadTokenWorksOnlyForUploadsOfItsSession(t *testing.T) {
 	status, _ = send(noCookies, token+"AAAA", http.MethodHead, at, "")
 	require.Equal(t, http.StatusUnauthorized, status, "an altered token")
 
-	status, _ = send(b.client, "cookie:alice", http.MethodDelete, "/v1/session", "")
-	require.Equal(t, http.StatusNoContent, status)
+	if isDeactivated {
+		b.deactivate("alice")
+	} else {
+		status, _ = send(b.client, "cookie:alice", http.MethodDelete, "/v1/session", "")
+		require.Equal(t, http.StatusNoContent, status)
+	}
 	require.Equal(t, wire.CloseRevoked, tab.closed())
 	require.Eventually(t, func() bool {
 		status, _ := send(noCookies, token, http.MethodHead, at, "")

@@ -120,3 +120,25 @@ test('an upload with a session cookie uses its upload token until that expires',
   assert.equal(upload.state, 'done');
   assert.deepEqual(parts, [...Array(3).fill('omit Bearer upload:x'), ...Array(2).fill('include Bearer cookie:ann')]);
 });
+
+test('an app with a session cookie uses its upload token, and the cookie again if that is refused', async () => {
+  const app = await startApp({ token: 'cookie:ben' });
+  const parts = [];
+  app.env.fetch = async (url, { method, headers, credentials, signal }) => {
+    if (!url.includes('/files')) throw new Error('nobody there');
+    const isRefused = parts.length >= 3;
+    const isSilent = credentials === 'include' && method !== 'POST' && !isRefused;
+    if (isSilent) await new Promise((_, reject) => { signal.addEventListener('abort', () => reject(signal.reason)); });
+    if (credentials === 'omit' && isRefused) return new Response(null, { status: 401 });
+
+    if (method === 'PATCH') parts.push(`${credentials} ${headers.Authorization}`);
+    const tus = { Location: '/v1/files/1', 'Tus-Resumable': '1.0.0', 'Upload-Offset': parts.length };
+    return new Response(null, { headers: { ...tus, 'Upload-Token': 'upload:y' } });
+  };
+  await app.online(LIMITS);
+
+  const outcome = outcomeOf(app.client.upload(FILE));
+  await passing(app)(300);
+  assert.ok('value' in outcome);
+  assert.deepEqual(parts, [...Array(3).fill('omit Bearer upload:y'), ...Array(2).fill('include Bearer cookie:ben')]);
+});
