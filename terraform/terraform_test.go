@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -163,7 +164,7 @@ func TestMetricsAreForTheNetworksOfPrometheus(t *testing.T) {
 // What is wrong in a module is found, and named by its place.
 func TestMistakesAreFoundAndNamed(t *testing.T) {
 	for _, c := range []struct{ file, right, wrong, want string }{
-		{"edge/balancer.tf", "deregistration_delay ", "deregistration_dely ", "edge/balancer.tf:66,3-31: aws_lb_target_group.clients has no deregistration_dely that can be set"},
+		{"edge/balancer.tf", "deregistration_delay ", "deregistration_dely ", "edge/balancer.tf:LINE,3-31: aws_lb_target_group.clients has no deregistration_dely that can be set"},
 		{"edge/main.tf", "min_healthy_percentage = 100", `min_healthy_percentage = "most"`, "a number is required"},
 		{"edge/main.tf", "instance_refresh {", "instance_refreshs {", "aws_autoscaling_group.edge has no such block"},
 		{"edge/main.tf", "  min_size                = var.nodes.min\n", "", "aws_autoscaling_group.edge has no min_size"},
@@ -187,7 +188,10 @@ func TestMistakesAreFoundAndNamed(t *testing.T) {
 			require.NoError(t, err)
 			require.Contains(t, string(text), c.right)
 			require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), c.right, c.wrong, 1)), 0o600))
-			require.ErrorContains(t, open(t, filepath.Join(dir, "region"), region(t, "us-east", "cockroach", database)).all(), c.want)
+
+			before, _, _ := strings.Cut(string(text), c.right)
+			want := strings.Replace(c.want, "LINE", strconv.Itoa(1+strings.Count(before, "\n")), 1)
+			require.ErrorContains(t, open(t, filepath.Join(dir, "region"), region(t, "us-east", "cockroach", database)).all(), want)
 		})
 	}
 }
