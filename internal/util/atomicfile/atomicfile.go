@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/google/renameio/v2"
@@ -18,6 +19,9 @@ const abandonedAfter = time.Hour
 // randomSuffix matches the 63-bit number in renameio's temporary names. It skips the rare short ones, which could be a
 // counter or a date in the name of a user's file.
 var randomSuffix = regexp.MustCompile(`^\d{15,19}$`)
+
+// partSuffix does the same for the 32-bit number in the temporary names of WriteOutput.
+var partSuffix = regexp.MustCompile(`^\.\d{7,10}\.part$`)
 
 // Write creates or replaces a file. The file gets the mode perm (before umask), whatever mode it had. A symbolic link
 // is replaced, not followed.
@@ -32,7 +36,7 @@ func Write(name string, data []byte, perm fs.FileMode) error {
 // is unchanged.
 func WriteFunc(name string, perm fs.FileMode, write func(*os.File) error) error {
 	dir := filepath.Dir(name)
-	removeAbandoned(dir, filepath.Base(name))
+	removeAbandoned(dir, "."+filepath.Base(name), randomSuffix)
 
 	// By default, renameio prefers TMPDIR, where the file wouldn't inherit the directory's group and ACL.
 	pending, err := renameio.NewPendingFile(name, renameio.WithTempDir(dir), renameio.WithPermissions(perm))
@@ -55,6 +59,8 @@ func WriteFunc(name string, perm fs.FileMode, write func(*os.File) error) error 
 // is synced only if possible: it may be write-only, or on a network file system.
 func WriteOutput(name string, write func(*os.File) error) error {
 	dir := filepath.Dir(name)
+	removeAbandoned(dir, filepath.Base(name), partSuffix)
+
 	part, err := os.CreateTemp(dir, filepath.Base(name)+".*.part") // renameio always hides its files
 	if err != nil {
 		return err
@@ -71,8 +77,11 @@ func WriteOutput(name string, write func(*os.File) error) error {
 		return err
 	}
 
-	_ = SyncDir(dir)
-	return nil
+	err = SyncDir(dir)
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		return nil
+	}
+	return err
 }
 
 // SyncDir makes the names in a directory durable.
@@ -86,11 +95,11 @@ func SyncDir(dir string) error {
 
 // removeAbandoned removes the temporary files that killed writers of one file have left. It ignores errors, which
 // shouldn't prevent a write.
-func removeAbandoned(dir, base string) {
+func removeAbandoned(dir, prefix string, suffix *regexp.Regexp) {
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		suffix, ok := strings.CutPrefix(e.Name(), "."+base)
-		if !ok || !randomSuffix.MatchString(suffix) {
+		rest, ok := strings.CutPrefix(e.Name(), prefix)
+		if !ok || !suffix.MatchString(rest) {
 			continue
 		}
 

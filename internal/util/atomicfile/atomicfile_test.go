@@ -99,6 +99,10 @@ func TestOutputIsAVisibleAndPrivatePartUntilItIsWhole(t *testing.T) {
 		})
 	}
 
+	abandoned := name + ".123456789.part"
+	require.NoError(t, os.WriteFile(abandoned, nil, 0o600))
+	require.NoError(t, os.Chtimes(abandoned, time.Time{}, time.Now().Add(-2*abandonedAfter)))
+
 	require.NoError(t, save("whole", nil))
 	require.ErrorIs(t, save("partial", io.ErrUnexpectedEOF), io.ErrUnexpectedEOF)
 	requireOnly(t, name, "whole")
