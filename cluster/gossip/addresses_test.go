@@ -23,9 +23,11 @@ func TestNodeFindsItsRegionAfterAllOthersWereReplaced(t *testing.T) {
 	sees(t, c, "a", "b", "c")
 	a.Leave(t.Context())
 	sees(t, b, "b", "c")
+	require.Eventually(t, func() bool {
+		return openAddressBook(cfg.AddressFile, cfg.Logger).nameOf(c.Addr()) == "c"
+	}, time.Minute, time.Millisecond)
 	b.Close()
 	sees(t, c, "c")
-	require.FileExists(t, cfg.AddressFile)
 
 	b = start(t, cfg)
 	sees(t, b, "b", "c")
@@ -47,7 +49,7 @@ func TestGossipWorksAndClosesWhileSavingAddressesHangs(t *testing.T) {
 	a.addresses.mu.Unlock()
 
 	b := start(t, member("b", a))
-	<-hanging
+	require.Eventually(t, func() bool { return len(hanging) > 0 }, time.Minute, time.Millisecond)
 	c := start(t, member("c", a))
 	sees(t, a, "a", "b", "c")
 
