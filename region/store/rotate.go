@@ -55,7 +55,7 @@ type scannedRow struct {
 	size int
 }
 
-// rotate is the keyring.Pass of the region's partitions. A row that can't be decrypted stays as it is, and is reported
+// rotate is the keyring.Pass of the region's partitions. A row that can't be read stays as it is, and is reported
 // once the others are done.
 func (s *Store) rotate(ctx context.Context, primary keyring.ID, report func(keyring.Counts)) error {
 	counts := keyring.Counts{}
@@ -161,7 +161,7 @@ type rewrite struct {
 
 	changes    map[int]*changes // by the shard of their records
 	done       keyring.Counts   // rows by their former key
-	unreadable error            // of the first row that can't be decrypted
+	unreadable error            // of the first row that is damaged or can't be decrypted
 }
 
 func (r *rewrite) run(ctx context.Context, table sealedTable, first, last []any) error {
