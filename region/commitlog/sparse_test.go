@@ -233,3 +233,30 @@ func TestShardThatWasDroppedReturnsWithoutAVote(t *testing.T) {
 	v.start("n3")
 	v.holds(v.lead("n3").Reader)
 }
+
+// closeRecorder is Peers with a single transport, which notes that it was closed.
+type closeRecorder struct {
+	stubPeers
+	*raft.InmemTransport
+	isClosed bool
+}
+
+func (r *closeRecorder) Transport(int, func() int64) Transport { return r }
+
+func (r *closeRecorder) Close() error {
+	r.isClosed = true
+	return r.InmemTransport.Close()
+}
+
+func TestFailedStartClosesTheTransport(t *testing.T) {
+	t.Parallel()
+	peers := &closeRecorder{}
+	_, peers.InmemTransport = raft.NewInmemTransport("us-east")
+	peers.bootstrap = func(context.Context) (BootstrapPlan, error) {
+		return BootstrapPlan{Voters: []string{"us-east", "us-east"}}, nil
+	}
+
+	_, err := Open(t.Context(), configWith(t.TempDir(), peers))
+	require.ErrorContains(t, err, "duplicate ID")
+	require.True(t, peers.isClosed)
+}
