@@ -135,7 +135,7 @@ func (p *Prober) Probe(ctx context.Context, urls map[string][]string, timeout ti
 func (p *Prober) waitConnected(ctx context.Context, region string, connectErr error) error {
 	u := p.byRegion[region]
 	if u == nil {
-		return cmp.Or(connectErr, fmt.Errorf("%s has no public URL for clients", region))
+		return cmp.Or(connectErr, fmt.Errorf("the URL of %s is unknown: check its link in parley status", region))
 	}
 	if _, err := u.Connected(ctx); err != nil {
 		return fmt.Errorf("cannot sign in to %s", region)
