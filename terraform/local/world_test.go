@@ -227,7 +227,12 @@ func TestRegionsComeAndGo(t *testing.T) {
 	t.Setenv("TF_CLI_ARGS_apply", "-no-color")
 	t.Setenv("TF_CLI_ARGS_destroy", "-no-color")
 	w.follow("**Create three regions:**")
-	w.follow("**Check a region.**")
+	require.EventuallyWithT(t, func(t *assert.CollectT) {
+		text := w.follow("**Check a region.**")
+		for _, region := range []string{"eu-west", "ap-south"} {
+			require.Regexp(t, `(?m)^`+region+` .* \d+ ms .* ready$`, text)
+		}
+	}, time.Minute, 200*time.Millisecond)
 	ann, bob := w.connect("ann", 101), w.connect("bob", 102)
 	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "everywhere", Members: []string{"bob"}})
 	require.NoError(t, err)
