@@ -83,3 +83,23 @@ func TestStatusExplainsALateResponse(t *testing.T) {
 		})
 	}
 }
+
+func TestStatusOfAReadyLinkHasTheURLBeforeTheFirstPeriodicGreeting(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		askAt := time.Now().Add(time.Second)
+		w := newDetourWorld(t, us, eu)
+		w.start(eu, 0, func(_ transport.Identity, _ string, request any) error {
+			if _, isGreeting := request.(*linkpb.GreetRequest); isGreeting && time.Now().Before(askAt) {
+				<-t.Context().Done()
+			}
+			return nil
+		})
+		w.start(us, 0)
+		time.Sleep(time.Until(askAt)) // virtual time
+		require.Empty(t, w.nodes[us].URLs())
+
+		s := w.nodes[us].Statuses(t.Context())[0]
+		require.NoError(t, s.Err)
+		require.Equal(t, "https://"+eu+".example.net", s.URL)
+	})
+}

@@ -106,6 +106,7 @@ func (w *detourWorld) start(name string, index int, checks ...rpc.Check) *detour
 	server, r := rpc.NewServer(checks...), region.New(name, nil, links)
 	n := &detourNode{Links: links, service: Register(server)}
 	n.service.Node = w.addresses[name][index]
+	n.service.URL = "https://" + name + ".example.net"
 	n.service.IsCutOff = n.isCutOff.Load
 	n.service.Open(r, n)
 	n.service.CarryDetours(links)

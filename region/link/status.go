@@ -119,6 +119,7 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 		return s
 	}
 
+	s.URL = cmp.Or(reply.GetUrl(), s.URL) // watchURL may still be waiting to retry
 	s.LossPercent = reply.GetLoss().GetPercent()
 	s.LacksBBR = reply.GetLoss().GetLacksBbr()
 	if reply != nil {
