@@ -21,7 +21,7 @@ const abandonedAfter = time.Hour
 var randomSuffix = regexp.MustCompile(`^\d{15,19}$`)
 
 // partSuffix does the same for the 32-bit number in the temporary names of WriteOutput.
-var partSuffix = regexp.MustCompile(`^\.\d{7,10}\.part$`)
+var partSuffix = regexp.MustCompile(`^\.\d{9,10}\.part$`)
 
 // Write creates or replaces a file. The file gets the mode perm (before umask), whatever mode it had. A symbolic link
 // is replaced, not followed.
