@@ -2,26 +2,22 @@ package atomicfile
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
 	"time"
-
-	"github.com/google/renameio/v2"
 )
 
 // abandonedAfter is how long a temporary file must be unchanged before its writer is assumed dead.
 const abandonedAfter = time.Hour
 
-// randomSuffix matches the 63-bit number in renameio's temporary names. It skips the rare short ones, which could be a
-// counter or a date in the name of a user's file.
-var randomSuffix = regexp.MustCompile(`^\d{15,19}$`)
-
-// partSuffix does the same for the 32-bit number in the temporary names of WriteOutput.
-var partSuffix = regexp.MustCompile(`^\.\d{9,10}\.part$`)
+// partSuffix matches what replace appends to a name. A counter or a date in the name of a user's file is too short.
+var partSuffix = regexp.MustCompile(`^\.\d{20}\.part$`)
 
 // Write creates or replaces a file. The file gets the mode perm (before umask), whatever mode it had. A symbolic link
 // is replaced, not followed.
@@ -35,37 +31,36 @@ func Write(name string, data []byte, perm fs.FileMode) error {
 // WriteFunc is like Write, but passes a temporary file to write, which must not close it. If write fails, the old file
 // is unchanged.
 func WriteFunc(name string, perm fs.FileMode, write func(*os.File) error) error {
-	dir := filepath.Dir(name)
-	removeAbandoned(dir, "."+filepath.Base(name), randomSuffix)
-
-	// By default, renameio prefers TMPDIR, where the file wouldn't inherit the directory's group and ACL.
-	pending, err := renameio.NewPendingFile(name, renameio.WithTempDir(dir), renameio.WithPermissions(perm))
-	if err != nil {
+	if err := replace(name, perm, write); err != nil {
 		return err
 	}
-	defer func() { _ = pending.Cleanup() }() // if this fails, a later write removes the file
-
-	if err := write(pending.File); err != nil {
-		return err
-	}
-	if err := pending.CloseAtomicallyReplace(); err != nil {
-		return err
-	}
-	return SyncDir(dir)
+	return SyncDir(filepath.Dir(name))
 }
 
 // WriteOutput is like WriteFunc with the mode 0600, for a file that a command saves in a directory of the user's
-// choice. The temporary file is NAME.NUMBER.part, so that the user sees what a killed command has left. The directory
-// is synced only if possible: it may be write-only, or on a network file system.
+// choice. The directory is synced only if possible: it may be write-only, or on a network file system.
 func WriteOutput(name string, write func(*os.File) error) error {
-	dir := filepath.Dir(name)
-	removeAbandoned(dir, filepath.Base(name), partSuffix)
+	if err := replace(name, 0o600, write); err != nil {
+		return err
+	}
 
-	part, err := os.CreateTemp(dir, filepath.Base(name)+".*.part") // renameio always hides its files
+	err := SyncDir(filepath.Dir(name))
+	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		return nil
+	}
+	return err
+}
+
+// replace writes and syncs a temporary file, and renames it. The caller syncs the directory.
+func replace(name string, perm fs.FileMode, write func(*os.File) error) error {
+	removeAbandoned(name)
+
+	temporary := fmt.Sprintf("%s.%020d.part", name, rand.Uint64())
+	part, err := os.OpenFile(temporary, os.O_RDWR|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.Remove(part.Name()) }() // fails after the rename
+	defer func() { _ = os.Remove(temporary) }() // fails after the rename
 
 	if err := write(part); err != nil {
 		return errors.Join(err, part.Close())
@@ -73,15 +68,7 @@ func WriteOutput(name string, write func(*os.File) error) error {
 	if err := errors.Join(part.Sync(), part.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(part.Name(), name); err != nil {
-		return err
-	}
-
-	err = SyncDir(dir)
-	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
-		return nil
-	}
-	return err
+	return os.Rename(temporary, name)
 }
 
 // SyncDir makes the names in a directory durable.
@@ -95,11 +82,12 @@ func SyncDir(dir string) error {
 
 // removeAbandoned removes the temporary files that killed writers of one file have left. It ignores errors, which
 // shouldn't prevent a write.
-func removeAbandoned(dir, prefix string, suffix *regexp.Regexp) {
+func removeAbandoned(name string) {
+	dir := filepath.Dir(name)
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		rest, ok := strings.CutPrefix(e.Name(), prefix)
-		if !ok || !suffix.MatchString(rest) {
+		rest, ok := strings.CutPrefix(e.Name(), filepath.Base(name))
+		if !ok || !partSuffix.MatchString(rest) {
 			continue
 		}
 

@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -59,16 +58,15 @@ func TestFailedWriteLeavesOnlyTheOldFile(t *testing.T) {
 func TestWriteRemovesOnlyAbandonedTemporaryFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var names []string
-	for range 5 {
+	for range 2 {
 		require.NoError(t, WriteFunc("file", 0o600, func(f *os.File) error {
 			names = append(names, f.Name())
 			return nil
 		}))
 	}
-	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) }) // randomSuffix skips short numbers
 	abandoned, inUse := names[0], names[1]
 
-	others := []string{".file", ".file1", ".file20260101120000", ".other1234567890123456789"}
+	others := []string{"file.part", "file.1.part", "file.20260101120000.part", "other.12345678901234567890.part"}
 	for _, name := range append(others, abandoned) {
 		require.NoError(t, os.WriteFile(name, nil, 0o600))
 		require.NoError(t, os.Chtimes(name, time.Time{}, time.Now().Add(-2*abandonedAfter)))
@@ -76,7 +74,7 @@ func TestWriteRemovesOnlyAbandonedTemporaryFiles(t *testing.T) {
 	require.NoError(t, os.WriteFile(inUse, nil, 0o600))
 
 	require.NoError(t, Write("file", nil, 0o600))
-	left, err := filepath.Glob(".*")
+	left, err := filepath.Glob("*.part")
 	require.NoError(t, err)
 	require.ElementsMatch(t, append(others, inUse), left)
 }
@@ -98,10 +96,6 @@ func TestOutputIsAVisibleAndPrivatePartUntilItIsWhole(t *testing.T) {
 			return result
 		})
 	}
-
-	abandoned := name + ".123456789.part"
-	require.NoError(t, os.WriteFile(abandoned, nil, 0o600))
-	require.NoError(t, os.Chtimes(abandoned, time.Time{}, time.Now().Add(-2*abandonedAfter)))
 
 	require.NoError(t, save("whole", nil))
 	require.ErrorIs(t, save("partial", io.ErrUnexpectedEOF), io.ErrUnexpectedEOF)

@@ -1,7 +1,6 @@
 // Package atomicfile replaces files atomically and durably. Readers see either the old content or the new, even after
 // a crash. If several writers replace a file at once, the last to finish wins.
 //
-// Write and WriteFunc are for a node's data. They wrap renameio, which neither syncs the directory nor cleans up after
-// a killed process. WriteOutput is for what a command saves. Like the parley binary, the package doesn't build for
-// Windows.
+// The temporary file is NAME.NUMBER.part. It's visible, unlike those of libraries such as renameio, because a killed
+// export leaves a user's messages in it. A later write of the same file removes it once it's an hour old.
 package atomicfile
