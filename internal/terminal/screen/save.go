@@ -118,6 +118,9 @@ func saveFile(
 	if errors.Is(err, io.ErrUnexpectedEOF) || (err == nil && n != file.Size) {
 		err = errIncomplete
 	}
+	if err == nil {
+		err = part.Sync()
+	}
 	if err := cmp.Or(err, part.Close(), ctx.Err()); err != nil {
 		return "", err
 	}
