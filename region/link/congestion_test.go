@@ -101,5 +101,6 @@ func TestStatusOfAReadyLinkHasTheURLBeforeTheFirstPeriodicGreeting(t *testing.T)
 		s := w.nodes[us].Statuses(t.Context())[0]
 		require.NoError(t, s.Err)
 		require.Equal(t, "https://"+eu+".example.net", s.URL)
+		require.Equal(t, map[string]string{eu: s.URL}, w.nodes[us].URLs())
 	})
 }

@@ -86,7 +86,7 @@ func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 		changed:    make(chan struct{}),
 	}
 
-	p.running.Go(p.watchURL)
+	p.running.Go(p.keepGreeting)
 	p.running.Go(p.watchVersion)
 	p.running.Go(p.watchLag)
 	return p, nil
@@ -114,8 +114,8 @@ const (
 	versionTimeout = 2 * time.Second
 )
 
-// watchURL updates the region's client URL. It keeps the last known URL while the region cannot be reached.
-func (p *peer) watchURL() {
+// keepGreeting greets the region periodically, so that its client URL, its failovers and its distance stay current.
+func (p *peer) keepGreeting() {
 	delays := newDelays()
 	isConnected := false
 	for p.ctx.Err() == nil {
@@ -125,12 +125,9 @@ func (p *peer) watchURL() {
 		reply, err := p.greet(p.ctx)
 		switch {
 		case err == nil:
-			p.update(func() {
-				p.url = reply.GetUrl()
-				if route.via == "" { // a detour says nothing about the distance
-					p.roundTrip = smoothRoundTrip(p.roundTrip, time.Since(start))
-				}
-			})
+			if route.via == "" { // a detour says nothing about the distance
+				p.update(func() { p.roundTrip = smoothRoundTrip(p.roundTrip, time.Since(start)) })
+			}
 
 			delays.Reset()
 			if reply.GetCutOff() {
@@ -251,19 +248,20 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 		reachable[x.GetRegion()] = x.GetServes()
 	}
 
-	p.mu.Lock()
-	p.info = peers.Info{
-		IsKnown:   true,
-		Standby:   reply.GetStandby(),
-		Failovers: reply.GetFailovers(),
-		Reachable: reachable,
-		Version:   p.info.Version,
-	}
-	p.greetedAt = time.Now()
-	p.info.Zones = reply.GetZones()
-	p.node = reply.GetNode()
-	p.rollback = nil
-	p.mu.Unlock()
+	p.update(func() {
+		p.url = reply.GetUrl()
+		p.info = peers.Info{
+			IsKnown:   true,
+			Standby:   reply.GetStandby(),
+			Failovers: reply.GetFailovers(),
+			Reachable: reachable,
+			Version:   p.info.Version,
+		}
+		p.greetedAt = time.Now()
+		p.info.Zones = reply.GetZones()
+		p.node = reply.GetNode()
+		p.rollback = nil
+	})
 
 	return reply, nil
 }

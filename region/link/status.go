@@ -98,11 +98,16 @@ func (l *Links) status(ctx context.Context, p *peer) Status {
 }
 
 func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
+	defer func() { // last, because the greeting below may be the first that succeeds
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		s.URL = p.url
+	}()
+
 	s.Via = p.conn.route().via
 	s.DropsLargePackets = p.conn.direct.dropsLargePackets.Load() && !p.conn.direct.addresses.isUnreachable()
 	p.mu.Lock()
 	s.Region = p.name
-	s.URL = p.url
 	s.Err = p.refusal
 	p.mu.Unlock()
 	if s.Err != nil {
@@ -119,7 +124,6 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 		return s
 	}
 
-	s.URL = cmp.Or(reply.GetUrl(), s.URL) // watchURL may still be waiting to retry
 	s.LossPercent = reply.GetLoss().GetPercent()
 	s.LacksBBR = reply.GetLoss().GetLacksBbr()
 	if reply != nil {
