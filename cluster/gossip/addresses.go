@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -27,6 +28,7 @@ type addressBook struct {
 	file      string // "" for none
 	log       *slog.Logger
 	writeFile func(name string, data []byte, perm fs.FileMode) error // replaced in tests
+	stopped   chan struct{}                                          // closed when keepSaving returns
 
 	mu    sync.Mutex
 	nodes map[string]knownAddress // by name of the node; replaced, never changed
@@ -42,7 +44,13 @@ type knownAddress struct {
 // openAddressBook reads the file. A missing or damaged file is treated as empty, because Config.Join suffices as long
 // as one of its nodes exists.
 func openAddressBook(file string, log *slog.Logger) *addressBook {
-	b := &addressBook{file: file, log: log, writeFile: atomicfile.Write, nodes: make(map[string]knownAddress)}
+	b := &addressBook{
+		file:      file,
+		log:       log,
+		writeFile: atomicfile.Write,
+		stopped:   make(chan struct{}),
+		nodes:     make(map[string]knownAddress),
+	}
 	if file == "" {
 		return b
 	}
@@ -118,33 +126,23 @@ func (b *addressBook) update(present map[string]string, now time.Time) bool {
 	return hasChanged
 }
 
-// startSaving starts a goroutine that saves the book on request, so that a hung disk blocks nothing else. stop waits
-// for the last save, but no longer than lastSaveTimeout.
-func (b *addressBook) startSaving() (request, stop func()) {
-	requests := make(chan struct{}, 1)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for range requests {
-			b.save()
-		}
-	}()
+// keepSaving saves the book for each request until the channel is closed. It runs on its own goroutine, so that a hung
+// disk blocks nothing else.
+func (b *addressBook) keepSaving(requests <-chan struct{}) {
+	defer close(b.stopped)
+	for range requests {
+		b.save()
+	}
+}
 
-	request = func() {
-		select {
-		case requests <- struct{}{}:
-		default: // already requested
-		}
+// waitForLastSave waits until keepSaving returns, ctx ends, or lastSaveTimeout has passed.
+func (b *addressBook) waitForLastSave(ctx context.Context) {
+	select {
+	case <-b.stopped:
+	case <-ctx.Done():
+	case <-time.After(lastSaveTimeout):
+		b.log.Warn("timed out saving the addresses of the region's nodes", "file", b.file)
 	}
-	stop = func() {
-		close(requests)
-		select {
-		case <-done:
-		case <-time.After(lastSaveTimeout):
-			b.log.Warn("timed out saving the addresses of the region's nodes", "file", b.file)
-		}
-	}
-	return request, stop
 }
 
 // save writes the file. Only one goroutine may call it.

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"context"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -9,6 +10,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 )
 
 // A node that restarts after all nodes in its Config.Join were replaced finds the others.
@@ -53,8 +56,23 @@ func TestGossipWorksAndClosesWhileSavingAddressesHangs(t *testing.T) {
 	c := start(t, member("c", a))
 	sees(t, a, "a", "b", "c")
 
-	a.Close()
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	a.Leave(ended)
 	require.Equal(t, []string{b.Addr(), c.Addr()}, a.addresses.missing(nil))
+}
+
+func TestWaitForAHungSaveEndsAtTheDeadlineOrTheTimeout(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		b := openAddressBook("", slog.New(slog.DiscardHandler))
+		for _, limit := range []time.Duration{time.Second, time.Hour} {
+			start := time.Now()
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			b.waitForLastSave(ctx)
+			cancel()
+			require.Equal(t, min(limit, lastSaveTimeout), time.Since(start))
+		}
+	})
 }
 
 func TestAddressesOfLostNodesAreKeptForAMonth(t *testing.T) {

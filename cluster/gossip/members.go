@@ -147,13 +147,15 @@ func (m *Members) UpdateSelf(change func(*Node)) error {
 // Addr returns the "host:port" at which other nodes can join this one, or "" without gossip.
 func (m *Members) Addr() string { return m.addr }
 
-// Leave announces that this node leaves, and closes gossip. It waits until some nodes have received the announcement,
-// for two seconds at most and not beyond the deadline of ctx.
+// Leave announces that this node leaves, and closes gossip. It waits until some nodes have received the announcement
+// and the addresses are saved, each for two seconds at most and not beyond the deadline of ctx.
 func (m *Members) Leave(ctx context.Context) {
 	m.closeOnce.Do(func() {
 		if m.list == nil {
 			return
 		}
+
+		m.cancel() // so that the last save can finish even if the announcement takes until the deadline
 
 		wait := leaveTimeout
 		if deadline, ok := ctx.Deadline(); ok {
@@ -169,7 +171,7 @@ func (m *Members) Leave(ctx context.Context) {
 			}
 		}
 
-		m.close()
+		m.close(ctx)
 	})
 }
 
@@ -177,17 +179,18 @@ func (m *Members) Leave(ctx context.Context) {
 func (m *Members) Close() {
 	m.closeOnce.Do(func() {
 		if m.list != nil {
-			m.close()
+			m.close(context.Background())
 		}
 	})
 }
 
-func (m *Members) close() {
+func (m *Members) close(ctx context.Context) {
 	m.cancel()
 	if err := m.list.Shutdown(); err != nil {
 		m.log.Warn("cannot close the gossip port", "err", err)
 	}
 	m.running.Wait()
+	m.addresses.waitForLastSave(ctx)
 }
 
 // refresh publishes a new list if the roster has changed.
@@ -216,8 +219,9 @@ func (m *Members) publish(nodes, rivals []Node) {
 
 // follow updates the list after changes of the roster until ctx ends.
 func (m *Members) follow(ctx context.Context) {
-	requestSave, stopSaving := m.addresses.startSaving()
-	defer stopSaving()
+	saves := make(chan struct{}, 1)
+	defer close(saves)
+	go m.addresses.keepSaving(saves)
 
 	logged := make(map[string]string) // the reasons by node; refused nodes try repeatedly
 	for {
@@ -242,7 +246,10 @@ func (m *Members) follow(ctx context.Context) {
 
 		m.refresh()
 		if m.addresses.update(m.roster.gossipAddresses(), time.Now()) {
-			requestSave()
+			select {
+			case saves <- struct{}{}:
+			default: // already requested
+			}
 		}
 	}
 }
