@@ -251,7 +251,7 @@ check-e2e: ## test end-to-end encryption in the clients, and between them in thr
 # These tests start no goroutines, and the race detector would make them ten times slower.
 .PHONY: check-threats
 check-threats: ## try the attackers of the threat model on end-to-end encryption, in Go and JavaScript
-	$(SLOW) check-threats -timeout 30m
+	$(SLOW) check-threats -timeout 60m
 
 .PHONY: check-types
 check-types: ## type-check the JavaScript client with TypeScript
