@@ -13,6 +13,8 @@ from moto.ec2.models.subnets import Subnet
 from moto.ec2.models.vpcs import VPCBackend
 from moto.ec2.responses import EC2Response
 from moto.ec2.responses.vpc_peering_connections import DESCRIBE_VPC_PEERING_CONNECTIONS_RESPONSE
+from moto.elbv2.models import ELBv2Backend
+from moto.elbv2.responses import ELBV2Response
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
 from moto.server import main
 from moto.servicequotas.models import ServiceQuotasBackend
@@ -113,6 +115,20 @@ def get_parameter(self, name, get=SimpleSystemManagerBackend.get_parameter):
     if name.startswith("/aws/service/debian/"):
         name = "/aws/service/ami-amazon-linux-latest/amzn2-ami-hvm-x86_64-gp2"
     return get(self, name)
+
+
+@method_of(ELBv2Backend)
+def modify_listener(self, arn, port, protocol, *args, modify=ELBv2Backend.modify_listener):
+    """moto creates TLS listeners, but rejects that protocol in a change."""
+    return modify(self, arn, port, None if protocol == "TLS" else protocol, *args)
+
+
+@method_of(ELBV2Response)
+def modify_listener(self, modify=ELBV2Response.modify_listener):
+    """moto ignores a new ALPN policy."""
+    [listener] = self.elbv2_backend.describe_listeners(None, [self._get_param("ListenerArn")])
+    listener.alpn_policy = self._get_param("AlpnPolicy", listener.alpn_policy)
+    return modify(self)
 
 
 @method_of(AutoScalingResponse)
