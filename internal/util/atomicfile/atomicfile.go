@@ -55,7 +55,7 @@ func WriteOutput(name string, write func(*os.File) error) error {
 func replace(name string, perm fs.FileMode, write func(*os.File) error) error {
 	removeAbandoned(name)
 
-	temporary := fmt.Sprintf("%s.%020d.part", name, rand.Uint64())
+	temporary := fmt.Sprintf("%s.%020d.part", name, rand.Uint64()) //nolint:gosec // not a secret
 	part, err := os.OpenFile(temporary, os.O_RDWR|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
