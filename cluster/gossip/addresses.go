@@ -141,6 +141,11 @@ func (b *addressBook) waitForLastSave(ctx context.Context) {
 	case <-b.stopped:
 	case <-ctx.Done():
 	case <-time.After(lastSaveTimeout):
+	}
+
+	select {
+	case <-b.stopped: // even if ctx has ended too
+	default:
 		b.log.Warn("timed out saving the addresses of the region's nodes", "file", b.file)
 	}
 }
