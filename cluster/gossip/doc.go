@@ -24,5 +24,5 @@
 // The roster receives memberlist's callbacks, under memberlist's lock. Its mutex is never held while calling
 // memberlist. The goroutines that update the list and find its problems end before Leave or Close returns. The
 // goroutine that joins other nodes may end later, after its current lookup or exchange. So may the one that saves
-// addresses, if the disk hangs for more than two seconds.
+// addresses, if its last save outlasts two seconds or the context of Leave.
 package gossip
