@@ -38,7 +38,7 @@ type decision struct {
 	servedBy   string // the region that made the decision, if the actor knows it
 	scope      scope
 	room       string // if its scope is inRoom
-	content    string // text that it adds to the room, and that no other step has sent; may be ""
+	content    string // text that it adds to the room, and that only its retries share; may be ""
 	effects    []effect
 	needs      []need
 	// isAtRisk is set if a disk was destroyed that may have had the only copy.

@@ -116,15 +116,29 @@ func (r *run) checkPost(p *post, witness, state string) []Violation {
 	return []Violation{v}
 }
 
+// namesAndTopics returns the changes of names and topics as posts. Only the text identifies their events, so changes
+// with the same text count as repeats of each other.
+func (r *run) namesAndTopics() (posts []*post) {
+	for _, d := range r.decisions {
+		if d.step.Verb == "rename" || d.step.Verb == "topic" {
+			posts = append(posts, &post{decision: d})
+		}
+	}
+
+	for _, p := range posts {
+		for _, other := range posts {
+			if other != p && other.content == p.content {
+				p.repeats = append(p.repeats, other.decision)
+			}
+		}
+	}
+	return posts
+}
+
 // checkDeliveries reports the messages, names and topics that a client has received although its user was excluded.
 func (r *run) checkDeliveries(a *authority) {
 	sent := slices.SortedFunc(maps.Values(r.posts), func(a, b *post) int { return a.start - b.start })
-	for _, d := range r.decisions {
-		if d.step.Verb == "rename" || d.step.Verb == "topic" {
-			sent = append(sent, &post{decision: d})
-		}
-	}
-	for _, p := range sent {
+	for _, p := range append(sent, r.namesAndTopics()...) {
 		knows := func(d *decision) bool {
 			isUnaware := func(repeat *decision) bool { return repeat.outcome != refused && !r.hasSeen(repeat, d) }
 			return p.outcome == acknowledged && r.hasSeen(p.decision, d) && !slices.ContainsFunc(p.repeats, isUnaware)
