@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/event"
@@ -35,7 +36,17 @@ func erase(c *call) error {
 	if err == nil && result.Error != "" {
 		return fmt.Errorf("incomplete: %s", result.Error)
 	}
+	if err != nil && strings.Contains(err.Error(), "is not registered") && !c.hasArrived(user) {
+		return fmt.Errorf("%w: %w", errNotSent, err) // there is nobody to erase
+	}
 	return err
+}
+
+// hasArrived reports whether a user was certainly created. A newcomer may have been turned away.
+func (r *run) hasArrived(user string) bool {
+	isUser := func(u User) bool { return u.Name == user }
+	isServed := func(d *decision) bool { return d.step.Actor == user && d.outcome == acknowledged }
+	return slices.ContainsFunc(r.scenario.Users, isUser) || slices.ContainsFunc(r.decisions, isServed)
 }
 
 // erasesTopics declares that the step deletes the topics that a user has set. Anyone else's topic stays, and the
