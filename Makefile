@@ -108,10 +108,10 @@ js: ## lint and type-check new JavaScript files, and check all against the oldes
 vet: ## run go vet
 	go vet ./...
 
-# With -race it shares one build with the gate's tests.
+# It has the flags of .ci/test, so that the two share one build of the tests.
 .PHONY: lint
 lint: $(GOLANGCI) ## run linecheck and golangci-lint (the first run builds it)
-	GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD) -race' .ci/lint $(GOLANGCI)
+	CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' .ci/lint $(GOLANGCI)
 
 ##@ Slow tests and measurements
 
@@ -145,8 +145,8 @@ BLIND    ?=
 
 .PHONY: simulate
 simulate: ## try new seeds in the simulation FOR=10m (or SEED=1234, or SCENARIO=file; DATABASE=0 or 1 for all seeds)
-	@cd internal/test/simulation && GOGC=400 REQUIRE_PROGRAMS=1 $(CURDIR)/.ci/in-memory \
-	  go test -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
+	@cd internal/test/simulation && CGO_ENABLED=0 GOGC=400 REQUIRE_PROGRAMS=1 $(CURDIR)/.ci/in-memory \
+	  go test $(QUICK_BUILD) -vet=off -timeout 0 -run '^TestSimulate$$' -for $(FOR) -failures $(TOOLS)/simulate $(if $(SEED),-seed $(SEED)) \
 	  $(if $(SCENARIO),-scenario $(abspath $(SCENARIO))) $(if $(DATABASE),-database $(DATABASE)) $(if $(BLIND),-blind)
 
 .PHONY: check-races
@@ -305,8 +305,8 @@ aws-schema: ## refresh the AWS provider's schema after the modules use new resou
 # A failure prints its seed, as -rapid.seed=1234.
 .PHONY: converge
 converge: ## check that replicas converge in CASES (1000) new random cases per property (or repeat SEED=1234)
-	GOGC=400 go test ./region/commitlog/state -count=1 -timeout 0 -run '^Test(Replicas|PinnedRooms)Converge' \
-	  -rapid.seed=$(or $(SEED),0) -rapid.checks=$(if $(SEED),1,$(CASES))
+	CGO_ENABLED=0 GOGC=400 go test $(QUICK_BUILD) -vet=off ./region/commitlog/state -count=1 -timeout 0 \
+	  -run '^Test(Replicas|PinnedRooms)Converge' -rapid.seed=$(or $(SEED),0) -rapid.checks=$(if $(SEED),1,$(CASES))
 
 .PHONY: fuzz
 fuzz: ## run every fuzz target for FUZZTIME (20s)
