@@ -876,7 +876,7 @@ components:
       payload: { $ref: '#/components/schemas/server.page' }
     server.gap:
       name: gap
-      summary: 'The client missed too many events to replay. Fetch them with `history`.'
+      summary: 'The events that the client missed are too many to replay, or unavailable. Fetch them with `history`.'
       payload: { $ref: '#/components/schemas/server.gap' }
     server.invitation:
       name: invitation
@@ -1297,6 +1297,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         after: { $ref: '#/components/schemas/eventId', description: 'The last message on the previous page.' }
         limit: { $ref: '#/components/schemas/limit' }
+        skip_unavailable: { type: boolean, description: 'Leave out the messages that can''t be read right now, and list them in `skipped`. Otherwise the page ends before the first of them.' }
     client.watch:
       type: object
       required: [t, id, users]
@@ -1649,6 +1650,7 @@ components:
         code: { $ref: '#/components/schemas/code' }
         message: { type: string }
         retry_ms: { $ref: '#/components/schemas/ms', description: 'How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this client''s turn among those that are reconnecting.' }
+        reason: { type: string, description: 'With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn''t responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values.' }
     server.page:
       type: object
       required: [t, re, conv, events, more]
@@ -1663,6 +1665,9 @@ components:
         newer: { type: boolean, description: 'With `around`, there are messages after the page. `more` is about those before it.' }
         more_reactions: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'The messages that have older reactions than those in the page. Request them with `reactions`.' }
         authors: { type: array, items: { $ref: '#/components/schemas/author' }, description: 'In a participant''s `history`, up to 200 of the users in the events'' `from`, including former members. A user whose profile can''t be read right now is left out.' }
+        older_unavailable: { type: boolean, description: 'The messages before this page can''t be read right now, because another region or the database isn''t responding. `more` is true, so request them again later.' }
+        newer_unavailable: { type: boolean, description: 'Like `older_unavailable`, for the messages after a forward page or a page with `around`. The newest page may still be available.' }
+        skipped: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'With `skip_unavailable` in `pins`, the pinned messages that can''t be read right now.' }
     server.gap:
       type: object
       required: [t, conv, head]
@@ -1670,6 +1675,7 @@ components:
         t: { const: gap }
         conv: { $ref: '#/components/schemas/conv' }
         head: { $ref: '#/components/schemas/cursor', description: 'Live delivery resumes after this cursor, which is never below the client''s own.' }
+        unavailable: { type: boolean, description: 'The next missed event can''t be read right now, because another region or the database isn''t responding. The newest page may still be available.' }
     server.invitation:
       type: object
       required: [t, token, url, conv, by, uses, used, expires]

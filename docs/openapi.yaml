@@ -166,6 +166,7 @@ paths:
         # BEGIN generated: parameters of pins without conv
         - { name: after, in: query, description: 'The last message on the previous page.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
+        - { name: skip_unavailable, in: query, description: 'Leave out the messages that can''t be read right now, and list them in `skipped`. Otherwise the page ends before the first of them.', schema: { type: boolean } }
         # END generated
       responses:
         '200': { description: 'The pinned messages, including any edits', content: { application/json: { schema: { $ref: '#/components/schemas/server.page' } } } }

@@ -17,6 +17,12 @@ const (
 	CodeInternal        = "internal"        // an error in the server
 )
 
+// Values of Error.Reason. Such an attempt had no effect, and other requests may still work.
+const (
+	ReasonHistory = "history" // it needs an old message from a region or a database that isn't responding
+	ReasonName    = "name"    // it has a name that only an unreachable region could confirm
+)
+
 // Close codes of the WebSocket. RFC 6455 defines those from 1000 to 2999.
 const (
 	CloseNotUTF8    = 1007 // the text is not UTF-8

@@ -1479,6 +1479,10 @@ type Error struct {
 	// How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this
 	// client's turn among those that are reconnecting.
 	RetryMS int64
+	// With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means
+	// that it needs an old message from a region or a database that isn't responding. `name` means that it has a name
+	// that only an unreachable region could confirm. Ignore other values.
+	Reason string
 }
 
 // Type returns "error".
@@ -1500,6 +1504,9 @@ func (f *Error) appendTo(dst []byte) []byte {
 	if f.Retryable() || f.RetryMS > 0 {
 		dst = appendInt(append(dst, `,"retry_ms":`...), f.RetryMS)
 	}
+	if f.Reason != "" {
+		dst = appendString(append(dst, `,"reason":`...), f.Reason)
+	}
 	return append(dst, '}')
 }
 
@@ -1509,6 +1516,7 @@ func (f *Error) decode(r reader) *Error {
 	f.Code = r.str("code", anySize)
 	f.Message = r.optStr("message", anySize)
 	f.RetryMS = r.number("retry_ms")
+	f.Reason = r.optStr("reason", anySize)
 	return r.err
 }
 
@@ -1682,6 +1690,14 @@ type Page struct {
 	// In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
 	// whose profile can't be read right now is left out.
 	Authors []Author
+	// The messages before this page can't be read right now, because another region or the database isn't responding.
+	// `more` is true, so request them again later.
+	OlderUnavailable bool
+	// Like `older_unavailable`, for the messages after a forward page or a page with `around`. The newest page may
+	// still be available.
+	NewerUnavailable bool
+	// With `skip_unavailable` in `pins`, the pinned messages that can't be read right now.
+	Skipped []event.ID
 }
 
 // Type returns "page".
@@ -1711,6 +1727,15 @@ func (f *Page) appendTo(dst []byte) []byte {
 	if len(f.Authors) > 0 {
 		dst = appendItems(append(dst, `,"authors":`...), f.Authors, appendAuthor)
 	}
+	if f.OlderUnavailable {
+		dst = appendBool(append(dst, `,"older_unavailable":`...), f.OlderUnavailable)
+	}
+	if f.NewerUnavailable {
+		dst = appendBool(append(dst, `,"newer_unavailable":`...), f.NewerUnavailable)
+	}
+	if len(f.Skipped) > 0 {
+		dst = appendItems(append(dst, `,"skipped":`...), f.Skipped, appendID)
+	}
 	return append(dst, '}')
 }
 
@@ -1724,14 +1749,20 @@ func (f *Page) decode(r reader) *Error {
 	f.Newer = r.boolean("newer")
 	f.MoreReactions = r.eventIDs("more_reactions")
 	f.Authors = objects(&r, "authors", (*reader).author)
+	f.OlderUnavailable = r.boolean("older_unavailable")
+	f.NewerUnavailable = r.boolean("newer_unavailable")
+	f.Skipped = r.eventIDs("skipped")
 	return r.err
 }
 
-// Gap means that the client has missed too many events for a replay. Live events continue after Head.
+// Gap means that the server doesn't replay the events that the client has missed. Live events continue after Head.
 type Gap struct {
 	Conv event.Conv
 	// Live delivery resumes after this cursor, which is never below the client's own.
 	Head event.Cursor
+	// The next missed event can't be read right now, because another region or the database isn't responding. The
+	// newest page may still be available.
+	Unavailable bool
 }
 
 // Type returns "gap".
@@ -1744,12 +1775,16 @@ func (f *Gap) appendTo(dst []byte) []byte {
 	dst = append(dst, `{"t":"gap"`...)
 	dst = appendConv(append(dst, `,"conv":`...), f.Conv)
 	dst = appendCursor(append(dst, `,"head":`...), f.Head)
+	if f.Unavailable {
+		dst = appendBool(append(dst, `,"unavailable":`...), f.Unavailable)
+	}
 	return append(dst, '}')
 }
 
 func (f *Gap) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	f.Head = r.cursor("head")
+	f.Unavailable = r.boolean("unavailable")
 	return r.err
 }
 
@@ -2730,6 +2765,9 @@ type ListPins struct {
 	// The last message on the previous page.
 	After event.ID
 	Limit int
+	// Leave out the messages that can't be read right now, and list them in `skipped`. Otherwise the page ends before
+	// the first of them.
+	SkipUnavailable bool
 }
 
 // Type returns "pins".
@@ -2748,6 +2786,9 @@ func (f *ListPins) appendTo(dst []byte) []byte {
 	if f.Limit != 0 {
 		dst = appendInt(append(dst, `,"limit":`...), f.Limit)
 	}
+	if f.SkipUnavailable {
+		dst = appendBool(append(dst, `,"skip_unavailable":`...), f.SkipUnavailable)
+	}
 	return append(dst, '}')
 }
 
@@ -2756,6 +2797,7 @@ func (f *ListPins) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	f.After = r.optID("after")
 	f.Limit = int(r.integer("limit", 1, MaxPage, DefaultPage))
+	f.SkipUnavailable = r.boolean("skip_unavailable")
 	return r.err
 }
 

@@ -328,6 +328,8 @@ export type PinsRequest = {
   /** The last message on the previous page. */
   after?: string;
   limit?: number;
+  /** Leave out the messages that can't be read right now, and list them in `skipped`. Otherwise the page ends before the first of them. */
+  skip_unavailable?: boolean;
 };
 
 /** Subscribes to the presence of users. The server sends the current status and every change. */
@@ -761,6 +763,8 @@ export type ErrorFrame = {
   message: string;
   /** How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this client's turn among those that are reconnecting. */
   retry_ms?: number;
+  /** With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn't responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values. */
+  reason?: string;
 };
 
 /** The response to `history` or `pins`. */
@@ -783,15 +787,23 @@ export type PageFrame = {
   more_reactions?: Array<string>;
   /** In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user whose profile can't be read right now is left out. */
   authors?: Array<Author>;
+  /** The messages before this page can't be read right now, because another region or the database isn't responding. `more` is true, so request them again later. */
+  older_unavailable?: true;
+  /** Like `older_unavailable`, for the messages after a forward page or a page with `around`. The newest page may still be available. */
+  newer_unavailable?: true;
+  /** With `skip_unavailable` in `pins`, the pinned messages that can't be read right now. */
+  skipped?: Array<string>;
 };
 
-/** The client missed too many events to replay. Fetch them with `history`. */
+/** The events that the client missed are too many to replay, or unavailable. Fetch them with `history`. */
 export type GapFrame = {
   t: 'gap';
   /** A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`. */
   conv: string;
   /** Live delivery resumes after this cursor, which is never below the client's own. */
   head: string;
+  /** The next missed event can't be read right now, because another region or the database isn't responding. The newest page may still be available. */
+  unavailable?: true;
 };
 
 /** The response to `invite`. */

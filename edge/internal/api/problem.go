@@ -18,6 +18,7 @@ type problem struct {
 	Code    string `json:"code"` // of the client protocol
 	Field   string `json:"field,omitempty"`
 	RetryMS int64  `json:"retry_ms,omitempty"`
+	Reason  string `json:"reason,omitempty"`
 }
 
 // httpStatuses has the HTTP status for each code of the client protocol.
@@ -61,6 +62,7 @@ func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error
 		Code:    e.Code,
 		Field:   field,
 		RetryMS: e.RetryMS,
+		Reason:  e.Reason,
 	})
 	write(w, "application/problem+json", status, body)
 }

@@ -16,6 +16,13 @@ server:
         description: >-
           How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this
           client's turn among those that are reconnecting.
+      - name: reason
+        number: 4000
+        type: string
+        description: >-
+          With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history`
+          means that it needs an old message from a region or a database that isn't responding. `name` means that it has
+          a name that only an unreachable region could confirm. Ignore other values.
 
 types:
   - name: code

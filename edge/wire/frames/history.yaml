@@ -106,11 +106,29 @@ server:
         description: >-
           In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
           whose profile can't be read right now is left out.
+      - name: older_unavailable
+        number: 4000
+        type: boolean
+        description: >-
+          The messages before this page can't be read right now, because another region or the database isn't
+          responding. `more` is true, so request them again later.
+      - name: newer_unavailable
+        number: 4001
+        type: boolean
+        description: >-
+          Like `older_unavailable`, for the messages after a forward page or a page with `around`. The newest page may
+          still be available.
+      - name: skipped
+        number: 4002
+        type: array
+        items: eventId
+        read: r.eventIDs($name)
+        description: With `skip_unavailable` in `pins`, the pinned messages that can't be read right now.
 
   - name: gap
     number: 8
-    summary: The client missed too many events to replay. Fetch them with `history`.
-    doc: Gap means that the client has missed too many events for a replay. Live events continue after Head.
+    summary: The events that the client missed are too many to replay, or unavailable. Fetch them with `history`.
+    doc: Gap means that the server doesn't replay the events that the client has missed. Live events continue after Head.
     pushed: true
     fields:
       - { name: conv, number: 1, type: conv, required: true }
@@ -119,6 +137,12 @@ server:
         type: cursor
         required: true
         description: Live delivery resumes after this cursor, which is never below the client's own.
+      - name: unavailable
+        number: 4000
+        type: boolean
+        description: >-
+          The next missed event can't be read right now, because another region or the database isn't responding. The
+          newest page may still be available.
 
 objects:
   - name: author

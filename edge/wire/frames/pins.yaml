@@ -30,3 +30,9 @@ client:
       - { name: conv, number: 2, type: conv, required: true }
       - { name: after, number: 3, type: eventId, description: The last message on the previous page. }
       - { name: limit, number: 4, type: limit }
+      - name: skip_unavailable
+        number: 4000
+        type: boolean
+        description: >-
+          Leave out the messages that can't be read right now, and list them in `skipped`. Otherwise the page ends
+          before the first of them.

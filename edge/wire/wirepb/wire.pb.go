@@ -3500,10 +3500,13 @@ type Pins struct {
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Conv  string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
 	// The last message on the previous page.
-	After         *string `protobuf:"bytes,3,opt,name=after,proto3,oneof" json:"after,omitempty"`
-	Limit         *uint64 `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	After *string `protobuf:"bytes,3,opt,name=after,proto3,oneof" json:"after,omitempty"`
+	Limit *uint64 `protobuf:"varint,4,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	// Leave out the messages that can't be read right now, and list them in `skipped`. Otherwise the page ends before
+	// the first of them.
+	SkipUnavailable *bool `protobuf:"varint,4000,opt,name=skip_unavailable,json=skipUnavailable,proto3,oneof" json:"skip_unavailable,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Pins) Reset() {
@@ -3562,6 +3565,13 @@ func (x *Pins) GetLimit() uint64 {
 		return *x.Limit
 	}
 	return 0
+}
+
+func (x *Pins) GetSkipUnavailable() bool {
+	if x != nil && x.SkipUnavailable != nil {
+		return *x.SkipUnavailable
+	}
+	return false
 }
 
 type Watch struct {
@@ -5978,7 +5988,11 @@ type Error struct {
 	Message string  `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
 	// How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this
 	// client's turn among those that are reconnecting.
-	RetryMs       *uint64 `protobuf:"varint,5,opt,name=retry_ms,json=retryMs,proto3,oneof" json:"retry_ms,omitempty"`
+	RetryMs *uint64 `protobuf:"varint,5,opt,name=retry_ms,json=retryMs,proto3,oneof" json:"retry_ms,omitempty"`
+	// With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means
+	// that it needs an old message from a region or a database that isn't responding. `name` means that it has a name
+	// that only an unreachable region could confirm. Ignore other values.
+	Reason        *string `protobuf:"bytes,4000,opt,name=reason,proto3,oneof" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6048,6 +6062,13 @@ func (x *Error) GetRetryMs() uint64 {
 	return 0
 }
 
+func (x *Error) GetReason() string {
+	if x != nil && x.Reason != nil {
+		return *x.Reason
+	}
+	return ""
+}
+
 // The response to `history` or `pins`.
 type Page struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -6067,7 +6088,15 @@ type Page struct {
 	MoreReactions []string `protobuf:"bytes,3802,rep,name=more_reactions,json=moreReactions,proto3" json:"more_reactions,omitempty"`
 	// In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
 	// whose profile can't be read right now is left out.
-	Authors       []*Author `protobuf:"bytes,3900,rep,name=authors,proto3" json:"authors,omitempty"`
+	Authors []*Author `protobuf:"bytes,3900,rep,name=authors,proto3" json:"authors,omitempty"`
+	// The messages before this page can't be read right now, because another region or the database isn't responding.
+	// `more` is true, so request them again later.
+	OlderUnavailable *bool `protobuf:"varint,4000,opt,name=older_unavailable,json=olderUnavailable,proto3,oneof" json:"older_unavailable,omitempty"`
+	// Like `older_unavailable`, for the messages after a forward page or a page with `around`. The newest page may
+	// still be available.
+	NewerUnavailable *bool `protobuf:"varint,4001,opt,name=newer_unavailable,json=newerUnavailable,proto3,oneof" json:"newer_unavailable,omitempty"`
+	// With `skip_unavailable` in `pins`, the pinned messages that can't be read right now.
+	Skipped       []string `protobuf:"bytes,4002,rep,name=skipped,proto3" json:"skipped,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6165,12 +6194,36 @@ func (x *Page) GetAuthors() []*Author {
 	return nil
 }
 
-// The client missed too many events to replay. Fetch them with `history`.
+func (x *Page) GetOlderUnavailable() bool {
+	if x != nil && x.OlderUnavailable != nil {
+		return *x.OlderUnavailable
+	}
+	return false
+}
+
+func (x *Page) GetNewerUnavailable() bool {
+	if x != nil && x.NewerUnavailable != nil {
+		return *x.NewerUnavailable
+	}
+	return false
+}
+
+func (x *Page) GetSkipped() []string {
+	if x != nil {
+		return x.Skipped
+	}
+	return nil
+}
+
+// The events that the client missed are too many to replay, or unavailable. Fetch them with `history`.
 type Gap struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Conv  string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
 	// Live delivery resumes after this cursor, which is never below the client's own.
-	Head          string `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`
+	Head string `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`
+	// The next missed event can't be read right now, because another region or the database isn't responding. The
+	// newest page may still be available.
+	Unavailable   *bool `protobuf:"varint,4000,opt,name=unavailable,proto3,oneof" json:"unavailable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6217,6 +6270,13 @@ func (x *Gap) GetHead() string {
 		return x.Head
 	}
 	return ""
+}
+
+func (x *Gap) GetUnavailable() bool {
+	if x != nil && x.Unavailable != nil {
+		return *x.Unavailable
+	}
+	return false
 }
 
 // The response to `invite`.
@@ -10330,14 +10390,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03Pin\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x10\n" +
-	"\x03ref\x18\x03 \x01(\tR\x03ref\"t\n" +
+	"\x03ref\x18\x03 \x01(\tR\x03ref\"\xba\x01\n" +
 	"\x04Pins\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x19\n" +
 	"\x05after\x18\x03 \x01(\tH\x00R\x05after\x88\x01\x01\x12\x19\n" +
-	"\x05limit\x18\x04 \x01(\x04H\x01R\x05limit\x88\x01\x01B\b\n" +
+	"\x05limit\x18\x04 \x01(\x04H\x01R\x05limit\x88\x01\x01\x12/\n" +
+	"\x10skip_unavailable\x18\xa0\x1f \x01(\bH\x02R\x0fskipUnavailable\x88\x01\x01B\b\n" +
 	"\x06_afterB\b\n" +
-	"\x06_limit\"-\n" +
+	"\x06_limitB\x13\n" +
+	"\x11_skip_unavailable\"-\n" +
 	"\x05Watch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\"\x1c\n" +
@@ -10605,16 +10667,18 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tH\x00R\x04user\x88\x01\x01\x12\x17\n" +
 	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01B\a\n" +
 	"\x05_userB\a\n" +
-	"\x05_conv\"\xa0\x01\n" +
+	"\x05_conv\"\xc9\x01\n" +
 	"\x05Error\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x17\n" +
 	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01\x12\x12\n" +
 	"\x04code\x18\x03 \x01(\tR\x04code\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x1e\n" +
-	"\bretry_ms\x18\x05 \x01(\x04H\x02R\aretryMs\x88\x01\x01B\x05\n" +
+	"\bretry_ms\x18\x05 \x01(\x04H\x02R\aretryMs\x88\x01\x01\x12\x1c\n" +
+	"\x06reason\x18\xa0\x1f \x01(\tH\x03R\x06reason\x88\x01\x01B\x05\n" +
 	"\x03_reB\a\n" +
 	"\x05_convB\v\n" +
-	"\t_retry_ms\"\xd3\x02\n" +
+	"\t_retry_msB\t\n" +
+	"\a_reason\"\x80\x04\n" +
 	"\x04Page\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12/\n" +
@@ -10624,13 +10688,20 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\acurrent\x18\xd8\x1d \x01(\bH\x00R\acurrent\x88\x01\x01\x12\x1a\n" +
 	"\x05newer\x18\xd9\x1d \x01(\bH\x01R\x05newer\x88\x01\x01\x12&\n" +
 	"\x0emore_reactions\x18\xda\x1d \x03(\tR\rmoreReactions\x123\n" +
-	"\aauthors\x18\xbc\x1e \x03(\v2\x18.parley.client.v1.AuthorR\aauthorsB\n" +
+	"\aauthors\x18\xbc\x1e \x03(\v2\x18.parley.client.v1.AuthorR\aauthors\x121\n" +
+	"\x11older_unavailable\x18\xa0\x1f \x01(\bH\x02R\x10olderUnavailable\x88\x01\x01\x121\n" +
+	"\x11newer_unavailable\x18\xa1\x1f \x01(\bH\x03R\x10newerUnavailable\x88\x01\x01\x12\x19\n" +
+	"\askipped\x18\xa2\x1f \x03(\tR\askippedB\n" +
 	"\n" +
 	"\b_currentB\b\n" +
-	"\x06_newer\"-\n" +
+	"\x06_newerB\x14\n" +
+	"\x12_older_unavailableB\x14\n" +
+	"\x12_newer_unavailable\"e\n" +
 	"\x03Gap\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04head\x18\x02 \x01(\tR\x04head\"\xb6\x01\n" +
+	"\x04head\x18\x02 \x01(\tR\x04head\x12&\n" +
+	"\vunavailable\x18\xa0\x1f \x01(\bH\x00R\vunavailable\x88\x01\x01B\x0e\n" +
+	"\f_unavailable\"\xb6\x01\n" +
 	"\n" +
 	"Invitation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x14\n" +
@@ -11464,6 +11535,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}

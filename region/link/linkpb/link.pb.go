@@ -1318,6 +1318,7 @@ type PageRequest struct {
 	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Query; earlier versions ignore it
 	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                                    // a state.Selection
 	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"`
+	IsRead        bool                   `protobuf:"varint,4000,opt,name=is_read,json=isRead,proto3" json:"is_read,omitempty"` // for History.Read, whose page may end early; earlier versions ignore it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1513,6 +1514,13 @@ func (x *PageRequest) GetReactionsTo() *logpb.Pos {
 	return nil
 }
 
+func (x *PageRequest) GetIsRead() bool {
+	if x != nil {
+		return x.IsRead
+	}
+	return false
+}
+
 type PageReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Events        []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
@@ -1526,6 +1534,8 @@ type PageReply struct {
 	Threads       []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
 	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested, unless an earlier version has ignored it
 	Changes       []*logpb.Changes       `protobuf:"bytes,3801,rep,name=changes,proto3" json:"changes,omitempty"`
+	IsCut         bool                   `protobuf:"varint,4000,opt,name=is_cut,json=isCut,proto3" json:"is_cut,omitempty"`                           // as in history.Page
+	IsFromReplica bool                   `protobuf:"varint,4001,opt,name=is_from_replica,json=isFromReplica,proto3" json:"is_from_replica,omitempty"` // as in history.Page
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1635,6 +1645,20 @@ func (x *PageReply) GetChanges() []*logpb.Changes {
 		return x.Changes
 	}
 	return nil
+}
+
+func (x *PageReply) GetIsCut() bool {
+	if x != nil {
+		return x.IsCut
+	}
+	return false
+}
+
+func (x *PageReply) GetIsFromReplica() bool {
+	if x != nil {
+		return x.IsFromReplica
+	}
+	return false
 }
 
 type IntroduceRequest struct {
@@ -2321,7 +2345,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
 	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\x93\x06\n" +
+	"\x04home\x18\x01 \x01(\tR\x04home\"\xad\x06\n" +
 	"\vPageRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -2348,7 +2372,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\x12+\n" +
 	"\x06wanted\x18\xf5\x1c \x03(\v2\x12.parley.log.v1.PosR\x06wanted\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\x8d\x03\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\x12\x18\n" +
+	"\ais_read\x18\xa0\x1f \x01(\bR\x06isRead\"\xce\x03\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -2361,7 +2386,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\areplies\x18\xfe\x02 \x03(\rR\areplies\x124\n" +
 	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x121\n" +
-	"\achanges\x18\xd9\x1d \x03(\v2\x16.parley.log.v1.ChangesR\achanges\"V\n" +
+	"\achanges\x18\xd9\x1d \x03(\v2\x16.parley.log.v1.ChangesR\achanges\x12\x16\n" +
+	"\x06is_cut\x18\xa0\x1f \x01(\bR\x05isCut\x12'\n" +
+	"\x0fis_from_replica\x18\xa1\x1f \x01(\bR\risFromReplica\"V\n" +
 	"\x10IntroduceRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +

@@ -1316,6 +1316,20 @@ func (m *PageRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsRead {
+		i--
+		if m.IsRead {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xfa
+		i--
+		dAtA[i] = 0x80
+	}
 	if m.ReactionsTo != nil {
 		size, err := m.ReactionsTo.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -1570,6 +1584,34 @@ func (m *PageReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.IsFromReplica {
+		i--
+		if m.IsFromReplica {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xfa
+		i--
+		dAtA[i] = 0x88
+	}
+	if m.IsCut {
+		i--
+		if m.IsCut {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xfa
+		i--
+		dAtA[i] = 0x80
 	}
 	if len(m.Changes) > 0 {
 		for iNdEx := len(m.Changes) - 1; iNdEx >= 0; iNdEx-- {
@@ -2840,6 +2882,9 @@ func (m *PageRequest) SizeVT() (n int) {
 		l = m.ReactionsTo.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
+	if m.IsRead {
+		n += 4
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -2897,6 +2942,12 @@ func (m *PageReply) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.IsCut {
+		n += 4
+	}
+	if m.IsFromReplica {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -6860,6 +6911,26 @@ func (m *PageRequest) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 4000:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsRead", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsRead = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -7249,6 +7320,46 @@ func (m *PageReply) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 4000:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsCut", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsCut = bool(v != 0)
+		case 4001:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsFromReplica", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsFromReplica = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
