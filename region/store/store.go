@@ -137,10 +137,9 @@ func Open(cfg Config) (*Store, error) {
 	restored := func() {}
 	s.breaker = gobreaker.NewCircuitBreaker[struct{}](gobreaker.Settings{
 		Name: "store", Timeout: breakerPause,
-		ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= breakerFailures },
-		IsSuccessful: func(err error) bool {
-			return err == nil || errors.Is(err, errPositionMoved) || errors.Is(err, context.Canceled)
-		},
+		ReadyToTrip:  func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= breakerFailures },
+		IsSuccessful: func(err error) bool { return err == nil || errors.Is(err, errPositionMoved) },
+		IsExcluded:   func(err error) bool { return errors.Is(err, context.Canceled) }, // it proves nothing
 		OnStateChange: func(_ string, from, to gobreaker.State) { // calls never overlap
 			switch {
 			case cfg.OnUnavailable == nil:
