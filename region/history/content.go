@@ -48,12 +48,17 @@ func (h *History) SetDatabase(db Database) { h.database = db }
 // WithContent returns events of one conversation with their text, data and files, which the log has trimmed from the
 // events whose field Stored is set. If nobody has an event's content, a lost event takes its place.
 func (h *History) WithContent(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
-	events, err := h.withOwnContent(ctx, events)
+	return contentFrom(ctx, completeSources{h}, events)
+}
+
+// contentFrom is WithContent for any sources.
+func contentFrom(ctx context.Context, src sources, events []*event.Event) ([]*event.Event, error) {
+	events, err := src.withOwnContent(ctx, events)
 	if err != nil {
 		return nil, err
 	}
 
-	page, err := h.resolveTrimmed(ctx, Page{Events: events}, Query{})
+	page, err := src.resolveTrimmed(ctx, Page{Events: events}, Query{})
 	return page.Events, err
 }
 
@@ -160,6 +165,7 @@ func shorten(page Page, q Query) Page {
 		if size > q.Bytes && i > 0 {
 			events = events[:i]
 			page.More = true
+			page.IsCut = false
 			break
 		}
 	}

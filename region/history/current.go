@@ -34,7 +34,7 @@ func (h *History) LastMessage(ctx context.Context, conv event.Conv, member strin
 	}
 
 	// Read a few messages, because the history region may not know yet that the latest is deleted.
-	page, err := h.Page(ctx, conv, Query{Select: state.RoomMessages, Limit: 3, Bytes: event.MaxText, Member: member})
+	page, err := h.Read(ctx, conv, Query{Select: state.RoomMessages, Limit: 3, Bytes: event.MaxText, Member: member})
 	if err != nil {
 		return nil, err
 	}
@@ -48,12 +48,15 @@ func (h *History) LastMessage(ctx context.Context, conv event.Conv, member strin
 		}
 		return e, nil
 	}
+	if page.IsCut {
+		return nil, ErrOutOfReach
+	}
 	return nil, nil
 }
 
 // addChanges sets page.Changes, which so far has only the changes from other regions, and shortens the page to q.Bytes.
-func (h *History) addChanges(ctx context.Context, c *state.View, page Page, q Query) (Page, error) {
-	if err := replaceEvents(ctx, page.Changes, h.withOwnDeletions); err != nil {
+func (p pager) addChanges(ctx context.Context, c *state.View, page Page, q Query) (Page, error) {
+	if err := replaceEvents(ctx, page.Changes, p.withOwnDeletions); err != nil {
 		return Page{}, err
 	}
 
@@ -67,7 +70,7 @@ func (h *History) addChanges(ctx context.Context, c *state.View, page Page, q Qu
 		i := len(kept)
 		if len(next) == 0 {
 			var err error
-			if next, err = h.changesOf(ctx, c, entries[i:], page.Changes, q); err != nil {
+			if next, err = p.changesOf(ctx, c, entries[i:], page.Changes, q); err != nil {
 				return Page{}, err
 			}
 		}
@@ -76,6 +79,7 @@ func (h *History) addChanges(ctx context.Context, c *state.View, page Page, q Qu
 		size += entries[i].Size() + next[0].Size()
 		if q.Bytes > 0 && size > q.Bytes && i > 0 {
 			page.More = true
+			page.IsCut = false
 			break
 		}
 		kept = append(kept, next[0])
@@ -107,14 +111,14 @@ func applyLosses(e *event.Event, x state.Changes) (*event.Event, state.Changes) 
 
 // changesOf returns the changes of one or more leading entries, with their content. older has the changes from other
 // regions.
-func (h *History) changesOf(
+func (p pager) changesOf(
 	ctx context.Context, c *state.View, entries []*event.Event, older []state.Changes, q Query,
 ) ([]state.Changes, error) {
-	all, err := h.shards.Of(c.ID).ChangesOf(ctx, c.ID, idsOf(entries), q.Upto, q.Member)
+	all, err := p.shards.Of(c.ID).ChangesOf(ctx, c.ID, idsOf(entries), q.Upto, q.Member)
 	if err != nil {
 		return nil, err
 	}
-	if err := replaceEvents(ctx, all, h.withOwnContent); err != nil {
+	if err := replaceEvents(ctx, all, p.src.withOwnContent); err != nil {
 		return nil, err
 	}
 
@@ -130,7 +134,7 @@ func (h *History) changesOf(
 		return all, nil
 	}
 	return all, replaceEvents(ctx, all, func(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
-		page, err := h.resolveTrimmed(ctx, Page{Events: events}, Query{})
+		page, err := p.src.resolveTrimmed(ctx, Page{Events: events}, Query{})
 		return page.Events, err
 	})
 }
@@ -175,26 +179,6 @@ func replaceEvents(
 	}
 
 	return nil
-}
-
-// withOwnDeletions empties the events from other regions that this region knows to be deleted. Those regions may not
-// have received the deletion yet.
-func (h *History) withOwnDeletions(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
-	for rest := events; len(rest) > 0; {
-		conv := rest[0].Conv
-		all, err := h.shards.Of(conv).ChangesOf(ctx, conv, idsOf(rest), nil, "")
-		if err != nil {
-			return nil, err
-		}
-
-		for i, x := range all {
-			if x.IsDeleted {
-				rest[i] = rest[i].Emptied()
-			}
-		}
-		rest = rest[len(all):]
-	}
-	return events, nil
 }
 
 // mergeChanges combines what two regions know of an entry.

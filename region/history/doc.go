@@ -5,8 +5,12 @@
 // A replica's history start is the cursor below which it has no events, and its history region is the region that has
 // them. If that region was removed, older pages come from all regions that have some of the events.
 //
+// Page is for whatever copies or deletes history, and fails unless it can read everything. Read is for people: it
+// returns the part of a page that is within reach, and falls back to other current replicas.
+//
 // # Guarantees
 //
+//   - A page that Read has cut is a nonempty prefix of the whole page. What is out of reach never counts as lost.
 //   - A page has the same events in every region that has replicated them, wherever they are stored.
 //   - A forward page for a client has no gaps: each lost event is replaced by an event without content.
 //   - A page of entries has each entry's latest edit and newest reactions, in whichever region they are stored.

@@ -13,9 +13,14 @@ import (
 // Query.Bytes.
 const maxMessagesAtOnce = 16
 
+// messageOutOfReach stands in for a message in the result of latestMessages.
+var messageOutOfReach = &event.Event{Kind: event.KindMessage, Stored: true}
+
 // pageOfMessages returns the messages q.Messages, in that order, with their latest text. It leaves out deleted
 // messages, and reads on until the page is full.
-func (h *History) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.View, q Query) (page Page, err error) {
+func (p pager) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.View, q Query) (page Page, err error) {
+	p.src.expectEvents(len(q.Messages) > 1)
+
 	size := 0
 	for rest := q.Messages; len(rest) > 0; {
 		n := min(len(rest), maxMessagesAtOnce)
@@ -28,16 +33,25 @@ func (h *History) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.V
 		}
 
 		q.Messages = rest[:n]
-		found, n, err := h.latestMessages(ctx, sh, c, q)
+		found, n, err := p.latestMessages(ctx, sh, c, q)
 		if err != nil {
 			return Page{}, err
 		}
 
 		for _, id := range rest[:n] {
 			e := found[id]
-			if e == nil {
+			switch {
+			case e == nil:
 				continue
+			case e == messageOutOfReach && p.skipsMessages:
+				page.Skipped = append(page.Skipped, id)
+				continue
+			case e == messageOutOfReach:
+				page.More = true
+				page.IsCut = true
+				return page, nil
 			}
+
 			size += e.Size()
 			if q.Bytes > 0 && size > q.Bytes && len(page.Events) > 0 {
 				page.More = true
@@ -55,14 +69,14 @@ func (h *History) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.V
 // latestMessages returns the first messages of q.Messages with their latest text, without deleted ones, and how many of
 // q.Messages it has examined. The history region returns the messages below the history start, and may not have room
 // for all.
-func (h *History) latestMessages(
+func (p pager) latestMessages(
 	ctx context.Context, sh shard.Shard, c *state.View, q Query,
 ) (found map[event.ID]*event.Event, examined int, err error) {
 	stored, err := sh.Messages(ctx, c.ID, q.Messages, q.Member)
 	if err != nil {
 		return nil, 0, err
 	}
-	events, err := h.WithContent(ctx, stored)
+	events, err := contentFrom(ctx, p.src, stored)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -84,11 +98,16 @@ func (h *History) latestMessages(
 		return found[id] != nil || c.HistoryStart.Get(id.Origin) < id.Seq
 	})
 	if len(older.Messages) > 0 {
-		page, err := h.pageBelowHistoryStart(ctx, c, older)
+		page, err := p.src.pageBelowHistoryStart(ctx, c, older)
 		if err != nil {
 			return nil, 0, err
 		}
 
+		if page.isOutOfReach() {
+			for _, id := range older.Messages {
+				found[id] = messageOutOfReach
+			}
+		}
 		for _, e := range page.Events {
 			i := slices.Index(q.Messages, e.ID())
 			if i < 0 {
@@ -103,9 +122,13 @@ func (h *History) latestMessages(
 
 	for id, e := range found {
 		edit := edits[id]
-		if e.Kind != event.KindMessage || e.IsDeleted() || (edit != nil && IsLost(edit)) {
+		switch {
+		case e.Kind != event.KindMessage || e.IsDeleted() || (edit != nil && IsLost(edit)):
 			delete(found, id)
-		} else if edit != nil {
+		case e == messageOutOfReach:
+		case p.src.lacksContent() && (e.Stored || (edit != nil && edit.Stored)):
+			found[id] = messageOutOfReach
+		case edit != nil:
 			found[id] = withEdit(e, edit)
 		}
 	}

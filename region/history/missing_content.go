@@ -136,7 +136,11 @@ func (h *History) resolveTrimmed(ctx context.Context, page Page, q Query) (Page,
 	if err != nil {
 		return Page{}, err
 	}
+	return withLostContent(page, q)
+}
 
+// withLostContent replaces a page's trimmed events with lost events, after all regions have responded without them.
+func withLostContent(page Page, q Query) (Page, error) {
 	for i, e := range page.Events {
 		if !e.Stored {
 			continue

@@ -64,12 +64,27 @@ type Page struct {
 	Changes []state.Changes
 	// IsDeleted means that the page is empty because the room was deleted. Only this region's pages say so.
 	IsDeleted bool
+	// IsCut means that the next event is out of reach, and implies More. History.Page never cuts a page.
+	IsCut bool
+	// Skipped lists those of Query.Messages that History.ReadPromptly has left out, because they are out of reach.
+	Skipped []event.ID
+	// IsFromReplica means that the region considers its replica current, and that its heads cover Query.Upto.
+	IsFromReplica bool
 }
 
-// Page returns a page of a conversation. Events below the history start are read through the history region. A
-// forward page for a client has an event without content for each lost event.
+// pager assembles one page from the commit log and its other sources.
+type pager struct {
+	*History
+
+	src           sources
+	skipsMessages bool // it fills Page.Skipped instead of cutting a page of Query.Messages
+}
+
+// Page returns a page of a conversation, or fails if any part of it is unavailable. Events below the history start are
+// read through the history region. A forward page for this region has an event without content for each lost event.
 func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, error) {
-	page, err := h.readPage(ctx, conv, q)
+	p := pager{History: h, src: completeSources{h}}
+	page, err := p.readPage(ctx, conv, q)
 	if err != nil || h.database == nil || !q.mayBeBackfill() || reachesUpto(page, q.Upto) {
 		return page, err
 	}
@@ -78,7 +93,7 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	if err := h.checkRestored(ctx, conv); err != nil {
 		return Page{}, err
 	}
-	return h.readPage(ctx, conv, q) // the restore may have just ended
+	return p.readPage(ctx, conv, q) // the restore may have just ended
 }
 
 // mayBeBackfill reports whether another region asks for all the latest events below its history start. A
@@ -89,8 +104,13 @@ func (q Query) mayBeBackfill() bool {
 	return isLatest && isPlain && len(q.AskedRegions) > 0 && len(q.Upto) > 0
 }
 
-func (h *History) readPage(ctx context.Context, conv event.Conv, q Query) (Page, error) {
-	sh := h.shards.Of(conv)
+// isSequence reports whether a query selects every event after a cursor.
+func (q Query) isSequence() bool {
+	return q.Forward && q.Thread.IsZero() && q.Select == state.AllEvents
+}
+
+func (p pager) readPage(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+	sh := p.shards.Of(conv)
 	c, err := sh.Conversation(ctx, conv)
 	if err != nil {
 		return Page{}, err
@@ -108,122 +128,153 @@ func (h *History) readPage(ctx context.Context, conv event.Conv, q Query) (Page,
 		return Page{}, &state.Refusal{Code: state.NotFound, Message: "conv: no such conversation"}
 	}
 
+	read := p.pageOfEvents
 	if len(q.Messages) > 0 {
-		return h.pageOfMessages(ctx, sh, c, q)
+		read = p.pageOfMessages
 	}
-	if page, err := h.pageOfLeftovers(ctx, c, q); err != nil || len(page.Events) > 0 {
+	page, err := read(ctx, sh, c, q)
+	page.IsFromReplica = c.NeedsReplica && c.Head.Covers(q.Upto)
+	return page, err
+}
+
+// pageOfEvents returns consecutive events, with their content, changes and threads.
+func (p pager) pageOfEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query) (Page, error) {
+	if page, err := p.pageOfLeftovers(ctx, c, q); err != nil || len(page.Events) > 0 {
 		return page, err
 	}
 
-	page, err := h.page(ctx, sh, c, q)
+	page, err := p.page(ctx, sh, c, q)
 	if err == nil && !q.AllowsTrimmed {
-		page, err = h.resolveTrimmed(ctx, page, q)
+		page, err = p.src.resolveTrimmed(ctx, page, q)
 	}
 	if err == nil && q.Select != state.AllEvents {
-		page, err = h.addChanges(ctx, c, page, q)
+		page, err = p.addChanges(ctx, c, page, q)
+	}
+	if err == nil && p.src.lacksContent() {
+		page = cutAtTrimmed(page, q)
 	}
 	if err == nil && q.CountReplies {
-		page.Threads, err = threadsOf(ctx, sh, conv, q.Member, page)
+		page.Threads, err = threadsOf(ctx, sh, c.ID, q.Member, page)
 	}
 
-	isSequence := q.Forward && q.Thread.IsZero() && q.Select == state.AllEvents
-	if err != nil || !isSequence || q.LocalOnly || len(q.AskedRegions) > 0 {
+	if err != nil || !q.isSequence() || q.LocalOnly || len(q.AskedRegions) > 0 {
 		return page, err
 	}
 
 	whole, err := addLostEvents(ctx, sh, c, q, page)
-	whole.Replies = page.Replies
-	whole.Threads = page.Threads
-	return whole, err
+	page.Events = whole.Events
+	page.More = whole.More
+	return page, err
 }
 
 // page merges the events that this region has with those below the history start, where the page needs them.
-func (h *History) page(ctx context.Context, sh shard.Shard, c *state.View, q Query) (Page, error) {
-	conv := c.ID
-	local := state.Query{
-		Forward:      q.Forward,
-		After:        q.After,
-		Upto:         q.Upto,
-		Limit:        q.Limit,
-		Bytes:        q.Bytes,
-		Member:       q.Member,
-		CountReplies: q.CountReplies,
-		Select:       q.Select,
-		ReactionsTo:  q.ReactionsTo,
-	}
-
-	var older *Page
-	local.Before = q.BeforeAt
-	if !q.Before.IsZero() && q.BeforeAt.Origin == "" {
-		before, err := sh.Event(ctx, conv, q.Before)
-		switch {
-		case err != nil:
-			return Page{}, err
-		case before != nil:
-			local.Before = before.Place()
-		case h.remote == nil || c.HistoryStart.Get(q.Before.Origin) < q.Before.Seq:
-			return Page{}, noSuchEvent("before", q.Before)
-		default:
-			page, err := h.pageBelowHistoryStart(ctx, c, q)
-			if err != nil {
-				return Page{}, err
-			}
-			older = &page
-			local.Before = page.BeforeAt
-		}
-	}
-
-	if !q.Thread.IsZero() {
-		root, err := threadOf(ctx, sh, c, q.Thread)
-		if err != nil {
-			return Page{}, err
-		}
-		if root.IsZero() { // the event is below the history start
-			if older == nil {
-				q.BeforeAt = local.Before
-				page, err := h.pageBelowHistoryStart(ctx, c, q)
-				if err != nil {
-					return Page{}, err
-				}
-				older = &page
-			}
-			root = cmp.Or(older.Thread, q.Thread)
-		}
-		q.Thread = root
-		local.Thread = root
-	}
-
-	stored, err := sh.Page(ctx, conv, local)
+func (p pager) page(ctx context.Context, sh shard.Shard, c *state.View, q Query) (Page, error) {
+	q, older, err := p.locate(ctx, sh, c, q)
 	if err != nil {
 		return Page{}, err
 	}
-	events, err := h.withOwnContent(ctx, stored.Events)
+	if older != nil && older.isOutOfReach() && !q.Before.IsZero() && q.BeforeAt.Origin == "" {
+		return *older, nil
+	}
+
+	page, err := pageOfLog(ctx, sh, c.ID, q)
 	if err != nil {
 		return Page{}, err
 	}
+	if older != nil && older.isOutOfReach() && len(page.Events) == 0 {
+		return *older, nil // no reply confirms that q.Thread is the root of its thread
+	}
 
-	page := shorten(Page{
-		Events:   events,
-		More:     stored.More,
-		BeforeAt: local.Before,
-		Thread:   q.Thread,
-		Replies:  RepliesTo(stored.Events, stored.ReplyCounts),
-	}, q)
+	p.src.expectEvents(beginsHere(c, page, q))
+	if page.Events, err = p.src.withOwnContent(ctx, page.Events); err != nil {
+		return Page{}, err
+	}
+	page = shorten(page, q)
+	p.src.expectEvents(beginsHere(c, page, q))
 	if older == nil && !needsEarlier(c, q, page) {
 		return page, nil
 	}
 
 	if older == nil {
-		q.BeforeAt = local.Before
-		below, err := h.pageBelowHistoryStart(ctx, c, q)
+		below, err := p.src.pageBelowHistoryStart(ctx, c, q)
 		if err != nil {
 			return Page{}, err
 		}
 		older = &below
 	}
+	if older.isOutOfReach() {
+		return cutAtHistoryStart(c, page, q), nil
+	}
 
 	shareEvents([]Page{page, *older}) // a backfill may have lowered the history start since c was read
 	return mergePages(*older, page, q), nil
+}
+
+// locate sets q.BeforeAt, and replaces q.Thread with the root of its thread. If that takes a request to another region,
+// older is that region's part of the page. What is out of reach stays as it is.
+func (p pager) locate(ctx context.Context, sh shard.Shard, c *state.View, q Query) (_ Query, older *Page, _ error) {
+	if !q.Before.IsZero() && q.BeforeAt.Origin == "" {
+		before, err := sh.Event(ctx, c.ID, q.Before)
+		switch {
+		case err != nil:
+			return q, nil, err
+		case before != nil:
+			q.BeforeAt = before.Place()
+		case p.remote == nil || c.HistoryStart.Get(q.Before.Origin) < q.Before.Seq:
+			return q, nil, noSuchEvent("before", q.Before)
+		default:
+			page, err := p.src.pageBelowHistoryStart(ctx, c, q)
+			if err != nil {
+				return q, nil, err
+			}
+			older = &page
+			q.BeforeAt = page.BeforeAt
+		}
+	}
+	if q.Thread.IsZero() {
+		return q, older, nil
+	}
+
+	root, err := threadOf(ctx, sh, c, q.Thread)
+	if err != nil || !root.IsZero() {
+		q.Thread = root
+		return q, older, err
+	}
+
+	if older == nil {
+		p.src.expectEvents(!q.Forward || !q.Before.IsZero()) // the later replies may be here
+		page, err := p.src.pageBelowHistoryStart(ctx, c, q)
+		if err != nil {
+			return q, nil, err
+		}
+		older = &page
+	}
+	q.Thread = cmp.Or(older.Thread, q.Thread)
+	return q, older, nil
+}
+
+// pageOfLog returns the commit log's part of a page, for a query that was located.
+func pageOfLog(ctx context.Context, sh shard.Shard, conv event.Conv, q Query) (Page, error) {
+	stored, err := sh.Page(ctx, conv, state.Query{
+		Forward:      q.Forward,
+		After:        q.After,
+		Before:       q.BeforeAt,
+		Upto:         q.Upto,
+		Limit:        q.Limit,
+		Bytes:        q.Bytes,
+		Member:       q.Member,
+		Thread:       q.Thread,
+		CountReplies: q.CountReplies,
+		Select:       q.Select,
+		ReactionsTo:  q.ReactionsTo,
+	})
+	return Page{
+		Events:   stored.Events,
+		More:     stored.More,
+		BeforeAt: q.BeforeAt,
+		Thread:   q.Thread,
+		Replies:  RepliesTo(stored.Events, stored.ReplyCounts),
+	}, err
 }
 
 // noSuchEvent returns the error for a field of a request that names an event that does not exist.
@@ -273,6 +324,15 @@ func (h *History) pageBelowHistoryStart(ctx context.Context, c *state.View, q Qu
 		return Page{}, shard.ErrUnavailable
 	}
 
+	q = h.belowHistoryStart(c, q)
+	if h.peers.IsRemoved(c.HistoryRegion) {
+		return h.pageFromAllRegions(ctx, c.ID, q)
+	}
+	return h.remote.Page(ctx, c.HistoryRegion, c.ID, q)
+}
+
+// belowHistoryStart returns the part of a query that goes to another region.
+func (h *History) belowHistoryStart(c *state.View, q Query) Query {
 	q.AskedRegions = append(slices.Clip(q.AskedRegions), h.name)
 	q.AllowsTrimmed = true // the first region to ask looks for missing content
 	if q.Upto == nil {
@@ -280,11 +340,7 @@ func (h *History) pageBelowHistoryStart(ctx context.Context, c *state.View, q Qu
 	} else {
 		q.Upto = c.HistoryStart.Min(q.Upto)
 	}
-
-	if h.peers.IsRemoved(c.HistoryRegion) {
-		return h.pageFromAllRegions(ctx, c.ID, q)
-	}
-	return h.remote.Page(ctx, c.HistoryRegion, c.ID, q)
+	return q
 }
 
 // mergePages merges two pages. An event that both have must be the same pointer. The events after the end of an
@@ -298,6 +354,7 @@ func mergePages(a, b Page, q Query) Page {
 	}
 
 	end := len(events)
+	cutEnd := -1
 	for _, p := range []Page{a, b} {
 		if !p.More || len(p.Events) == 0 {
 			continue
@@ -306,7 +363,11 @@ func mergePages(a, b Page, q Query) Page {
 		if !q.Forward {
 			last = p.Events[0]
 		}
-		end = min(end, slices.Index(events, last)+1)
+		pageEnd := slices.Index(events, last) + 1
+		end = min(end, pageEnd)
+		if p.IsCut {
+			cutEnd = pageEnd
+		}
 	}
 
 	end = min(end, q.Limit)
@@ -335,6 +396,7 @@ func mergePages(a, b Page, q Query) Page {
 	return Page{
 		Events:   events,
 		More:     more,
+		IsCut:    end == cutEnd,
 		BeforeAt: b.BeforeAt,
 		Thread:   b.Thread,
 		Replies:  replies,

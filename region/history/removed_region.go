@@ -15,9 +15,9 @@ import (
 // If the history region of a replica was removed, any other region may have some of its earlier events: one that has
 // had a replica for longer, or had one before. What none of them has is lost.
 
-// sources returns the regions to ask for events below a history start: the history region or, if that was
+// regionsToAsk returns the regions to ask for events below a history start: the history region or, if that was
 // removed, all regions that were not asked yet.
-func (h *History) sources(historyRegion string, askedRegions []string) []string {
+func (h *History) regionsToAsk(historyRegion string, askedRegions []string) []string {
 	if !h.peers.IsRemoved(historyRegion) {
 		return []string{historyRegion}
 	}

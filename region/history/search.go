@@ -30,31 +30,62 @@ type SearchResult struct {
 	IsIncomplete, HasConversation bool
 }
 
-// Search finds messages in the conversations q.Convs or, if that is empty, in all conversations of the user. The
-// history region finds the messages below a conversation's history start.
+// A search whose first matches are all out of reach looks through at most skippedPages further pages of skippedPageSize
+// matches.
+const skippedPages, skippedPageSize = 5, 200
+
+// Search finds messages in the conversations q.Convs or, if that is empty, in all conversations of the user. Other
+// regions find the messages below a conversation's history start. Messages that are out of reach are left out, and make
+// the result incomplete.
 func (h *History) Search(ctx context.Context, q commitlog.Search) (SearchResult, error) {
-	for {
+	src := &reachableSources{h: h}
+	limit := q.Limit
+	for skipped := 0; ; {
 		result, matches, err := h.findMatches(ctx, q)
 		if err != nil {
 			return SearchResult{}, err
 		}
-
-		for _, m := range matches {
-			e, err := h.withLatestText(ctx, m)
-			if err != nil {
-				return SearchResult{}, err
-			}
-			if e != nil {
-				result.Messages = append(result.Messages, FoundMessage{e, m.SortKey})
-			}
-			q.After = m.SortKey
+		if err := result.addMessages(ctx, src, matches, limit); err != nil {
+			return SearchResult{}, err
 		}
 
-		areAllLost := len(matches) > 0 && len(result.Messages) == 0
-		if !areAllLost || !result.More { // a client can't continue from an empty page
+		areAllLeftOut := len(matches) > 0 && len(result.Messages) == 0
+		if !areAllLeftOut || !result.More {
 			return result, nil
 		}
+		if skipped == skippedPages {
+			result.More = false // a client can't continue from an empty page
+			return result, nil
+		}
+
+		q.After = matches[len(matches)-1].SortKey
+		if src.lacksContent() {
+			q.Limit = skippedPageSize
+			skipped++
+		}
 	}
+}
+
+// addMessages adds up to limit of the matches, with their latest text.
+func (r *SearchResult) addMessages(ctx context.Context, src sources, all []commitlog.FoundMessage, limit int) error {
+	src.expectEvents(slices.ContainsFunc(all, func(m commitlog.FoundMessage) bool { return !m.Message.Stored }))
+	for _, m := range all {
+		if len(r.Messages) == limit {
+			r.More = true
+			break
+		}
+
+		e, err := withLatestText(ctx, src, m)
+		if err != nil {
+			return err
+		}
+		if e != nil {
+			r.Messages = append(r.Messages, FoundMessage{e, m.SortKey})
+		}
+	}
+
+	r.IsIncomplete = r.IsIncomplete || src.lacksContent()
+	return nil
 }
 
 // findMatches returns a result without its messages, and those messages as the logs have them.
@@ -119,7 +150,7 @@ func (h *History) searchEarlier(ctx context.Context, q commitlog.Search, found [
 	var removed []string
 	for _, f := range found {
 		for history, convs := range f.Earlier {
-			for _, name := range h.sources(history, q.AskedRegions) {
+			for _, name := range h.regionsToAsk(history, q.AskedRegions) {
 				byRegion[name] = append(byRegion[name], convs...)
 			}
 			if h.peers.IsRemoved(history) { // so that the other regions don't search on its behalf again
@@ -130,27 +161,30 @@ func (h *History) searchEarlier(ctx context.Context, q commitlog.Search, found [
 
 	q.AskedRegions = slices.Concat(q.AskedRegions, removed, []string{h.name})
 	ask := func(ctx context.Context, name string) (commitlog.Found, error) {
-		if h.remote != nil {
-			q := q
-			q.Convs = byRegion[name]
-			if f, err := h.remote.Search(ctx, name, q); err == nil && f.Failure == "" {
-				return f, nil
-			}
+		if h.remote == nil {
+			return commitlog.Found{IsIncomplete: true}, nil
 		}
-		return commitlog.Found{IsIncomplete: true}, nil
+
+		q := q
+		q.Convs = byRegion[name]
+		if f, err := h.remote.Search(ctx, name, q); err == nil && f.Failure == "" {
+			return f, nil
+		}
+		q.AskedRegions = append(slices.Clip(q.AskedRegions), name)
+		return h.searchStandIns(ctx, q), nil
 	}
 	answers, _ := fanout.All(ctx, earlierTimeout, slices.Sorted(maps.Keys(byRegion)), ask) // ask never fails
 	return answers
 }
 
-// withLatestText returns a message with the content of its latest edit, or nil if either is lost.
-func (h *History) withLatestText(ctx context.Context, m commitlog.FoundMessage) (*event.Event, error) {
+// withLatestText returns a message with the content of its latest edit, or nil if either is lost or out of reach.
+func withLatestText(ctx context.Context, src sources, m commitlog.FoundMessage) (*event.Event, error) {
 	events := []*event.Event{m.Message}
 	if m.Edit != nil {
 		events = append(events, m.Edit)
 	}
-	events, err := h.WithContent(ctx, events)
-	if err != nil || slices.ContainsFunc(events, IsLost) {
+	events, err := contentFrom(ctx, src, events)
+	if err != nil || slices.ContainsFunc(events, IsLost) || slices.ContainsFunc(events, isTrimmed) {
 		return nil, err
 	}
 

@@ -344,6 +344,18 @@ func (l *Links) Page(ctx context.Context, name string, conv event.Conv, q histor
 	return p.page(ctx, conv, q)
 }
 
+// Read implements history.Remote.
+func (l *Links) Read(ctx context.Context, name string, conv event.Conv, q history.Query) (history.Page, error) {
+	p, err := l.peer(name)
+	if err != nil {
+		return history.Page{}, err
+	}
+
+	request := p.pageRequest(conv, q)
+	request.IsRead = true
+	return p.requestPage(ctx, request)
+}
+
 // Names implements peers.Links.
 func (l *Links) Names() []string { return slices.Sorted(maps.Keys(l.allPeers())) }
 
@@ -464,14 +476,10 @@ const (
 )
 
 func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (history.Page, error) {
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return history.Page{}, err
-	}
-	defer cancel()
-	ctx, stop := progress.WithTimeout(ctx, pageTimeout)
-	defer stop()
+	return p.requestPage(ctx, p.pageRequest(conv, q))
+}
 
+func (p *peer) pageRequest(conv event.Conv, q history.Query) *linkpb.PageRequest {
 	if len(q.AskedRegions) > 1 {
 		q.Bytes = min(cmp.Or(q.Bytes, maxForwardedBytes), maxForwardedBytes)
 	}
@@ -501,12 +509,23 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 	if !q.Before.IsZero() {
 		request.Before = &logpb.Pos{Origin: q.Before.Origin, Seq: q.Before.Seq}
 	}
+	return request
+}
+
+func (p *peer) requestPage(ctx context.Context, request *linkpb.PageRequest) (history.Page, error) {
+	ctx, cancel, err := p.whileReachable(ctx)
+	if err != nil {
+		return history.Page{}, err
+	}
+	defer cancel()
+	ctx, stop := progress.WithTimeout(ctx, pageTimeout)
+	defer stop()
 
 	reply, err := p.client.Page(ctx, request, rpc.ForwardedProgress{})
 	if err != nil {
 		return history.Page{}, p.fromStatus(err)
 	}
-	if !q.Thread.IsZero() && reply.GetThreadSeq() == 0 {
+	if request.GetThreadSeq() != 0 && reply.GetThreadSeq() == 0 {
 		return history.Page{}, fmt.Errorf("%w: %s runs an older version that does not support threads",
 			shard.ErrUnavailable, p.name)
 	}
@@ -516,8 +535,10 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (hist
 	}
 
 	page := history.Page{
-		More:   reply.GetMore(),
-		Thread: event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
+		More:          reply.GetMore(),
+		IsCut:         reply.GetIsCut(),
+		IsFromReplica: reply.GetIsFromReplica(),
+		Thread:        event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
 		BeforeAt: event.Place{
 			Stamp:  logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()),
 			Origin: reply.GetBeforeOrigin(),

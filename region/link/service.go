@@ -355,7 +355,11 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		query.Upto = append(event.Cursor{}, logpb.ToCursor(q.GetUpto())...)
 	}
 
-	page, err := s.region.History.Page(ctx, conv, query)
+	read := s.region.History.Page
+	if q.GetIsRead() {
+		read = s.region.History.Read
+	}
+	page, err := read(ctx, conv, query)
 	if err != nil {
 		return nil, toStatus(err)
 	}
@@ -369,17 +373,19 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	}
 
 	reply := &linkpb.PageReply{
-		More:         page.More,
-		BeforeTs:     page.BeforeAt.Stamp.Packed(),
-		BeforeN:      uint32(page.BeforeAt.Stamp.N),
-		BeforeOrigin: page.BeforeAt.Origin,
-		Events:       make([]*logpb.Event, len(page.Events)),
-		ThreadOrigin: page.Thread.Origin,
-		ThreadSeq:    page.Thread.Seq,
-		Replies:      page.ReplyCounts(),
-		Threads:      page.Threads,
-		Select:       q.GetSelect(),
-		Changes:      state.EncodeChanges(page.Changes),
+		More:          page.More,
+		IsCut:         page.IsCut,
+		IsFromReplica: page.IsFromReplica,
+		BeforeTs:      page.BeforeAt.Stamp.Packed(),
+		BeforeN:       uint32(page.BeforeAt.Stamp.N),
+		BeforeOrigin:  page.BeforeAt.Origin,
+		Events:        make([]*logpb.Event, len(page.Events)),
+		ThreadOrigin:  page.Thread.Origin,
+		ThreadSeq:     page.Thread.Seq,
+		Replies:       page.ReplyCounts(),
+		Threads:       page.Threads,
+		Select:        q.GetSelect(),
+		Changes:       state.EncodeChanges(page.Changes),
 	}
 	for i, e := range page.Events {
 		reply.Events[i] = logpb.FromEvent(e)

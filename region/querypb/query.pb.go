@@ -3478,6 +3478,7 @@ type View struct {
 	RetentionDays  uint32                 `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3" json:"retention_days,omitempty"`
 	ExpiredBefore  int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"`
 	HistoryRegion  string                 `protobuf:"bytes,8,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"`
+	Replicas       []string               `protobuf:"bytes,4200,rep,name=replicas,proto3" json:"replicas,omitempty"`
 	HistoryStartTs int64                  `protobuf:"varint,9,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"`
 	HistoryStartN  uint32                 `protobuf:"varint,10,opt,name=history_start_n,json=historyStartN,proto3" json:"history_start_n,omitempty"`
 	Last           *logpb.Event           `protobuf:"bytes,11,opt,name=last,proto3" json:"last,omitempty"`
@@ -3601,6 +3602,13 @@ func (x *View) GetHistoryRegion() string {
 		return x.HistoryRegion
 	}
 	return ""
+}
+
+func (x *View) GetReplicas() []string {
+	if x != nil {
+		return x.Replicas
+	}
+	return nil
 }
 
 func (x *View) GetHistoryStartTs() int64 {
@@ -4122,7 +4130,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xff\b\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x9c\t\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -4133,7 +4141,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rhistory_start\x18\a \x03(\v2\x12.parley.log.v1.PosR\fhistoryStart\x12&\n" +
 	"\x0eretention_days\x18\x8e\f \x01(\rR\rretentionDays\x12&\n" +
 	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12%\n" +
-	"\x0ehistory_region\x18\b \x01(\tR\rhistoryRegion\x12(\n" +
+	"\x0ehistory_region\x18\b \x01(\tR\rhistoryRegion\x12\x1b\n" +
+	"\breplicas\x18\xe8  \x03(\tR\breplicas\x12(\n" +
 	"\x10history_start_ts\x18\t \x01(\x03R\x0ehistoryStartTs\x12&\n" +
 	"\x0fhistory_start_n\x18\n" +
 	" \x01(\rR\rhistoryStartN\x12(\n" +

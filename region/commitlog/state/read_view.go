@@ -27,7 +27,8 @@ type View struct {
 	Head              event.Cursor
 	HistoryStart      event.Cursor // events up to here are read through HistoryRegion
 	HistoryRegion     string
-	NeedsBackfill     bool         // those events are being copied here
+	Replicas          []string     // the other regions with a replica; set by Conversation, if there is a HistoryStart
+	NeedsBackfill     bool         // the events up to HistoryStart are being copied here
 	MissingRow        uint64       // the last row in which an event arrived without its content, or 0
 	DroppedRow        uint64       // the last row that dropped the replica, or 0
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
@@ -65,7 +66,11 @@ func (r Reader) Conversation(id event.Conv) (*View, error) {
 	if err != nil || c == nil {
 		return nil, err
 	}
+
 	v := c.view(r.region)
+	if len(c.historyStart) > 0 {
+		v.Replicas = c.replicaRegions(r.region)
+	}
 	return v, r.addDetails(v, c)
 }
 

@@ -1,0 +1,153 @@
+package history
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/parley-chat/parley/internal/util/progress"
+	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
+)
+
+// ErrOutOfReach is a shard.ErrUnavailable: a read needs old events from a region or a database that isn't responding.
+// Newer events may still be readable.
+var ErrOutOfReach = fmt.Errorf("%w: old events are out of reach", shard.ErrUnavailable)
+
+// patience is how long a read that has something to return waits for a region or the database to make progress.
+const patience = time.Second
+
+// Read is Page for a person, who would rather have some events now than all of them later. The page ends before the
+// first event that is out of reach, and then has IsCut. If no event would be left, the error wraps ErrOutOfReach.
+//
+// Only a read that has nothing to return waits longer than patience. A slow source therefore shortens a page, but the
+// next page still arrives.
+func (h *History) Read(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+	src := &reachableSources{h: h}
+	page, err := src.read(ctx, conv, q)
+	if errors.Is(err, ErrOutOfReach) && src.hasGivenUp {
+		src = &reachableSources{h: h, wait: waitAlways}
+		return src.read(ctx, conv, q)
+	}
+	return page, err
+}
+
+// ReadPromptly is Read for a caller that can respond without the page, so it never waits longer than patience. Of
+// q.Messages, it returns all that are within reach, and lists the others in Page.Skipped.
+func (h *History) ReadPromptly(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+	src := &reachableSources{h: h, wait: waitNever}
+	return src.read(ctx, conv, q)
+}
+
+// waitRule says when a read waits longer than patience.
+type waitRule int
+
+const (
+	waitIfEmpty waitRule = iota
+	waitAlways
+	waitNever
+)
+
+// reachableSources are the sources of one person's read. A source that has failed isn't asked again.
+type reachableSources struct {
+	h    *History
+	wait waitRule
+
+	hasEvents  bool  // the read is likely to return something without any source
+	hasGivenUp bool  // a source has exceeded patience
+	olderErr   error // why the events below the history start are out of reach
+	ownErr     error // why the region's database is
+	missingErr error // why the content that is missing from a database is
+}
+
+func (s *reachableSources) read(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+	p := pager{History: s.h, src: s, skipsMessages: s.wait == waitNever}
+	page, err := p.readPage(ctx, conv, q)
+
+	isEmpty := err == nil && page.isOutOfReach()
+	hasTimedOut := err != nil && ctx.Err() != nil && s.failure() != nil
+	if isEmpty || hasTimedOut {
+		return Page{}, fmt.Errorf("%w: %w", ErrOutOfReach, s.failure())
+	}
+	return page, err
+}
+
+// failure returns the error of a source that has failed, or nil.
+func (s *reachableSources) failure() error { return cmp.Or(s.olderErr, s.ownErr, s.missingErr) }
+
+func (s *reachableSources) expectEvents(hasEvents bool) { s.hasEvents = hasEvents }
+
+func (s *reachableSources) lacksContent() bool { return s.ownErr != nil || s.missingErr != nil }
+
+func (s *reachableSources) pageBelowHistoryStart(ctx context.Context, c *state.View, q Query) (Page, error) {
+	if s.olderErr == nil {
+		ctx, done := s.bound(ctx)
+		defer done()
+
+		page, err := s.h.readFromAnyReplica(ctx, c, q)
+		if err == nil || isRefusal(err) {
+			return page, err
+		}
+		s.olderErr = err
+	}
+	return Page{More: true, IsCut: true}, nil
+}
+
+func (s *reachableSources) withOwnContent(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
+	if s.ownErr == nil && slices.ContainsFunc(events, isTrimmed) {
+		ctx, done := s.bound(ctx)
+		defer done()
+
+		restored, err := s.h.withOwnContent(ctx, events)
+		if err == nil {
+			return restored, nil
+		}
+		s.ownErr = err
+	}
+	return events, nil
+}
+
+func (s *reachableSources) resolveTrimmed(ctx context.Context, page Page, q Query) (Page, error) {
+	if !s.lacksContent() && slices.ContainsFunc(page.Events, isTrimmed) {
+		ctx, done := s.bound(ctx)
+		defer done()
+
+		page, s.missingErr = s.h.FindMissing(ctx, page, q)
+		if s.missingErr == nil {
+			return withLostContent(page, q)
+		}
+	}
+	return page, nil
+}
+
+// bound returns the context for a request to a source. It is canceled instead of timing out, because the database's
+// circuit breaker must not count a reader's impatience as a failure.
+func (s *reachableSources) bound(parent context.Context) (_ context.Context, done func()) {
+	if s.wait == waitAlways || (s.wait == waitIfEmpty && !s.hasEvents) {
+		return parent, func() {}
+	}
+
+	ctx, cancel := context.WithCancel(parent)
+	ctx, stop := afterPatience(ctx, cancel)
+	return ctx, func() {
+		if ctx.Err() != nil && parent.Err() == nil {
+			s.hasGivenUp = true
+		}
+		stop()
+		cancel()
+	}
+}
+
+// afterPatience calls f whenever the requests with the returned context have made no progress for patience.
+func afterPatience(ctx context.Context, f func()) (_ context.Context, stop func() bool) {
+	timer := time.AfterFunc(patience, f)
+	return progress.WithObserver(ctx, func() { timer.Reset(patience) }), timer.Stop
+}
+
+func isRefusal(err error) bool { return errors.As(err, new(*state.Refusal)) }
+
+func isTrimmed(e *event.Event) bool { return e.Stored }
