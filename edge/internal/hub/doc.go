@@ -25,8 +25,8 @@
 //
 //   - A session is behind if its client resumed from an older cursor, or if its queue is full, at 256 messages or 1
 //     MiB. The hub stops queueing for the session, which reads the missing events from the state. If it has missed more
-//     than 1,000 events, the client gets a gap frame instead. The queue paces the replay, so that the live events
-//     of other conversations don't wait for all of it.
+//     than 1,000 events, or the next one is out of reach in an outage, the client gets a gap frame instead. The queue
+//     paces the replay, so that the live events of other conversations don't wait for all of it.
 //   - A session is ahead if its client came from a region that had more events. The hub skips those events when they
 //     arrive.
 //

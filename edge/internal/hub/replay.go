@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -21,6 +22,8 @@ const (
 	maxStepEvents = 100
 	// maxShortReplay is the number of missed events up to which a conversation is replayed before the others.
 	maxShortReplay = 20
+	// readTimeout bounds a read that makes no progress.
+	readTimeout = 10 * time.Second
 	// readRetryDelay is the delay after a failed read.
 	readRetryDelay = time.Second
 	// maxParallelReplays is how many conversations a session replays in parallel. So a conversation whose events are in
@@ -188,7 +191,9 @@ func (s *Subscriber) replay() {
 			err  = s.Context.Err()
 		)
 		if retry.Sleep(s.Context, delay) {
-			page, err = s.hub.cfg.Region.History.Page(s.Context, id, q)
+			ctx, cancel := progress.WithTimeout(s.Context, readTimeout)
+			page, err = s.hub.cfg.Region.History.Read(ctx, id, q)
+			cancel()
 		}
 		h.mu.Lock()
 		p.isReading = false
@@ -213,8 +218,24 @@ func (s *Subscriber) replayFailedLocked(id event.Conv, p *replayPosition, err er
 		p.isRemoved = p.stopAt == nil // otherwise the hub has processed the removal meanwhile
 		return
 	}
+
 	s.Log.Info("cannot replay missed events", "conversation", id, "err", err)
-	p.retryAt = time.Now().Add(readRetryDelay)
+
+	// Live events must not wait for the end of an outage. But a former member gets none, and couldn't fill a gap.
+	lc := s.hub.conversations[id]
+	isMember := lc != nil && (p.stopAt == nil || p.announcement != nil)
+	if !isMember || !errors.Is(err, history.ErrOutOfReach) {
+		p.retryAt = time.Now().Add(readRetryDelay)
+		return
+	}
+
+	if p.stopAt != nil {
+		p.cursor = p.cursor.Max(p.stopAt)
+	} else {
+		p.cursor = p.cursor.Max(lc.head)
+	}
+	s.queue.Send(&wire.Gap{Conv: id, Head: p.cursor, Unavailable: true})
+	s.continueReplayLocked(id, p)
 }
 
 // nextReplayLocked returns the next conversation to read. For conversations with too many missing events it sends a
@@ -255,7 +276,11 @@ func (s *Subscriber) queueReplayedLocked(id event.Conv, p *replayPosition, event
 		s.noteQueuedLocked(e)
 		p.cursor = p.cursor.With(e.Origin, e.Seq)
 	}
+	s.continueReplayLocked(id, p)
+}
 
+// continueReplayLocked ends a replay, or the part of it up to stopAt, if its cursor has advanced far enough.
+func (s *Subscriber) continueReplayLocked(id event.Conv, p *replayPosition) {
 	if p.stopAt != nil {
 		if !p.cursor.Covers(p.stopAt) {
 			return
