@@ -88,7 +88,16 @@ func (p *currentPage) addAround(ctx context.Context, s *Session, q history.Query
 func (p *currentPage) add(ctx context.Context, s *Session, q history.Query, maxBytes int) (more bool, err error) {
 	limit := q.Limit
 	q.Limit = cmp.Or(limit, 1) // to learn whether there are more
-	page, err := s.Region.History.Page(ctx, p.Conv, q)
+	read := s.Region.History.Read
+	if p.entries > 0 {
+		read = s.Region.History.ReadPromptly
+	}
+
+	page, err := read(ctx, p.Conv, q)
+	if p.entries > 0 && errors.Is(err, history.ErrOutOfReach) {
+		markUnavailable(p.Page, q.Forward)
+		return true, nil
+	}
 	if err != nil {
 		return false, err
 	}
@@ -123,6 +132,10 @@ func (p *currentPage) add(ctx context.Context, s *Session, q history.Query, maxB
 		p.Replies[e.ID()] = page.Replies[e.ID()]
 		p.entries++
 		p.bytes += size
+	}
+
+	if page.IsCut {
+		markUnavailable(p.Page, q.Forward)
 	}
 	return page.More, nil
 }

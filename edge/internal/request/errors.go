@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -42,6 +43,10 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 	case errors.As(err, &refused) && refused.Code != state.Moved && refused.Code != state.BacklogFull:
 		e.Code = string(refused.Code)
 		e.Message = refused.Message
+	case errors.Is(err, history.ErrOutOfReach):
+		s.Log.Info("request failed temporarily", "err", err)
+		e = unavailableIn(id, conv, "Older messages are temporarily unavailable.")
+		e.Reason = wire.ReasonHistory
 	case errors.Is(err, shard.ErrUnsupported):
 		e.Code = wire.CodeUnsupported
 		e.Message = "t: not supported until all nodes are upgraded"

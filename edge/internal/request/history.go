@@ -41,7 +41,7 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 		}
 	}
 
-	page, err := s.Region.History.Page(ctx, f.Conv, historyQuery(s, f))
+	page, err := s.Region.History.Read(ctx, f.Conv, historyQuery(s, f))
 	if err != nil {
 		return nil, err
 	}
@@ -60,6 +60,9 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 		More:    page.More || len(events) < len(page.Events),
 		Replies: page.Replies,
 	}
+	if page.IsCut && len(events) == len(page.Events) {
+		markUnavailable(response, f.Onward)
+	}
 
 	if thread := threads[page.Thread]; thread != nil {
 		response.Threads = []*wire.Thread{thread}
@@ -71,6 +74,18 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 		}
 	}
 	return response, nil
+}
+
+// readFunc is History.Read or History.ReadPromptly.
+type readFunc func(context.Context, event.Conv, history.Query) (history.Page, error)
+
+// markUnavailable says that the events beyond one end of a page are out of reach.
+func markUnavailable(page *wire.Page, isForward bool) {
+	if isForward {
+		page.NewerUnavailable = true
+	} else {
+		page.OlderUnavailable = true
+	}
 }
 
 // historyQuery returns the query for a page of raw events.
@@ -109,19 +124,21 @@ func getMessage(ctx context.Context, s *Session, f *wire.History) (wire.ServerFr
 		ids[0] = stored[0].Ref
 	}
 
-	return pageOfMessages(ctx, s, f.ID, f.Conv, ids, 1)
+	return pageOfMessages(ctx, s, s.Region.History.Read, f.ID, f.Conv, ids, 1)
 }
 
 // pageOfMessages responds with up to limit of the messages in ids, with their latest text and without deleted ones.
 func pageOfMessages(
-	ctx context.Context, s *Session, re uint64, conv event.Conv, ids []event.ID, limit int,
+	ctx context.Context, s *Session, read readFunc, re uint64, conv event.Conv, ids []event.ID, limit int,
 ) (wire.ServerFrame, error) {
 	query := history.Query{Messages: ids, Limit: limit, Bytes: s.Queues.PageBytes(), Member: s.User}
-	page, err := s.Region.History.Page(ctx, conv, query)
+	page, err := read(ctx, conv, query)
 	if err != nil {
 		return nil, err
 	}
 
-	events := wire.FitPage(page.Events, wire.PageBytes, false)
-	return &wire.Page{Re: re, Conv: conv, Events: events, More: page.More || len(events) < len(page.Events)}, nil
+	response := &wire.Page{Re: re, Conv: conv, Skipped: page.Skipped}
+	response.Events = wire.FitPage(page.Events, wire.PageBytes-len(wire.AppendServer(nil, response)), false)
+	response.More = page.More || len(response.Events) < len(page.Events)
+	return response, nil
 }

@@ -189,7 +189,7 @@ func readable(ctx context.Context, s *Session, m wire.Original) (*event.Event, e
 		return nil, nil
 	}
 
-	page, err := s.Region.History.Page(ctx, m.Conv, history.Query{Messages: []event.ID{m.Ref}, Member: s.User})
+	page, err := s.Region.History.Read(ctx, m.Conv, history.Query{Messages: []event.ID{m.Ref}, Member: s.User})
 	if errors.As(err, new(*state.Refusal)) {
 		return nil, nil // there is no such conversation, or the user is not a member
 	}

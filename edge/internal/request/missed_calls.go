@@ -46,7 +46,7 @@ func (n *Node) awaitAnswer(caller string, start wire.ReportCall) {
 }
 
 func (n *Node) recordIfMissed(ctx context.Context, caller string, call wire.ReportCall) error {
-	page, err := n.Region.History.Page(ctx, call.Conv, history.Query{Limit: ringingEvents, LocalOnly: true})
+	page, err := n.Region.History.Read(ctx, call.Conv, history.Query{Limit: ringingEvents, LocalOnly: true})
 	isStart := func(e *event.Event) bool { return e.Kind == event.KindCallStarted && e.CallID() == call.Call }
 	stops := func(e *event.Event) bool { return e.StopsRinging(call.Call) }
 	if err != nil || !slices.ContainsFunc(page.Events, isStart) || slices.ContainsFunc(page.Events, stops) {

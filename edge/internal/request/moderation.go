@@ -43,7 +43,7 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 		return nil, err
 	}
 
-	page, err := s.Region.History.Page(ctx, f.Conv, history.Query{Messages: []event.ID{f.Ref}, Member: s.User})
+	page, err := s.Region.History.Read(ctx, f.Conv, history.Query{Messages: []event.ID{f.Ref}, Member: s.User})
 	switch {
 	case err != nil:
 		return nil, err

@@ -39,5 +39,10 @@ func listPins(ctx context.Context, s *Session, f *wire.ListPins) (wire.ServerFra
 	if len(ids) == 0 {
 		return &wire.Page{Re: f.ID, Conv: f.Conv}, nil
 	}
-	return pageOfMessages(ctx, s, f.ID, f.Conv, ids, f.Limit)
+
+	read := s.Region.History.Read
+	if f.SkipUnavailable {
+		read = s.Region.History.ReadPromptly
+	}
+	return pageOfMessages(ctx, s, read, f.ID, f.Conv, ids, f.Limit)
 }

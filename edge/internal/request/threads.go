@@ -86,7 +86,7 @@ func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView
 		reads.Go(func() error {
 			root := logpb.ToID(v.GetRoot())
 			q := history.Query{Thread: root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
-			page, err := s.Region.History.Page(ctx, event.Conv(v.GetConv()), q)
+			page, err := s.Region.History.Read(ctx, event.Conv(v.GetConv()), q)
 			var refused *state.Refusal // the thread is gone, for example
 			isPartial[i] = err != nil && !errors.As(err, &refused)
 			if err == nil && len(page.Threads) > 0 {
