@@ -132,7 +132,7 @@ func (s *reachableSources) bound(parent context.Context) (_ context.Context, don
 	}
 
 	ctx, cancel := context.WithCancel(parent)
-	ctx, stop := afterPatience(ctx, cancel)
+	ctx, stop := afterStall(ctx, patience, cancel)
 	return ctx, func() {
 		if ctx.Err() != nil && parent.Err() == nil {
 			s.hasGivenUp = true
@@ -142,10 +142,10 @@ func (s *reachableSources) bound(parent context.Context) (_ context.Context, don
 	}
 }
 
-// afterPatience calls f whenever the requests with the returned context have made no progress for patience.
-func afterPatience(ctx context.Context, f func()) (_ context.Context, stop func() bool) {
-	timer := time.AfterFunc(patience, f)
-	return progress.WithObserver(ctx, func() { timer.Reset(patience) }), timer.Stop
+// afterStall calls f whenever the requests with the returned context have made no progress for a time.
+func afterStall(ctx context.Context, d time.Duration, f func()) (_ context.Context, stop func() bool) {
+	timer := time.AfterFunc(d, f)
+	return progress.WithObserver(ctx, func() { timer.Reset(d) }), timer.Stop
 }
 
 func isRefusal(err error) bool { return errors.As(err, new(*state.Refusal)) }

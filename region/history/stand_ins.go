@@ -19,6 +19,9 @@ import (
 // so both regions must consider the replica current, and its heads must cover this region's history start. It then has
 // the deletions below that start, and this region has those above.
 
+// standInDelay is how long a region may stall before the next one is asked too. That one can still answer in time.
+const standInDelay = patience / 2
+
 // readFromAnyReplica is pageBelowHistoryStart for a person. It asks the history region first, and another replica each
 // time that the previous region fails or stalls. The first page wins.
 func (h *History) readFromAnyReplica(ctx context.Context, c *state.View, q Query) (Page, error) {
@@ -45,7 +48,7 @@ func (h *History) readFromAnyReplica(ctx context.Context, c *state.View, q Query
 			return Page{}, ctx.Err()
 		}
 
-		ctx, stop := afterPatience(ctx, askNext)
+		ctx, stop := afterStall(ctx, standInDelay, askNext)
 		defer stop()
 		page, err := h.readFrom(ctx, regions[i], c, q)
 		if err != nil {
