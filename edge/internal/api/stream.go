@@ -42,9 +42,13 @@ type stream struct {
 	failure        *wire.Error   // why there is no session
 	hasBegun       bool          // the status is written, with the welcome or a progress frame before it
 	isOpen         bool
+	isBlocked      bool // the next event of conv is unavailable
 	isOver         bool // the handler has returned
 	buf            []byte
 }
+
+// closeTryAgainLater is the standard close code with which a conversation's stream ends if its replay is blocked.
+const closeTryAgainLater = 1013
 
 // serveStream answers with all frames for a client. The body has the fields of a hello.
 func (h *handler) serveStream(w http.ResponseWriter, r *http.Request) {
@@ -212,11 +216,17 @@ func (s *stream) Receive(frames [][]byte) error {
 	defer s.mu.Unlock()
 	s.buf = s.buf[:0]
 	for _, f := range frames {
-		if s.isOpen {
+		switch {
+		case s.isBlocked:
+		case s.isOpen:
 			s.append(f)
-		} else if s.failure == nil {
+		case s.failure == nil:
 			s.receiveBeforeWelcome(parseAnswer(f))
 		}
+	}
+
+	if s.isBlocked {
+		s.conn.Close()
 	}
 	return s.flush()
 }
@@ -287,6 +297,10 @@ func (s *stream) append(f []byte) {
 		case *wire.Event:
 			s.cursor = s.cursor.With(d.Event.Origin, d.Event.Seq)
 		case *wire.Gap:
+			if d.Unavailable { // EventSource would resume after the gap, and never get its events
+				s.isBlocked = true
+				return
+			}
 			s.cursor = d.Head
 		default:
 			return
@@ -333,6 +347,11 @@ func (s *stream) writeHeartbeat() {
 func (s *stream) writeClose() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.isBlocked {
+		s.code = closeTryAgainLater
+		s.reason = "older messages are temporarily unavailable"
+	}
+
 	reason, _ := json.Marshal(s.reason) // a string
 	s.buf = append(append(s.buf[:0], "event: close\ndata: {\"code\":"...), strconv.Itoa(s.code)...)
 	s.buf = append(append(append(s.buf, ",\"reason\":"...), reason...), "}\n\n"...)
