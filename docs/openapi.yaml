@@ -2383,3 +2383,4 @@ components:
         code: { type: string, description: A client protocol error code }
         field: { type: string, description: The form field that an error about an account belongs to }
         retry_ms: { $ref: '#/components/schemas/ms' }
+        reason: { type: string, description: 'With the code `unavailable`, as in the `error` frame' }

@@ -150,6 +150,7 @@ func clientFrames() []ClientFrame {
 		&Ping{ID: MaxInt, RTT: map[string]float64{"us-east": 80.25, "ap-south": 0}, Away: true},
 		&Ping{ID: 7, Waits: []Wait{{MS: 40_000, Node: "us-east-2"}, {MS: MinWaitMS}}},
 		&Hello{ID: 1, Token: "eyJ.x.y", ListeningMS: 90_000},
+		&ListPins{ID: 10, Conv: convB, Limit: 50, SkipUnavailable: true},
 	}
 }
 
@@ -312,6 +313,10 @@ func serverFrames() []ServerFrame {
 		&Outage{},
 		&Progress{},
 		&Goaway{Reason: "draining", RetryMS: 1200, Regions: []Place{{Name: "eu-west", URL: "https://eu-west.example.net"}}},
+		&Page{Re: 4, Conv: convA, More: true, OlderUnavailable: true, NewerUnavailable: true},
+		&Page{Re: 4, Conv: convA, Skipped: []event.ID{sampleEvent().ID()}},
+		&Gap{Conv: convA, Head: curA, Unavailable: true},
+		&Error{Re: 2, Code: CodeUnavailable, Message: "try again", RetryMS: 500, Reason: ReasonHistory},
 	}
 }
 
