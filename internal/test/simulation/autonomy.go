@@ -32,7 +32,7 @@ func (d *drawer) drawEarlyChecks(seed uint64) {
 }
 
 // checkAutonomy checks, before the faults are repaired, that each region with a majority of healthy nodes still serves
-// its own users: it lets them connect, accepts their messages, and delivers what it has.
+// its own users: it lets them connect, accepts their messages, and lets them receive and read what it has.
 func (r *run) checkAutonomy() {
 	if !r.hasOutage() || slices.ContainsFunc(r.unsettled(), (*decision).rearranges) {
 		return
@@ -78,12 +78,15 @@ func (r *run) checkServed(ctx context.Context, s *session) (all []Violation) {
 			continue
 		}
 
-		// Other kinds of posts may need history that is out of reach, and so may a replay.
+		// Other kinds of posts may need history that is out of reach.
 		if waiting != nil && waiting.room == name && waiting.step.Verb == "say" {
 			all = append(all, s.violation(autonomous, "no response", "waits for %q", waiting.step))
 		}
-		if s.connection() == s.settled {
-			all = append(all, s.checkReceived(name, replica)...)
+		all = append(all, s.checkReceived(name, replica)...)
+		if c := s.connection(); c != nil && c.home == s.entry {
+			reading, cancel := context.WithTimeout(ctx, worldtest.Patience)
+			all = append(all, r.checkReadable(reading, s, name, replica)...)
+			cancel()
 		}
 	}
 	return all

@@ -22,6 +22,7 @@
 //   - delivered-live: A connected member receives every event as a frame, unless the protocol allows a gap. Without a
 //     fault, the frame takes a few round trips at most, and no connection ends.
 //   - autonomous: During a fault, a region with most of its nodes still accepts and delivers its own users' messages.
+//     They can page back to every recent message that it has, and no page has a hole or a false loss.
 //   - decisions-stand: An acknowledged change stands until a change that has seen it replaces it, unless its author's
 //     rights were withdrawn concurrently.
 //   - restrictions-win: Nobody holds a right that was withdrawn, unless a region that knew of the withdrawal granted it
@@ -45,7 +46,7 @@
 // Each verb declares the facts that it sets, such as a pin or a read mark, and the run compares them with what users
 // get back. It does so at the end, and at each step "check". Each "settle" checks the stores, the zone, the deliveries
 // and the usernames, since a later step could hide a violation there. A "check" during a fault looks only at what
-// must work meanwhile (autonomy.go).
+// must work meanwhile (autonomy.go, outage_reads.go).
 //
 // In scenarios_test.go, verbsWithoutFacts lists the requests that declare no fact, and excludedCommands lists the
 // commands that the simulation never causes. Both give the reasons. The requests in scripted.go are never drawn.

@@ -182,7 +182,9 @@ func (s *session) handleFrame(msg []byte) {
 			c.isAnnounced[f.Conv] = false
 		}
 	case *wire.Gap:
-		if missed := c.live[f.Conv].Count(f.Head); missed <= uint64(knob.ReplayedEvents.Or(maxReplayed)) {
+		missed := c.live[f.Conv].Count(f.Head)
+		isBlocked := f.Unavailable && (c.calmSince.IsZero() || s.run.scenario.has("database-outage"))
+		if !isBlocked && missed <= uint64(knob.ReplayedEvents.Or(maxReplayed)) {
 			s.run.report(s.violation(deliveredLive, "needless gap", "gets a gap for only %d events", missed))
 		}
 		c.live[f.Conv] = c.live[f.Conv].Max(f.Head)

@@ -33,6 +33,7 @@ var (
 	stakeResumed          = newStake(inOrder, "a client received events after it had reconnected")
 	stakeLive             = newStake(deliveredLive, "a connection that received events had to last")
 	stakeAutonomous       = newStake(autonomous, "a region had to serve its users during a fault")
+	stakeOutOfReach       = newStake(autonomous, "a member read new messages while old ones were out of reach")
 	stakeDetour           = newStake(workFinishes, "a cut link had a detour")
 	stakeReturned         = newStake(movesAreInvisible, "a standby handed back a user who had received its events")
 	stakeContested        = newStake(decisionsStand, "a value must stand despite a void decision")
