@@ -47,6 +47,7 @@ var releasedFeatures = []releasedFeature{
 	{since: 5, use: (*releasedWorld).useImport, check: (*releasedWorld).requireImportIsRemembered},
 	{since: 6, use: (*releasedWorld).useGroup, check: (*releasedWorld).requireSameGroup},
 	{since: 7, use: (*releasedWorld).useParticipant},
+	{since: 8, use: (*releasedWorld).useCurrentState, describe: (*releasedWorld).describeCurrentState},
 }
 
 // releasedWorld is three regions that write or serve the data of a release.
