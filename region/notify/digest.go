@@ -205,6 +205,7 @@ func (w *worker) sendDigest(
 func (w *worker) fillDigest(
 	ctx context.Context, d *digest, x *logpb.NotificationSettings,
 ) (mailed [][]*logpb.Notice, err error) {
+	texts := &digestTexts{history: w.region.History}
 	mailed = make([][]*logpb.Notice, len(w.region.Shards()))
 	for i, shard := range w.region.Shards() {
 		notices, err := shard.NoticesOf(ctx, d.user)
@@ -226,7 +227,7 @@ func (w *worker) fillDigest(
 				continue
 			}
 
-			messages, err := w.unmailedMessages(ctx, chat, n)
+			messages, err := w.unmailedMessages(ctx, chat, n, texts)
 			if err != nil {
 				return nil, err
 			}
@@ -258,7 +259,9 @@ func (w *worker) fillDigest(
 }
 
 // unmailedMessages returns the latest messages that the user of a notice may not have read, and that were in no digest.
-func (w *worker) unmailedMessages(ctx context.Context, chat *state.View, n *logpb.Notice) ([]*event.Event, error) {
+func (w *worker) unmailedMessages(
+	ctx context.Context, chat *state.View, n *logpb.Notice, texts *digestTexts,
+) ([]*event.Event, error) {
 	now := w.cfg.Now()
 	mailed := logpb.ToCursor(n.GetMailed())
 	isMailed := func(e *event.Event) bool { return mailed.Get(e.Origin) >= e.Seq }
@@ -272,7 +275,7 @@ func (w *worker) unmailedMessages(ctx context.Context, chat *state.View, n *logp
 		return nil, err
 	}
 
-	get := w.contentReader(ctx, chat.ID, n.GetUser())
+	get := w.contentReader(ctx, chat.ID, n.GetUser(), texts)
 	messages, err = unreadWithEdits(slices.DeleteFunc(messages, isMailed), chat.Read, now, get)
 	if err != nil {
 		return nil, err
@@ -282,7 +285,7 @@ func (w *worker) unmailedMessages(ctx context.Context, chat *state.View, n *logp
 }
 
 // contentReader is messageReader for any shard. It adds trimmed content, and leaves out a message whose edit is lost.
-func (w *worker) contentReader(ctx context.Context, conv event.Conv, user string) readMessages {
+func (w *worker) contentReader(ctx context.Context, conv event.Conv, user string, texts *digestTexts) readMessages {
 	return func(ids []event.ID) ([]*event.Event, error) {
 		var stored []*event.Event
 		for chunk := range slices.Chunk(ids, MaxCount/2) { // with their edits, they make a page
@@ -293,7 +296,7 @@ func (w *worker) contentReader(ctx context.Context, conv event.Conv, user string
 			stored = append(stored, events...)
 		}
 
-		events, err := w.region.History.WithContent(ctx, stored)
+		events, err := texts.withContent(ctx, stored)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"math"
 	"testing"
 	"time"
 
@@ -9,6 +10,8 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 func TestRetryRequestsTheDigestsOfAllShards(t *testing.T) {
@@ -36,4 +39,44 @@ func TestRetryRequestsTheDigestsOfAllShards(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, notices, 1, user)
 	}
+}
+
+// downDatabase counts its reads, which all fail.
+type downDatabase struct {
+	history.Database
+	reads int
+}
+
+func (db *downDatabase) Contents(context.Context, event.Conv, []event.ID) (map[event.ID]history.Content, error) {
+	db.reads++
+	return nil, shard.ErrUnavailable
+}
+
+func TestDigestListsMessagesThatItCannotRead(t *testing.T) {
+	t.Parallel()
+	r := newTestRegion(t)
+	db := &downDatabase{}
+	r.History.SetDatabase(db)
+	r.subscribe("bob")
+	for _, kind := range []string{event.ConvDM, event.ConvRoom} {
+		conv := r.conversation(kind, "ann", "bob")
+		r.say(conv, "old", "bob")
+		id := r.say(conv, "new", "bob")
+		r.do(conv, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: math.MaxInt64, Before: math.MaxInt64}})
+
+		notified := logpb.FromCursor(event.Cursor{}.With(id.Origin, id.Seq))
+		notice := &logpb.Notice{User: "bob", Conv: conv[:], Notified: notified}
+		r.do(conv, &logpb.Command{Notices: &logpb.Notices{Put: []*logpb.Notice{notice}}})
+	}
+
+	w := &worker{Notifier: New(r.cfg, r.Region)}
+	d := digest{user: "bob"}
+	_, err := w.fillDigest(t.Context(), &d, &logpb.NotificationSettings{User: "bob"})
+	require.NoError(t, err)
+
+	require.Len(t, d.chats, 2)
+	for _, chat := range d.chats {
+		require.Equal(t, []string{"ann: (preview unavailable)", "ann: new"}, chat.lines)
+	}
+	require.Equal(t, 1, db.reads)
 }

@@ -16,6 +16,7 @@
 //   - Messages of one conversation within Delay make one notification.
 //   - Nothing from a user whom the recipient blocks, or from that user's bots, notifies or appears in a digest. While
 //     the shard that would store such a block is unavailable, notifications wait: see blocks.go.
+//   - Pushes never read the database. A digest that can't read a trimmed message lists it without its text.
 //   - A call rings at once, and a missed call notifies like a message: see ring.go.
 //   - Sending a message never waits for a notification. A room of any size costs one entry of the log at a time.
 //   - A user has only a share of the requests of a shard, so their push services don't hold up other users: see
