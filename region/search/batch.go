@@ -2,7 +2,6 @@ package search
 
 import (
 	"bytes"
-	"encoding/json"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -19,6 +18,7 @@ type batch struct {
 	writes     *pebble.Batch
 	stored     *pebble.Iterator            // reads the index without the changes; nil until it is needed
 	messages   int64                       // the change in the index's number of messages
+	pending    int64                       // the change in its number of pending messages
 	ownsRecent bool                        // recent is a copy, which no search reads
 	removed    map[uint32][]sealedDocument // by segment
 }
@@ -130,7 +130,8 @@ func (b *batch) commit(m meta) error {
 	m.Format = format
 	m.Messages += b.messages
 	m.NextSegment = b.nextSegment
-	value, err := json.Marshal(&m)
+	m.pending = b.x.meta.Load().pending + b.pending
+	value, err := m.encode()
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package search
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 
@@ -12,9 +11,10 @@ import (
 
 // addRows applies changes. While a dropped conversation still has messages to remove, it returns without applying the
 // other changes, and must be called again.
-func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) error {
+func (ix *indexer) addRows(x *index, rows []*state.Row) error {
 	for _, row := range rows {
 		if dropped, ok := row.Change.(*state.ReplicaDropped); ok {
+			ix.fetcher.stopFor(dropped.Conv)
 			if isDone, err := x.drop(dropped.Conv); err != nil || !isDone {
 				return err
 			}
@@ -36,7 +36,7 @@ func (ix *indexer) addRows(ctx context.Context, x *index, rows []*state.Row) err
 
 	m := *x.meta.Load()
 	m.Row = rows[len(rows)-1].N
-	return ix.write(ctx, x, sources, m)
+	return x.write(sources, m)
 }
 
 // changedMessages returns the messages that rows add or change. Messages that were only edited come from the state. The
@@ -90,18 +90,18 @@ func changedMessages(r state.Reader, rows []*state.Row) ([]*event.Event, error) 
 func withEdits(r state.Reader, messages []*event.Event) ([]source, error) {
 	sources := make([]source, len(messages))
 	for i, e := range messages {
-		edit, err := r.LatestEditOf(e)
+		s, err := sourceOf(r, e)
 		if err != nil {
 			return nil, err
 		}
-		sources[i] = source{e, edit}
+		sources[i] = s
 	}
 	return sources, nil
 }
 
 // addOlder adds the next messages that were in the state when the index began, and removes the conversations among them
 // that the state no longer has.
-func (ix *indexer) addOlder(ctx context.Context, x *index) error {
+func (ix *indexer) addOlder(x *index) error {
 	after := x.meta.Load().BuiltUpTo
 	var next []byte
 	var sources []source
@@ -128,16 +128,11 @@ func (ix *indexer) addOlder(ctx context.Context, x *index) error {
 	m := *x.meta.Load()
 	m.BuiltUpTo = next
 	m.IsComplete = next == nil
-	return ix.write(ctx, x, sources, m)
+	return x.write(sources, m)
 }
 
-// write writes the documents of messages, with the position after them.
-func (ix *indexer) write(ctx context.Context, x *index, sources []source, m meta) error {
-	sources, err := ix.indexes.withContent(ctx, sources)
-	if err != nil {
-		return err
-	}
-
+// write writes the documents of messages, with the position after them. Those that are missing content become pending.
+func (x *index) write(sources []source, m meta) error {
 	b := x.batch()
 	defer func() { b.close() }()
 	for _, s := range sources {
@@ -149,23 +144,11 @@ func (ix *indexer) write(ctx context.Context, x *index, sources []source, m meta
 			b = x.batch()
 		}
 
-		if err := b.put(s.message, s.document()); err != nil {
+		if err := b.putSource(s); err != nil {
 			return err
 		}
 	}
 
 	m.Messages = x.meta.Load().Messages
 	return b.commit(m)
-}
-
-// document returns the document of a message with its content, or nil if it isn't searchable.
-func (s source) document() *document {
-	e := s.message
-	switch {
-	case e.Kind != event.KindMessage || e.IsDeleted() || e.Conv.IsEncrypted():
-		return nil
-	case s.edit != nil:
-		return documentOf(e, s.edit.Text)
-	}
-	return documentOf(e, e.Text)
 }

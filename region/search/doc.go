@@ -10,6 +10,9 @@
 //   - An index that is missing, damaged or too old is built again from the shard's state.
 //   - The log never waits for the index. The indexes of a node share a quarter of a CPU core, and stop while the disk
 //     lacks space or fails. Searches then fail with an error that says why.
+//   - New messages, deletions and purges never wait for the database or another region. A message whose content the log
+//     has trimmed is pending until that content is fetched, also across restarts. Meanwhile, its earlier texts don't
+//     match, and searches in the shard are incomplete.
 //   - After Indexes.Purge, the files of an index no longer have the words of the messages that were deleted before.
 //   - Words match regardless of case, accents, invisible characters and the script of digits, and without spaces in
 //     Chinese, Japanese, Korean and Thai. Arabic words match with and without their attached article.
@@ -37,5 +40,6 @@
 //
 // # Ownership
 //
-// Indexes has a goroutine for each shard, which alone writes its index. Close ends them. Any goroutine may search.
+// Indexes has a goroutine for each shard, which alone writes its index, and at most one more that fetches content.
+// Close ends them. Any goroutine may search.
 package search

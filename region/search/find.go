@@ -52,7 +52,9 @@ func (ix *indexer) Find(ctx context.Context, r state.Reader, s commitlog.Search)
 		return commitlog.Found{Failure: "the index is opening"}, nil
 	}
 
-	found.IsIncomplete = !ix.index.meta.Load().IsComplete || time.Since(time.UnixMilli(ix.currentAt.Load())) > maxDelay
+	isBehind := time.Since(time.UnixMilli(ix.currentAt.Load())) > maxDelay
+	found.IsIncomplete = isBehind || ix.index.meta.Load().built() < 1
+
 	convs, err := conversations(r, s)
 	if err != nil {
 		return found, err

@@ -49,6 +49,35 @@ type meta struct {
 	// IsComplete, all of them are.
 	BuiltUpTo  []byte
 	IsComplete bool
+
+	pending int64 // the number of messages that count as indexed above, but are pending
+}
+
+// storedMeta is a meta on disk. While messages are pending, its revision moves to PendingRevision. After a rollback, a
+// release that doesn't know tablePending therefore sees revision 0, and compares the index with all messages.
+type storedMeta struct {
+	meta
+	PendingRevision int `json:",omitempty"`
+}
+
+func (m *meta) encode() ([]byte, error) {
+	stored := storedMeta{meta: *m}
+	if m.pending > 0 {
+		stored.PendingRevision = m.Revision
+		stored.Revision = 0
+	}
+	return json.Marshal(stored)
+}
+
+func (m *meta) decode(value []byte) error {
+	var stored storedMeta
+	if err := json.Unmarshal(value, &stored); err != nil {
+		return err
+	}
+
+	*m = stored.meta
+	m.Revision = max(stored.Revision, stored.PendingRevision)
+	return nil
 }
 
 // index is the index of one shard on disk. One goroutine writes it.
@@ -160,7 +189,7 @@ func (x *index) load() error {
 	m := &meta{}
 	value, closer, err := x.db.Get([]byte{tableMeta})
 	if err == nil {
-		err = errors.Join(json.Unmarshal(value, m), closer.Close())
+		err = errors.Join(m.decode(value), closer.Close())
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return fmt.Errorf("read the position: %w", err)
@@ -170,6 +199,9 @@ func (x *index) load() error {
 	if m.Format == format {
 		if c, err = loadContents(x.db, m.NextSegment); err != nil {
 			return fmt.Errorf("read the contents: %w", err)
+		}
+		if m.pending, err = countPending(x.db); err != nil {
+			return fmt.Errorf("count the pending messages: %w", err)
 		}
 	}
 

@@ -31,7 +31,7 @@ const (
 	flushInterval = 10 * time.Minute
 	// cleanInterval is how often an index that is behind cleans a segment, so that purges can still finish.
 	cleanInterval = time.Second
-	// pausedInterval is how long the index waits for a disk or a database that fails.
+	// pausedInterval is the time between attempts while a disk or a database fails.
 	pausedInterval = 2 * time.Second
 )
 
@@ -43,6 +43,7 @@ type indexer struct {
 	number  int
 	dir     string
 	disk    *disk.Disk // of dir; all indexes share it
+	fetcher *fetcher
 	stop    context.CancelFunc
 	done    chan struct{}
 
@@ -65,6 +66,7 @@ func (x *indexSet) startIndexer(shard *commitlog.Shard) *indexer {
 		number:  shard.Number(),
 		dir:     filepath.Join(folderOf(shard), filepath.Base(shard.Dir())),
 		disk:    x.disk,
+		fetcher: newFetcher(x, shard.Number()),
 		done:    make(chan struct{}),
 	}
 
@@ -81,6 +83,7 @@ func (ix *indexer) run(ctx context.Context) {
 	delays := retry.New(pollInterval, 10*time.Second)
 	for {
 		err := ix.update(ctx)
+		ix.fetcher.stop()
 		ix.close()
 		if ix.hasEnded(ctx) {
 			return
@@ -184,7 +187,7 @@ func (ix *indexer) update(ctx context.Context) error {
 			return err
 		case errors.Is(err, errStateBehind):
 			ix.failure.Store(&err)
-		default: // the disk or the database fails, or the state was replaced
+		default: // the disk fails, or the state was replaced
 			if ix.hasEnded(ctx) {
 				return err
 			}
@@ -200,14 +203,18 @@ func (ix *indexer) update(ctx context.Context) error {
 			}
 		}
 		if !hasMore {
-			retry.Sleep(ctx, clock.UntilTick(pollInterval))
+			select {
+			case <-clock.Tick(pollInterval):
+			case <-ix.fetcher.wake:
+			case <-ctx.Done():
+			}
 		}
 	}
 
 	return ctx.Err()
 }
 
-// step writes the next changes, and then does a chore. It reports whether there may be more to do.
+// step writes the next changes and fetched messages, and then does a chore. It reports whether work may be left.
 func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error) {
 	if err := ix.checkDisk(); err != nil {
 		return false, err
@@ -244,16 +251,23 @@ func (ix *indexer) step(ctx context.Context, x *index) (hasMore bool, err error)
 
 	ix.lastRow.Store(last)
 	if len(rows) > 0 {
-		if err := ix.indexes.pacer.run(ctx, func() error { return ix.addRows(ctx, x, rows) }); err != nil {
+		if err := ix.indexes.pacer.run(ctx, func() error { return ix.addRows(x, rows) }); err != nil {
 			return true, err
 		}
 	}
 
 	isBehind := len(rows) > 0 && x.meta.Load().Row < last
-	if !isBehind {
-		ix.currentAt.Store(now)
+	if isBehind {
+		return ix.doChore(ctx, x, isBehind)
 	}
-	return ix.doChore(ctx, x, isBehind)
+	ix.currentAt.Store(now)
+
+	hasPending, err := ix.addPending(ctx, x)
+	if err != nil {
+		return true, err
+	}
+	hasMore, err = ix.doChore(ctx, x, isBehind)
+	return hasMore || hasPending, err
 }
 
 // doChore takes a step of the work that has a lower priority than rows. It reports whether any work may be left.
@@ -262,7 +276,7 @@ func (ix *indexer) doChore(ctx context.Context, x *index, isBehind bool) (hasMor
 
 	switch {
 	case !isBehind && !x.meta.Load().IsComplete:
-		return true, ix.indexes.pacer.run(ctx, func() error { return ix.addOlder(ctx, x) })
+		return true, ix.indexes.pacer.run(ctx, func() error { return ix.addOlder(x) })
 	case mayClean && !x.isClean():
 		err := ix.indexes.pacer.run(ctx, x.clean)
 		ix.cleanedAt = time.Now()

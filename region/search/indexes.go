@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/cpu"
@@ -30,7 +31,7 @@ type Config struct {
 	Shards func() []*commitlog.Shard
 	// Dir is the folder of the log. Indexes in it whose shard the node does not hold are removed.
 	Dir string
-	// History has the content that was removed from the log.
+	// History has the content that was removed from the log. What it returns with an error must be valid too.
 	History history.ContentSource
 	Logger  *slog.Logger
 
@@ -60,6 +61,7 @@ type indexSet struct {
 	cache   *pebble.Cache
 	// searches has a slot for each search that runs, so that searches leave CPU time for the commit log.
 	searches *share.Pool
+	fetches  *semaphore.Weighted // see maxFetches
 
 	wake chan struct{} // has a signal when the shards may have changed
 	disk *disk.Disk    // shared by all indexes; nil until the first index starts. Owned by run
@@ -81,6 +83,7 @@ func startIndexSet(cfg Config) *indexSet {
 		pacer:    newPacer(cfg.isUnpaced),
 		cache:    pebble.NewCache(cacheBytes),
 		searches: share.NewPool(slots, max(1, slots/2)),
+		fetches:  semaphore.NewWeighted(maxFetches),
 		wake:     make(chan struct{}, 1),
 	}
 

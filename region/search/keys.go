@@ -15,6 +15,7 @@ const (
 	tableDocument = 'd' // conversation, place -> segment, ordinal, document
 	tableMeta     = 'm' // -> meta
 	tableOrdinals = 'o' // segment, ordinal / ordinalsPerKey -> the keys of those messages
+	tablePending  = 'p' // the conversation's whole ID, seq, origin -> 1
 	tableRecent   = 'r' // the next segment, message key -> document
 	tableSegment  = 's' // segment -> its description
 	tableList     = 'w' // term, 0, segment -> postings
@@ -70,6 +71,25 @@ func messageOf(documentKey []byte) (key messageKey) {
 	copy(key.conv(), documentKey[1:])
 	copy(key.place(), documentKey[1+convBytes:])
 	return key
+}
+
+// pendingKey returns the key of a message in tablePending.
+func pendingKey(message eventID) []byte {
+	key := append([]byte{tablePending}, message.conv[:]...)
+	key = binary.BigEndian.AppendUint64(key, message.id.Seq)
+	return append(key, message.id.Origin...)
+}
+
+// pendingMessageOf is the inverse of pendingKey.
+func pendingMessageOf(key []byte) (eventID, error) {
+	const seqAt = 1 + len(event.Conv{})
+	const originAt = seqAt + 8
+	if len(key) < originAt {
+		return eventID{}, errDamaged
+	}
+
+	id := event.ID{Origin: string(key[originAt:]), Seq: binary.BigEndian.Uint64(key[seqAt:])}
+	return eventID{event.Conv(key[1:seqAt]), id}, nil
 }
 
 // segmentKey returns the start of a segment's keys in a table.

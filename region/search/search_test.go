@@ -23,11 +23,12 @@ import (
 
 // world is a region's log with its indexes.
 type world struct {
-	t       testing.TB
-	log     *regiontest.Log
-	indexes *indexSet
-	region  *region.Region
-	keys    int
+	t        testing.TB
+	log      *regiontest.Log
+	indexes  *indexSet
+	region   *region.Region
+	keys     int
+	database testDatabase
 }
 
 func newWorld(t testing.TB) *world {
@@ -45,7 +46,7 @@ func (w *world) open() {
 
 func (w *world) start() {
 	w.region = region.New("us-east", w.log.Set, nil)
-	w.indexes = startIndexSet(Config{Shards: w.log.Shards, Logger: w.log.Config.Logger})
+	w.indexes = startIndexSet(Config{Shards: w.log.Shards, History: &w.database, Logger: w.log.Config.Logger})
 }
 
 func (w *world) close() {

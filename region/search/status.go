@@ -68,11 +68,21 @@ func (x *indexSet) Progress(number int) float64 {
 	return m.built()
 }
 
-// almostBuilt is the highest progress of an index that is complete, but failing or behind.
+// almostBuilt is the highest progress of an index that is failing, behind, or has pending messages.
 const almostBuilt = 0.99
 
 // built returns the part of the earlier messages that the index has.
 func (m *meta) built() float64 {
+	if m.pending == 0 {
+		return m.scanned()
+	}
+
+	indexed := float64(max(0, m.Messages))
+	return min(m.scanned()*indexed/(indexed+float64(m.pending)), almostBuilt)
+}
+
+// scanned returns the part of the earlier messages that are indexed or pending.
+func (m *meta) scanned() float64 {
 	switch {
 	case m.IsComplete:
 		return 1
@@ -85,6 +95,9 @@ func (m *meta) built() float64 {
 func (ix *indexer) addTo(s *Status) {
 	err := ix.checkDisk()
 	if failure := ix.failure.Load(); failure != nil {
+		err = *failure
+	}
+	if failure := ix.fetcher.failure.Load(); failure != nil && err == nil {
 		err = *failure
 	}
 	if err != nil && (s.Err == nil || !strings.Contains(s.Err.Error(), err.Error())) { // the shards share a disk

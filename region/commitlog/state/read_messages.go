@@ -35,6 +35,17 @@ func (r Reader) LatestEditOf(e *event.Event) (*event.Event, error) {
 	return r.latestEditAmong(e.Conv, copies, nil, isStandingEdit)
 }
 
+// WasEdited reports whether a message has any edit, even one that is deleted or has become a dup.
+func (r Reader) WasEdited(e *event.Event) (bool, error) {
+	copies, err := r.copiesOf(e)
+	if err != nil {
+		return false, err
+	}
+
+	edit, err := r.latestEditAmong(e.Conv, copies, nil, func(*event.Event) bool { return true })
+	return edit != nil, err
+}
+
 func isStandingEdit(e *event.Event) bool { return e.Kind == event.KindEdit && !e.IsDeleted() }
 
 // MessagesWithEdits returns the requested messages that are stored here, and the latest edit of each. An edit may be
