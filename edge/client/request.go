@@ -97,10 +97,14 @@ func (c *Client) handleAnswer(f wire.ServerFrame) {
 	if r.answer == nil {
 		return
 	}
-	if refusal, ok := f.(*wire.Error); ok {
-		r.answer(nil, refusal)
-	} else {
+
+	switch refusal, isRefused := f.(*wire.Error); {
+	case !isRefused:
 		r.answer(f, nil)
+	case refusal.Reason == wire.ReasonHistory && r.wasRepeated: // an earlier attempt may have been accepted
+		r.fail(refusal)
+	default:
+		r.answer(nil, refusal)
 	}
 }
 
@@ -110,6 +114,9 @@ func (c *Client) SendFrame(msg []byte) error { return c.put(&request{msg: msg}) 
 // Post queues a message and returns at once. The goroutine that calls the handlers calls answer, unless it is nil,
 // with the result. A message without a key gets one. If the connection is lost, the message is sent again. Messages
 // of one conversation are accepted in the order given.
+//
+// A forward of an unavailable message fails with a *wire.Error whose Reason is wire.ReasonHistory. The error also wraps
+// ErrUnanswered if an earlier attempt may have been accepted. Set f.Key to be able to send it again.
 func (c *Client) Post(f wire.Send, answer func(*wire.Sent, error)) error {
 	if err := refusePlainText(&f); err != nil {
 		return err
@@ -202,6 +209,8 @@ func replyAs[A wire.ServerFrame](f wire.ServerFrame, err error) (A, error) {
 // To show a conversation, set f.Current. The limit then counts messages, and each comes with its latest edit and its
 // reactions. If the page's Current is false, a region isn't upgraded yet: it has returned raw events, and ignored
 // Since, Around, RoomOnly and Reactions.
+//
+// In an outage, a page may be short, with OlderUnavailable or NewerUnavailable. Only More says whether it is the last.
 func (c *Client) History(ctx context.Context, f wire.History) (*wire.Page, error) {
 	f.ID = c.newID()
 	return replyAs[*wire.Page](c.roundTrip(ctx, &f))

@@ -218,6 +218,8 @@ export class Client {
         this.connection.acknowledged(this.env.now() - start.at, this.env.now() - sentAt, start.node);
         return sent;
       } catch (error) {
+        // Later messages would wait behind this forward for the whole outage.
+        if (error.reason === 'history') throw Object.assign(error, { key: frame.key });
         if (LATER.has(error.code)) await untilAborted(this.#pause(error), signal, frame.key);
         else if (error.code !== 'lost') throw error;
       }
