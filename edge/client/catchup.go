@@ -16,6 +16,8 @@ const (
 	// maxTaskRequests bounds the parallel requests for catching up. A server processes 8 requests of a session at a
 	// time; the rest is left to the application.
 	maxTaskRequests = 4
+	// maxStalledRequests is how many of them may be for stalled conversations. Those can take seconds to fail.
+	maxStalledRequests = 2
 	// failureWait is the delay after the first failure of a task. It doubles up to maxFailureWait.
 	failureWait, maxFailureWait = time.Second, 30 * time.Second
 )
@@ -26,6 +28,9 @@ type catchUp struct {
 	requestedUpTo event.Cursor   // value of live when the latest page was requested
 	heldEvents    []*event.Event // live events to deliver after the missing ones
 	oldest        event.ID       // the oldest event seen in the search for the start of delivery
+
+	isStallReported bool           // Handlers.Stalled knows of the events that were missed so far
+	awaitingStall   []*event.Event // live events for Handlers.Early, up to maxHeldEvents
 }
 
 // hold keeps a live event until the events before it are delivered.
@@ -43,6 +48,9 @@ type catchUpTask struct {
 	ready time.Time     // the next request is not sent earlier
 	wait  time.Duration // the latest delay after a failure
 }
+
+// isStalled reports whether the task asks for events that were unavailable.
+func (t *catchUpTask) isStalled() bool { return t.conv != nil && t.conv.isStalled }
 
 // startCatchUp starts a task that fetches the missing events of s, up to its live stream.
 func (c *Client) startCatchUp(s *conversation) { c.startCatchUpAt(s, len(c.tasks)) }
@@ -66,7 +74,9 @@ func (s *conversation) isComplete() bool { return s.hasPosition() && s.delivered
 func (c *Client) nextTasks() {
 	for c.taskRequests < maxTaskRequests && len(c.tasks) > 0 {
 		now := time.Now()
-		i := slices.IndexFunc(c.tasks, func(t *catchUpTask) bool { return !t.ready.After(now) })
+		i := slices.IndexFunc(c.tasks, func(t *catchUpTask) bool {
+			return !t.ready.After(now) && (!t.isStalled() || c.stalledRequests < maxStalledRequests)
+		})
 		if i < 0 {
 			if c.taskRequests > 0 { // the answer to a pending request calls nextTasks again
 				return
@@ -86,6 +96,8 @@ func (c *Client) nextTasks() {
 func (c *Client) sendTaskRequest(t *catchUpTask) {
 	f, take := c.nextTaskRequest(t)
 	r := &request{id: f.RequestID(), msg: wire.AppendClient(nil, f), isThrottled: true, notBefore: t.ready}
+	_, isPage := f.(*wire.History)
+	wasStalled := t.isStalled()
 
 	r.answer = func(f wire.ServerFrame, err error) {
 		if errors.Is(err, errConnectionLost) || c.ctx.Err() != nil {
@@ -93,6 +105,10 @@ func (c *Client) sendTaskRequest(t *catchUpTask) {
 		}
 
 		c.taskRequests--
+		if wasStalled {
+			c.stalledRequests--
+		}
+
 		done := false
 		if err == nil {
 			done, err = take(f)
@@ -103,6 +119,9 @@ func (c *Client) sendTaskRequest(t *catchUpTask) {
 			t.wait = 0
 		}
 
+		if isPage && errors.Is(err, &wire.Error{Code: wire.CodeUnavailable}) {
+			c.reportStall(t.conv)
+		}
 		if !done {
 			c.tasks = append(c.tasks, t)
 		}
@@ -110,6 +129,9 @@ func (c *Client) sendTaskRequest(t *catchUpTask) {
 	}
 
 	c.taskRequests++
+	if wasStalled {
+		c.stalledRequests++
+	}
 	c.putUnbounded(r)
 }
 
@@ -165,7 +187,8 @@ func (c *Client) handleTaskFailure(t *catchUpTask, err error) bool {
 // recordLeave records that the user is no longer a member of s, and notifies the application with the same error that a
 // server would send after a hello.
 func (c *Client) recordLeave(s *conversation, refusal *wire.Error) {
-	s.isFilling = false
+	c.stopFilling(s)
+	c.endStall(s)
 	if !s.isStartKnown {
 		c.mu.Lock()
 		delete(c.convs, s.id)
@@ -243,8 +266,15 @@ func (c *Client) finishCatchUp(s *conversation) bool {
 	}
 
 	c.deliverHeld(s)
-	s.isFilling = false
+	c.stopFilling(s)
 	return true
+}
+
+// stopFilling records that the task of s has ended.
+func (c *Client) stopFilling(s *conversation) {
+	s.isFilling = false
+	s.awaitingStall = nil
+	c.endStallIfComplete(s)
 }
 
 func (c *Client) deliverHeld(s *conversation) {
@@ -295,6 +325,9 @@ func (c *Client) handleEarlierPage(s *conversation, f wire.ServerFrame) (bool, e
 
 	s.delivered = start
 	s.oldest = page.Events[0].ID()
+	if page.OlderUnavailable {
+		c.reportStall(s)
+	}
 	return false, nil
 }
 
@@ -321,10 +354,13 @@ func (c *Client) handleMissedPage(s *conversation, f wire.ServerFrame) (bool, er
 		}
 	}
 	c.deliverHeld(s)
+	if page.NewerUnavailable {
+		c.reportStall(s)
+	}
 
 	switch {
 	case s.delivered.Covers(s.live):
-		s.isFilling = false
+		c.stopFilling(s)
 		return true, nil
 	case (page.More && len(page.Events) > 0) || s.delivered.Covers(s.requestedUpTo):
 		return false, nil

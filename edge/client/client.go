@@ -34,6 +34,7 @@ type Client struct {
 	user               string         // this user, as the server knows them
 	tasks              []*catchUpTask // waiting tasks
 	taskRequests       int            // number of unanswered requests of tasks
+	stalledRequests    int            // how many of them are for stalled conversations
 	hasConnectedBefore bool           // an earlier connection had a welcome, perhaps in an earlier client
 	isListed           bool           // all conversations are listed on this connection
 	isIncomplete       bool           // this connection lacks the conversations of a part of the region

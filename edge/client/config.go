@@ -75,6 +75,13 @@ type Config struct {
 type Handlers struct {
 	// Event receives each event, in the order of its origin.
 	Event func(*event.Event)
+	// Stalled is called with true when Event is held up in a conversation, because events that the client has missed
+	// are unavailable. History may still return the newest page. The call is repeated if more events were missed, as
+	// after a reconnect. It is called with false when Event has caught up, or the user has left.
+	Stalled func(conv event.Conv, isStalled bool)
+	// Early receives the live events of a stalled conversation, each at most once. They don't count as delivered: Event
+	// receives them again, after the missed ones. A read mark that covers them also covers the missed ones.
+	Early func(*event.Event)
 	// Effect receives a live change of a room that the application can apply without calling Info or Members. Event
 	// receives the same pointer afterward: apply the effect in that call. If a page has already delivered the event,
 	// Event is not called again.

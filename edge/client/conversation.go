@@ -33,6 +33,7 @@ type conversation struct {
 	stamps      map[string]event.Stamp // stamp of the last event of each origin
 
 	catchUp
+	stall
 }
 
 // conversation returns the state of a conversation, and creates it if necessary.
@@ -72,6 +73,8 @@ func (c *Client) setLiveStart(id event.Conv, head event.Cursor) {
 	s.live = head
 	s.isLiveKnown = true
 	s.mayHaveGaps = false
+	s.stalledUpTo = nil
+	c.endStallIfComplete(s)
 	c.startCatchUp(s)
 }
 
@@ -79,6 +82,10 @@ func (c *Client) setLiveStart(id event.Conv, head event.Cursor) {
 // earlier may precede or follow that head.
 func (c *Client) handleHead(info *wire.Conversation) {
 	s := c.conversation(info.ID)
+	if s.isStalled { // after a failover, the region may have fewer events than the previous one
+		s.stalledUpTo = info.Head
+		defer c.endStallIfComplete(s)
+	}
 	if s.isLiveKnown { // the live stream continues after the cursor in the hello
 		return
 	}
@@ -121,6 +128,11 @@ func (c *Client) handleGap(f *wire.Gap) {
 	if !s.isStartKnown {
 		s.delivered = s.live
 	}
+
+	if f.Unavailable || s.isStalled {
+		s.isStallReported = false
+		c.reportStall(s)
+	}
 	c.startCatchUp(s)
 }
 
@@ -155,9 +167,11 @@ func (c *Client) handleEvent(e *event.Event) {
 	switch {
 	case s.isFilling || !s.hasPosition(): // deliver earlier events first
 		s.hold(e)
+		c.passEarly(s, e)
 		c.startCatchUpFirst(s)
 	case e.Seq == s.delivered.Get(e.Origin)+1:
 		c.deliver(s, e)
+		c.endStallIfComplete(s)
 	default: // a page had the event already, or earlier ones are missing
 		c.startCatchUp(s)
 	}
@@ -197,11 +211,15 @@ func (c *Client) namesSelf(e *event.Event) bool {
 func (c *Client) resume(maxBytes int) []wire.ConvCursor {
 	c.tasks = nil
 	c.taskRequests = 0
+	c.stalledRequests = 0
 	c.completeStartPoint()
 	c.isListed = false
 
 	var out []wire.ConvCursor
 	for _, s := range c.latestFirst() {
+		if s.isStalled {
+			s.stalledUpTo = s.stalledUpTo.Max(s.live)
+		}
 		s.live = nil
 		s.isLiveKnown = false
 		s.mayHaveGaps = false

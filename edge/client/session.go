@@ -119,6 +119,7 @@ func (c *Client) handle(f wire.ServerFrame) {
 	case *wire.Error:
 		if s := c.convs[f.Conv]; f.Re == 0 && f.Code == wire.CodeNotFound && s != nil && s.isStartKnown {
 			c.update(s, s.delivered, true) // the cursor in the hello is for a conversation the user has left
+			c.endStall(s)
 		}
 	}
 

@@ -8,6 +8,7 @@ import * as Cursor from './cursor.mjs';
 import { idOf } from './order.mjs';
 import { isGone } from './requests.mjs';
 import { fitCursors, isAfter, latestStamp } from './resume.mjs';
+import { Stall } from './stall.mjs';
 
 /** @import { Requests } from './requests.mjs' */
 /** @import { Stamp } from './resume.mjs' */
@@ -24,6 +25,7 @@ const MAX_HELD = 1000; // live events of a conversation; further ones are read f
  * @property {boolean} isHeadKnown on this connection, the live events continue within `head`
  * @property {boolean} isCatchingUp
  * @property {any[]} held live events that wait for earlier ones
+ * @property {Stall} [stall] from when missed events were first unavailable
  */
 
 export class Delivery {
@@ -71,6 +73,7 @@ export class Delivery {
     const cursors = fitCursors(this.#cursors().reverse(), Math.min(bytes, HELLO_BYTES));
     this.#isListed = false;
     for (const c of this.#conversations.values()) {
+      if (c.stall?.isActive) Object.assign(c.stall, { isReported: false, upTo: Cursor.max(c.stall.upTo, c.head) });
       Object.assign(c, { head: new Map(), isHeadKnown: c.id in cursors, isCatchingUp: false, held: [] });
     }
     return cursors;
@@ -100,6 +103,8 @@ export class Delivery {
     else if (frame.t === 'gap') {
       const c = this.#get(frame.conv);
       c.head = Cursor.max(c.head, Cursor.parse(frame.head));
+      if (c.stall) c.stall.isReported = false;
+      if (frame.unavailable || c.stall?.isActive) this.#reportStall(c);
       this.#catchUp(c);
     }
   }
@@ -141,9 +146,10 @@ export class Delivery {
 
   /** @param {string} id a conversation that the user has left */
   #forget(id) {
-    const cursor = this.#conversations.get(id)?.cursor;
+    const { cursor, stall } = this.#conversations.get(id) ?? {};
     if (cursor) this.#former.set(id, cursor);
     this.#conversations.delete(id);
+    stall?.end();
   }
 
   /** @param {any} about a conversation whose live events follow its head */
@@ -161,6 +167,8 @@ export class Delivery {
    */
   #described(about) {
     const c = this.#get(about.id);
+    // After a failover, the region may have fewer events than the previous one.
+    if (c.stall?.isActive) c.stall.upTo = Cursor.parse(about.head);
     if (c.isHeadKnown) return false;
     const head = Cursor.parse(about.head);
     const isQuiet = c.head.size === 0 && (head.size === 0 || this.#isOld(about.last));
@@ -223,9 +231,11 @@ export class Delivery {
     if (!Cursor.has(c.head, event)) c.head.set(event.origin, event.seq);
     if (c.isHeadKnown && !c.isCatchingUp && isNext(c, event)) {
       this.#deliver(c, event);
+      endStallIfComplete(c);
       return;
     }
     if (c.held.length < MAX_HELD) c.held.push(event);
+    c.stall?.pass(event);
     this.#catchUp(c);
   }
 
@@ -246,9 +256,8 @@ export class Delivery {
   async #catchUp(c) {
     if (c.isCatchingUp) return;
     const requests = this.#requests;
-    const isDone = () => c.isHeadKnown && c.cursor && Cursor.covers(c.cursor, c.head);
     c.isCatchingUp = true;
-    for (let failures = 0; !isDone() && !requests.isOver && this.#conversations.get(c.id) === c;) {
+    for (let failures = 0; !isComplete(c) && !requests.isOver && this.#conversations.get(c.id) === c;) {
       try {
         if (!c.isHeadKnown) this.#fetched(await requests.ask({ t: 'info', conv: c.id }));
         else if (!c.cursor) await this.#findStart(c, requests);
@@ -259,7 +268,31 @@ export class Delivery {
         else await requests.backOff(failures++);
       }
     }
-    if (!requests.isOver) Object.assign(c, { isCatchingUp: false, held: [] });
+    if (requests.isOver) return;
+
+    Object.assign(c, { isCatchingUp: false, held: [] });
+    endStallIfComplete(c);
+  }
+
+  /** @param {Conversation} c whose missed events are unavailable */
+  #reportStall(c) {
+    if (isComplete(c) || this.#conversations.get(c.id) !== c) return;
+
+    c.stall ??= new Stall(c.id, this.#emit);
+    c.stall.report(c.held.filter((event) => !c.cursor || !Cursor.has(c.cursor, event)));
+  }
+
+  /**
+   * Resolves with a page, once that is available.
+   * @param {Conversation} c
+   * @param {{before?: string, after?: string}} position
+   * @param {Requests} requests
+   */
+  #askForPage(c, position, requests) {
+    return requests.ask({ t: 'history', conv: c.id, ...position, limit: PAGE }, {
+      isStalled: () => Boolean(c.stall?.isActive),
+      onUnavailable: () => this.#reportStall(c),
+    });
   }
 
   /**
@@ -273,7 +306,7 @@ export class Delivery {
     const include = (event) => Cursor.has(start, event) && start.set(event.origin, event.seq - 1);
     for (let before, isFound = false; !isFound && !c.cursor;) {
       /** @type {any} */
-      const page = await requests.ask({ t: 'history', conv: c.id, before, limit: PAGE });
+      const page = await this.#askForPage(c, { before }, requests);
       isFound = !page.more || page.events.length === 0;
       for (const event of [...page.events].reverse()) {
         const isOld = this.#isOld(event);
@@ -284,6 +317,7 @@ export class Delivery {
         }
         before = idOf(event);
       }
+      if (!isFound && page.older_unavailable) this.#reportStall(c);
     }
     c.held.forEach(include); // what arrives live is new, whatever its stamp
     this.#start(c, start);
@@ -299,10 +333,11 @@ export class Delivery {
    */
   async #readPage(c, cursor, requests) {
     const after = Cursor.format(cursor);
-    const page = await requests.ask({ t: 'history', conv: c.id, after, limit: PAGE });
+    const page = await this.#askForPage(c, { after }, requests);
     // A listener may close the client, whose state must then stay as it is.
     for (const event of page.events) if (!requests.isOver && !Cursor.has(cursor, event)) this.#deliver(c, event);
     if (!page.more) for (const event of c.held) if (!requests.isOver && isNext(c, event)) this.#deliver(c, event);
+    if (page.newer_unavailable) this.#reportStall(c);
     return Cursor.format(cursor) !== after;
   }
 
@@ -317,6 +352,22 @@ export class Delivery {
     this.#checkComplete();
     if (c.cursor) this.#emit('error', { t: 'error', conv: c.id, code, message });
   }
+}
+
+/**
+ * Reports whether all known events were delivered.
+ * @param {Conversation} c
+ */
+function isComplete({ isHeadKnown, cursor, head }) {
+  return isHeadKnown && cursor !== null && Cursor.covers(cursor, head);
+}
+
+/**
+ * Ends a stall once nothing is missing.
+ * @param {Conversation} c
+ */
+function endStallIfComplete(c) {
+  if (c.stall?.isActive && c.cursor && isComplete(c) && Cursor.covers(c.cursor, c.stall.upTo)) c.stall.end();
 }
 
 /**

@@ -80,6 +80,13 @@ export interface Outage {
   convs: string[];
 }
 
+/** Whether `event` is held up in a conversation, because events that the client has missed are unavailable. */
+export interface Stall {
+  conv: string;
+  /** True again if more events were missed. False when `event` has caught up, or the user has left. */
+  stalled: boolean;
+}
+
 export interface Options {
   /** The base URL of a node or region, such as https://chat.example.net. Its path is ignored. */
   url: string;
@@ -123,6 +130,9 @@ export class Client {
   constructor(options: Omit<Options, 'url'> & { url: string | string[] });
   readonly connection: Connection;
   on(name: 'event', f: (event: Event) => void): this;
+  on(name: 'stalled', f: (stall: Stall) => void): this;
+  /** A live event of a stalled conversation. It isn't delivered yet: `event` gets it again, after the missed ones. */
+  on(name: 'early', f: (event: Event) => void): this;
   /** Other frames that the server pushes. `mark` is emitted once for each reader. */
   on<T extends keyof Frames.Pushed>(name: T, f: (frame: Frames.Pushed[T]) => void): this;
   on(name: 'state', f: (state: State) => void): this;
@@ -244,9 +254,11 @@ export namespace Cursor {
 export class RequestError extends Error {
   /** A protocol error code, `lost`, `closed` or `aborted`. */
   code: string;
-  /** With `aborted`, the message's key. Sending it again with this key can't create a duplicate. */
+  /** The key of an aborted message or an unavailable forward. Sending it again with this key creates no duplicate. */
   key?: string;
   retry_ms?: number;
+  /** With `unavailable`, what the request needs: an old message (`history`), or another region's users (`name`). */
+  reason?: string;
 }
 
 /** Orders the events of a conversation, as every region does. */

@@ -95,3 +95,7 @@ console.log(opened.ok ? opened.text : opened.message);
 console.log(opened.text);
 const shown = opened.ok ? opened : opened.opened;
 console.log(shown && warningText(shown.warning), e2e.keyChanged);
+
+client.on('stalled', ({ conv, stalled }) => console.log(conv, stalled)).on('early', (event) => events.push(event));
+const pins = await client.request({ t: 'pins', conv: sent.conv, skip_unavailable: true });
+export const missing = (error: RequestError): unknown[] => [error.reason, pins.skipped?.length, pins.older_unavailable];
