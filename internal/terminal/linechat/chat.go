@@ -63,7 +63,10 @@ type Chat struct {
 	hasSealed  chan struct{} // signals that one was added
 	skipped    []string      // members who couldn't read the latest message; owned by Run
 
-	hasOutage bool // some conversations are unavailable; owned by the handlers
+	// Owned by the handlers.
+	hasOutage bool                // some conversations are unavailable
+	stalled   map[event.Conv]bool // conversations whose missed events are unavailable
+	early     []earlyRun
 
 	mu            sync.Mutex
 	me            string                // the user; known before the first event
@@ -81,10 +84,17 @@ func New(cfg Config) (*Chat, error) {
 		lost:          make(chan struct{}, 1),
 		pendingFrames: make(map[uint64][][]byte),
 		pace:          rate.NewLimiter(rate.Inf, 0),
+		stalled:       make(map[event.Conv]bool),
 		sealed:        e2e.NewInbox(),
 		hasSealed:     make(chan struct{}, 1),
 	}
-	handlers := client.Handlers{Event: c.handleEvent, State: c.handleConnection, Notice: c.handleNotice}
+	handlers := client.Handlers{
+		Event:   c.handleDelivered,
+		Early:   c.handleEarly,
+		Stalled: c.handleStall,
+		State:   c.handleConnection,
+		Notice:  c.handleNotice,
+	}
 	changed := c.printRemark
 	if cfg.Frames {
 		handlers, changed = client.Handlers{Frame: c.printFrame, State: c.handleState}, nil

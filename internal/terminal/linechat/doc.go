@@ -4,6 +4,8 @@
 // Run returns nil only if the server has accepted everything that was sent, or if its context was canceled. Input is
 // paced to the server's rate limits, and at most 500 requests are outstanding.
 //
+// Each event is printed once. While missed events are unavailable, new ones are printed before them.
+//
 // Lines for an encrypted conversation are encrypted first. One goroutine decrypts and prints the events of such
 // conversations, in order.
 //
