@@ -2,7 +2,6 @@ package screen
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -61,7 +60,7 @@ func (m *model) refreshAuthors(profiles []wire.Profile) tea.Cmd {
 // updateAuthor takes the response to a request for one of a user's events. During an outage, the name stays.
 func (m *model) updateAuthor(user string, page *wire.Page, err error) {
 	if err != nil {
-		if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
+		if isFinal(err) {
 			m.forgetAuthor(user)
 		}
 		return

@@ -2,11 +2,14 @@ package screen
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/stall"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -15,6 +18,9 @@ import (
 
 // minBacklog is how many unread messages may not fit into the newest page, with a screen of read ones.
 const minBacklog = wire.DefaultPage / 2
+
+// backlogTimeout is how long the newest page waits for a backlog that makes no progress, and may be unavailable.
+const backlogTimeout = 1500 * time.Millisecond
 
 // isInBacklog reports whether the loaded events end within a backlog.
 func (c *conversation) isInBacklog() bool { return c.window.backlog != nil }
@@ -29,11 +35,25 @@ func (c *conversation) isMarkLoaded() bool {
 
 // fetchBacklog loads the page around the read mark. If there is none, the conversation opens from its newest page.
 func (m *model) fetchBacklog(c *conversation) tea.Cmd {
+	if c.isStalled || c.isMissing(unreadPage) || time.Since(m.backlogGivenUpAt) < slowestFailure {
+		c.scroll.awaitsBacklog = false // the request would only take another of the session's slots
+		return m.fetchNearby()
+	}
+
 	c.loading = true
 	read, head := c.read, c.delivered
+	timeout := backlogTimeout + m.rtt
 	return m.request(func(ctx context.Context) answerMsg {
+		ctx, cancel := stall.WithTimeout(ctx, m.client, timeout)
+		defer cancel()
 		page := m.pageAroundMark(ctx, c.conv, read)
+		isGivenUp := errors.Is(ctx.Err(), context.DeadlineExceeded)
+
 		return func(m *model) tea.Cmd {
+			if isGivenUp {
+				m.backlogGivenUpAt = time.Now()
+			}
+
 			isWanted := c.scroll.awaitsBacklog && c == m.currentConversation()
 			c.loading, c.scroll.awaitsBacklog = false, false
 			if !isWanted || page == nil || c.isOvertakenBy(page) {
@@ -48,7 +68,7 @@ func (m *model) fetchBacklog(c *conversation) tea.Cmd {
 }
 
 // pageAroundMark returns the messages around a read mark. It returns nil if an unread event sorts before a read one,
-// if the region isn't upgraded, or if a request fails. It runs in a request.
+// if the region isn't upgraded, if unread messages are unavailable, or if a request fails. It runs in a request.
 func (m *model) pageAroundMark(ctx context.Context, conv event.Conv, read event.Cursor) *wire.Page {
 	f := wire.History{Conv: conv, Current: true, Onward: len(read) == 0, Limit: wire.MaxPage}
 	if !f.Onward {
@@ -59,7 +79,7 @@ func (m *model) pageAroundMark(ctx context.Context, conv event.Conv, read event.
 	}
 
 	page, err := m.client.History(ctx, f)
-	if err != nil || !page.Current || len(page.Events) == 0 {
+	if err != nil || !page.Current || len(page.Events) == 0 || page.NewerUnavailable {
 		return nil
 	}
 	if f.Onward {
@@ -107,6 +127,7 @@ func (c *conversation) openBacklog(page *wire.Page, window eventWindow) {
 	later.More = page.Newer
 	c.addBacklogPage(&later, window.backlog)
 	c.addEarlierPage(page.Events[:1], page.More)
+	c.setMissing(earlierPage, page.OlderUnavailable && !c.hasFirstPage)
 	c.addPaged(held)
 	c.scroll.seek = true
 }
@@ -144,10 +165,10 @@ func (c *conversation) countDown(mark event.Cursor) {
 	}
 }
 
-// skipBacklog marks the rest of a backlog as read, unless one of its listed messages has yet to be seen.
+// skipBacklog marks the rest of a backlog as read, unless it is unavailable, or a listed message has yet to be seen.
 func (m *model) skipBacklog(c *conversation) {
 	isPart := func(u *unreadEvent) bool { return u.seq <= c.window.backlog.Get(u.Origin) }
-	if !slices.ContainsFunc(c.reading.unseen(), isPart) {
+	if !c.isMissing(laterPage) && !slices.ContainsFunc(c.reading.unseen(), isPart) {
 		m.setReadMark(c, c.window.backlog)
 	}
 }

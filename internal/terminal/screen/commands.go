@@ -27,8 +27,7 @@ func commands() []command {
 		{"join", "NAME", "Join a public room", 1, (*model).joinRoom},
 		{"group", "USER USER...", "Message several people", 2, (*model).openGroup},
 		{"add", "USER...", "Add people to this room", 1, func(m *model, words []string) (tea.Cmd, error) {
-			names := namesIn(words)
-			return m.change(names, "Added "+m.nameList(names)+".", m.signed("add", m.client.AddByName))
+			return m.addPeople(namesIn(words))
 		}},
 		{"leave", "", "Leave this conversation", 0, (*model).leave},
 		{"block", "[USER]", "Block a user", 0, func(m *model, users []string) (tea.Cmd, error) {
@@ -97,10 +96,8 @@ func (m *model) command(text string) (tea.Cmd, error) {
 }
 
 func (m *model) makeRoom(words []string) (tea.Cmd, error) {
-	return m.openFound("#"+words[0], func(ctx context.Context) (*wire.Conversation, error) {
-		room := wire.Create{Kind: event.ConvRoom, Name: words[0], Members: namesIn(words[1:]), DisplayNames: true}
-		return m.client.Create(ctx, room)
-	}, func(m *model, err error) tea.Cmd {
+	room := wire.Create{Kind: event.ConvRoom, Name: words[0], Members: namesIn(words[1:])}
+	return m.create("#"+words[0], room, func(m *model, err error) tea.Cmd {
 		m.showFailure("create the room", err)
 		return nil
 	}), nil
@@ -139,9 +136,10 @@ func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, erro
 	return m.request(func(ctx context.Context) answerMsg {
 		err := f(ctx, c.conv, users...)
 		return func(m *model) tea.Cmd {
+			isAsked := errors.Is(err, errAsked) || (c == m.currentConversation() && m.offerMatches(err))
 			if err == nil {
 				m.showNote("%s", done)
-			} else if !errors.Is(err, errAsked) {
+			} else if !isAsked {
 				m.showError(err)
 			}
 			return nil

@@ -49,6 +49,10 @@ type conversation struct {
 	hasNewestPage, hasFirstPage, loading, counting bool
 	oldest                                         event.ID
 
+	missing      map[pageKind]*missingPage // the next pages that are unavailable
+	isStalled    bool                      // missed events are unavailable, so the loaded ones may have a hole
+	stalledAfter event.Place               // of the last event that was loaded before that
+
 	moreReactions map[event.ID]olderReactions // by loaded message
 
 	outgoing []*outgoing
@@ -91,7 +95,7 @@ func newConversation(conv event.Conv) *conversation {
 	return &conversation{
 		conv: conv, known: make(map[event.ID]bool), typing: make(map[string]time.Time), scroll: scroll{follow: true},
 		counted: struct{ version, unread int }{version: -1}, delayed: make(map[event.ID]bool),
-		moreReactions: make(map[event.ID]olderReactions),
+		moreReactions: make(map[event.ID]olderReactions), missing: make(map[pageKind]*missingPage),
 	}
 }
 
@@ -188,7 +192,8 @@ func (c *conversation) addPaged(events []*event.Event) {
 	for _, e := range events {
 		delivered := c.delivered
 		c.addEvent(e)
-		if comesWithMessage(e) { // it may have overtaken live events
+		c.removeOutgoing(e, c.me) // its delivery may be stalled
+		if comesWithMessage(e) {  // it may have overtaken live events
 			c.delivered = delivered
 		}
 	}
@@ -215,6 +220,7 @@ func (c *conversation) trim(limit int) {
 	// Late events may precede the loaded pages, with a hole after them.
 	if c.hasNewestPage && (c.hasFirstPage || !c.known[c.oldest]) {
 		c.oldest = c.events[0].ID()
+		c.setMissing(earlierPage, false)
 	}
 	c.hasFirstPage = false
 	c.version++

@@ -69,7 +69,7 @@ func openTerminal(t *testing.T, cfg client.Config) *terminal {
 	})
 	p.msgs <- tea.WindowSizeMsg{Width: 100, Height: 36}
 	x := &terminal{p, s.client}
-	x.shows("us-east")
+	x.shows(`● \w+-\w+`)
 	return x
 }
 

@@ -80,6 +80,12 @@ func offlineText(err error) string {
 	return fmt.Sprintf("Can't reach the server (%s).", oneLine(err.Error()))
 }
 
+// isFinal reports whether the server has rejected a request for good.
+func isFinal(err error) bool {
+	refusal, ok := errors.AsType[*wire.Error](err)
+	return ok && !refusal.Retryable()
+}
+
 func isSentence(text string) bool { return strings.HasSuffix(text, ".") }
 
 // sentence capitalizes text and adds a period. It leaves a sentence unchanged, which may start with a user name.

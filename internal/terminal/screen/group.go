@@ -1,7 +1,6 @@
 package screen
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -25,9 +24,7 @@ func (m *model) openGroup(words []string) (tea.Cmd, error) {
 	if size := len(names) + 1; size < event.MinGroupMembers || size > event.MaxGroupMembers {
 		return nil, errGroupSize
 	}
-	return m.openFound("the group", func(ctx context.Context) (*wire.Conversation, error) {
-		return m.client.Create(ctx, wire.Create{Kind: event.ConvGroup, Members: names, DisplayNames: true})
-	}, func(m *model, err error) tea.Cmd {
+	return m.create("the group", wire.Create{Kind: event.ConvGroup, Members: names}, func(m *model, err error) tea.Cmd {
 		if lacksGroups(err) {
 			err = errNoGroups
 		}

@@ -67,6 +67,8 @@ type outcomeMsg struct {
 func (i *inbox) handlers() client.Handlers {
 	return client.Handlers{
 		Event:        func(e *event.Event) { i.put(e) },
+		Early:        func(e *event.Event) { i.put(earlyMsg{e}) },
+		Stalled:      func(conv event.Conv, isStalled bool) { i.put(stallMsg{conv, isStalled}) },
 		Effect:       func(e *event.Event, x *wire.Effect) { i.put(&wire.Event{Event: e, Effect: x}) },
 		State:        func(st client.State) { i.put(st) },
 		Conversation: func(about *wire.Conversation) { i.put(about) },

@@ -48,7 +48,8 @@ type layout struct {
 		dark, online   bool
 		region         string
 	}
-	lines []line
+	lines    []line
+	boundary int // the index of the line before which the next earlier page belongs
 
 	rowsOf int // the version of rows
 	rows   []*row
@@ -92,8 +93,12 @@ func (m *model) lines(c *conversation) []line {
 	l.key, l.lines, l.drawn = now, make([]line, 0, len(l.lines)+8), make(map[event.ID]drawnRow, len(old))
 	day, unread := "", c.unreadFrom != nil
 	importedOn := "" // the day of the previous message, if that was imported
-	for _, r := range c.rows() {
+	firstPaged := c.firstPagedRow()
+	for i, r := range c.rows() {
 		id := r.ID()
+		if i == firstPaged {
+			m.addPageBoundary(c, id)
+		}
 		above := func(text string) { l.lines = append(l.lines, line{text: text, id: id, rule: true}) }
 		if today := m.localTime(r.saidAt).Format("Monday, January 2, 2006"); today != day {
 			day = today
@@ -125,6 +130,14 @@ func (m *model) lines(c *conversation) []line {
 			l.lines = append(l.lines, line{text: text, id: id})
 		}
 	}
+
+	if firstPaged == len(c.rows()) {
+		m.addPageBoundary(c, event.ID{})
+	}
+	if c.isMissing(laterPage) {
+		m.addNotice(c, "The next messages are temporarily unavailable.", event.ID{})
+	}
+
 	if c.window.isCut {
 		return l.lines // outgoing messages are shown below the latest event, which is not loaded
 	}

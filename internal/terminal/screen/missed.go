@@ -77,6 +77,9 @@ func (m *model) jumpToUnseen() {
 	c := m.currentConversation()
 	if c == nil || (len(c.reading.unseen()) == 0 && !c.isInBacklog()) {
 		m.showNote("No unread messages in this conversation.")
+		if c != nil && c.isMissing(unreadPage) && c.hasMoreToList() {
+			m.showNote(unreadUnavailable)
+		}
 		return
 	}
 	c.scroll.seek, c.unreadFrom = true, append(event.Cursor{}, c.read...)
@@ -86,18 +89,19 @@ func (m *model) jumpToUnseen() {
 // seekUnseen scrolls to the first unseen message. Until that is loaded it scrolls to the top, which loads older pages.
 func (m *model) seekUnseen(c *conversation) {
 	unseen := c.reading.unseen()
+	canList := m.online && !c.reading.hasFailed && !c.keepsFailing(unreadPage)
 	switch {
 	case c.hasLeft:
 	case c.isInBacklog() && (len(unseen) == 0 || unseen[0].seq > c.window.upto.Get(unseen[0].Origin)):
 		c.scroll.setTop(m.lines(c), m.conversationHeight(), len(m.lines(c)), false) // which loads the next page
-		c.scroll.seek = true
+		c.scroll.seek = !c.keepsFailing(laterPage)
 		return
-	case !c.hasNewestPage || (c.hasMoreToList() && m.online && !c.reading.hasFailed && !c.isInBacklog()):
+	case !c.hasNewestPage || (c.hasMoreToList() && canList && !c.isInBacklog()):
 		return
 	case len(unseen) == 0:
 	case !c.isLoadedFrom(unseen[0].Place):
 		c.scroll.setTop(m.lines(c), m.conversationHeight(), 0, false)
-		c.scroll.seek = true
+		c.scroll.seek = !c.keepsFailing(earlierPage)
 		return
 	default:
 		rows, lines := c.rows(), m.lines(c)

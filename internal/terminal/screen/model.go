@@ -84,6 +84,10 @@ type model struct {
 	maxOpenEvents  int          // maximum number of events of the open conversation while its end is visible
 	recounts       int          // requests for unread counts that are under way
 
+	retries          int       // requests for unavailable pages that are under way
+	isReloading      bool      // a request for a panel's unavailable results is under way
+	backlogGivenUpAt time.Time // when a request for a backlog last got no response in time
+
 	deleted map[event.Conv]bool // rooms whose late events and errors are ignored
 
 	chosen       event.ID // the message to which keys apply; zero if they apply to the input
@@ -245,6 +249,10 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 		}
 		m.people.want(namedIn(msg)...)
 		return m.handleEvent(msg)
+	case earlyMsg:
+		m.handleEarly(msg.Event)
+	case stallMsg:
+		m.handleStall(msg)
 	case *wire.Event:
 		if c := m.conversations[msg.Event.Conv]; c != nil {
 			c.confirmed = *msg
@@ -409,7 +417,7 @@ func (m *model) openFirst() tea.Cmd {
 			case m.cfg.Encrypted:
 				return m.encryption.Find(ctx, with)
 			}
-			return m.findNamed(ctx, with)
+			return m.findNamed(ctx, with, failed)
 		}, failed)
 	case len(m.order) > 0 && m.input.Length() == 0: // otherwise the unsent text would go to another conversation
 		m.hasOpenedFirst = true

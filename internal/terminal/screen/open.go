@@ -35,6 +35,9 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
 	c.scroll, c.unreadFrom = scroll{follow: true}, nil
 	c.reading.isListing, c.reading.hasFailed = false, false
+	for _, missing := range c.missing {
+		missing.hasFailed = false // the outage may be over
+	}
 	if n := c.unread(m.user); n > 0 {
 		c.unreadFrom = append(event.Cursor{}, c.read...)
 		isExact := c.isListed() || (c.hasServerCount() && !c.info.Unread.More)

@@ -22,6 +22,7 @@ type panel struct {
 	matches  matches
 	choices  []choice
 	selected int
+	pick     func(user string) tea.Cmd // for the picker
 
 	id       event.ID          // the message to delete, in a confirmation
 	heldKeys []tea.KeyPressMsg // keys pressed while waiting
@@ -38,6 +39,7 @@ const (
 	panelConfirm
 	panelWaiting
 	panelQuestion // can appear while the user types, so no letter answers it
+	panelPicker
 )
 
 // maxTyped is how many keys are kept while a conversation is being opened.
@@ -104,7 +106,10 @@ func (p *panel) body(width int, c cells) []string {
 
 // move scrolls the panel, or moves the selection.
 func (m *model) move(p *panel, by int) {
-	if p.kind == panelSwitcher {
+	if p.kind == panelPicker && by == 0 { // it may have no selection
+		return
+	}
+	if p.kind == panelSwitcher || p.kind == panelPicker {
 		p.selected = max(min(p.selected+by, len(p.choices)-1), 0)
 		return
 	}
@@ -125,6 +130,11 @@ func (m *model) panelKey(name string, k tea.KeyPressMsg) tea.Cmd {
 	switch p.kind {
 	case panelSwitcher:
 		return m.switchKey(p, name, k)
+	case panelPicker:
+		if name == "enter" && p.selected >= 0 {
+			m.panel = nil
+			return p.pick(p.choices[p.selected].user)
+		}
 	case panelConfirm:
 		if name == "y" {
 			if err := m.post(event.KindDelete, "", p.id); err != nil {
@@ -162,6 +172,8 @@ func (m *model) panelHints(p *panel) string {
 	switch p.kind {
 	case panelSwitcher:
 		return "Enter to open · Esc to cancel"
+	case panelPicker:
+		return "↑↓ to select · Enter to confirm · Esc to cancel"
 	case panelWaiting:
 		return "Esc to cancel"
 	case panelQuestion:
@@ -188,6 +200,8 @@ func (m *model) panelView(p *panel, width, height int) []string {
 	top := p.top
 	if p.kind == panelSwitcher {
 		head += " " + m.cells.clip(p.filter, width-m.cells.StringWidth(p.title)-4) + "_"
+	}
+	if p.kind == panelSwitcher || p.kind == panelPicker {
 		top, body = max(p.selected-height+2, 0), m.choicesView(p, width)
 	} else {
 		body = p.body(width, m.cells)

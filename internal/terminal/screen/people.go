@@ -3,7 +3,6 @@ package screen
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -245,7 +244,7 @@ func (m *model) fetchRoster() tea.Cmd {
 
 // retryLater calls again after a pause, unless the server has rejected a request for good.
 func retryLater(err error, again func()) tea.Cmd {
-	if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
+	if isFinal(err) {
 		return nil
 	}
 	return tea.Tick(retryPage, func(time.Time) tea.Msg {

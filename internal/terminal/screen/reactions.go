@@ -39,7 +39,7 @@ func (m *model) fetchReactions(c *conversation) tea.Cmd {
 	for _, l := range lines[top:min(top+height, len(lines))] {
 		if older, ok := c.moreReactions[l.id]; ok && older.pages < maxReactionPages {
 			f := wire.History{Current: true, Reactions: l.id, Before: older.before, Limit: wire.MaxPage}
-			return m.history(c, f, func(page *wire.Page) { c.addReactionPage(l.id, page) })
+			return m.history(c, reactionPage, f, func(page *wire.Page) { c.addReactionPage(l.id, page) })
 		}
 	}
 	return nil

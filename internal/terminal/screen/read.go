@@ -2,7 +2,6 @@ package screen
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -94,6 +93,9 @@ func (m *model) visible(c *conversation, covered int) (first, last event.Place) 
 // fetchUnread lists the unread events of the open conversation that its pages don't have.
 func (m *model) fetchUnread() tea.Cmd {
 	c := m.currentConversation()
+	if c != nil && c.isMissing(unreadPage) && c.isListed() { // by other pages, or by their delivery
+		c.setMissing(unreadPage, false)
+	}
 	if c == nil || c.hasLeft || !c.hasNewestPage || !m.online || !c.hasMoreToList() || c.reading.isListing {
 		return nil
 	}
@@ -101,19 +103,32 @@ func (m *model) fetchUnread() tea.Cmd {
 		return nil
 	}
 
-	c.reading.isListing = true
 	f := wire.History{Conv: c.conv, After: c.reading.listed, Onward: true, Limit: wire.MaxPage, Current: true}
 	head := c.head
+	take := func(page *wire.Page) {
+		c.addUnreadPage(page, head)
+		c.setMissing(unreadPage, page.NewerUnavailable)
+	}
+	if c.isMissing(unreadPage) {
+		return m.retryMissing(c, unreadPage, f, take)
+	}
+
+	c.reading.isListing = true
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(*model) tea.Cmd {
 			c.reading.hasFailed = err != nil
 			if err == nil {
 				c.reading.isListing = false
-				c.addUnreadPage(page, head)
+				take(page)
 				return nil
 			}
-			if refusal, ok := errors.AsType[*wire.Error](err); ok && !refusal.Retryable() {
+			if isUnavailable(err) {
+				c.reading.isListing = false
+				c.setMissing(unreadPage, true)
+				return nil
+			}
+			if isFinal(err) {
 				return nil // until the conversation is opened again
 			}
 			return tea.Tick(retryPage, func(time.Time) tea.Msg {

@@ -37,6 +37,11 @@ func (m *model) request(f func(ctx context.Context) answerMsg) tea.Cmd {
 	}
 }
 
+// after applies f to the model after a delay.
+func after(delay time.Duration, f answerMsg) tea.Cmd {
+	return tea.Tick(delay, func(time.Time) tea.Msg { return f })
+}
+
 // fetchNearby fetches missing events close to the visible ones: the previous page, the next page, or the latest
 // events if the user goes to the end.
 func (m *model) fetchNearby() tea.Cmd {
@@ -55,22 +60,32 @@ func (m *model) fetchNearby() tea.Cmd {
 	}
 	lines, height := m.lines(c), m.conversationHeight()
 	top := c.scroll.top(lines, height)
-	switch {
-	case top < height && !c.hasFirstPage:
-		return m.fetchEarlier(c)
-	case c.window.isCut && top+2*height > len(lines):
-		return m.fetchLater(c)
+	isNearBoundary := top-height < c.layout.boundary && c.layout.boundary < top+2*height
+
+	var cmd tea.Cmd // stays nil while an unavailable page waits for its retry
+	if (top < height || isNearBoundary) && !c.hasFirstPage {
+		cmd = m.fetchEarlier(c)
 	}
-	return m.fetchReactions(c)
+	if cmd == nil && c.window.isCut && top+2*height > len(lines) {
+		cmd = m.fetchLater(c)
+	}
+	if cmd == nil {
+		cmd = m.fetchReactions(c)
+	}
+	return cmd
 }
 
 // fetchEarlier fetches the newest page of a conversation, or the page before the loaded events. It has messages in
 // their current state, or raw events if a region isn't upgraded.
 func (m *model) fetchEarlier(c *conversation) tea.Cmd {
 	before := c.oldest
-	return m.history(c, wire.History{Before: before, Current: true}, func(page *wire.Page) {
+	return m.history(c, earlierPage, wire.History{Before: before, Current: true}, func(page *wire.Page) {
 		if c.oldest == before { // otherwise the events that follow the page were removed
 			c.addEarlierPage(page.Events, page.More)
+			c.setMissing(earlierPage, page.OlderUnavailable && !c.hasFirstPage)
+			if page.OlderUnavailable && c.hasMoreToList() { // the unlisted messages are probably among them
+				c.setMissing(unreadPage, true)
+			}
 			c.noteMoreReactions(page)
 		}
 	})
@@ -79,35 +94,51 @@ func (m *model) fetchEarlier(c *conversation) tea.Cmd {
 // fetchLater fetches the page after the loaded events. Outside a backlog it has raw events, because they may change
 // loaded messages.
 func (m *model) fetchLater(c *conversation) tea.Cmd {
-	after, head := c.window.upto, c.delivered
-	return m.history(c, wire.History{After: after, Onward: true, Current: c.isInBacklog()}, func(page *wire.Page) {
+	head := c.delivered
+	f := wire.History{After: c.window.upto, Onward: true, Current: c.isInBacklog()}
+	return m.history(c, laterPage, f, func(page *wire.Page) {
 		switch {
-		case !c.window.isCut || !c.window.upto.Equal(after):
+		case !c.window.isCut || !c.window.upto.Equal(f.After):
+			return
 		case !page.Current:
 			c.window.backlog = nil
 			c.addLaterPage(page.Events, page.More)
 		case c.isInBacklog():
 			c.addBacklogPage(page, head)
 		}
+		c.setMissing(laterPage, page.NewerUnavailable)
 	})
 }
 
-// history fetches a page of a conversation, one at a time.
-func (m *model) history(c *conversation, f wire.History, take func(*wire.Page)) tea.Cmd {
-	c.loading = true
+// history fetches a page of a conversation, one at a time apart from unavailable ones.
+func (m *model) history(c *conversation, kind pageKind, f wire.History, take func(*wire.Page)) tea.Cmd {
 	f.Conv, f.Limit = c.conv, cmp.Or(f.Limit, wire.DefaultPage)
+	add := func(page *wire.Page) {
+		take(page)
+		m.learnFromPage(page)
+		if c != m.currentConversation() || !c.scroll.follow { // otherwise the screen needs the page
+			m.trim(c)
+		}
+	}
+	if c.isMissing(kind) {
+		return m.retryMissing(c, kind, f, add)
+	}
+
+	c.loading = true
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.History(ctx, f)
 		return func(m *model) tea.Cmd {
-			if err == nil {
+			switch {
+			case err == nil:
 				c.loading = false
-				take(page)
-				m.learnFromPage(page)
-				if c != m.currentConversation() || !c.scroll.follow { // otherwise the screen needs the page
-					m.trim(c)
-				}
+				add(page)
+				return nil
+			case isUnavailable(err):
+				c.loading = false
+				m.showMissing(c, kind)
 				return nil
 			}
+
 			var refusal *wire.Error
 			if errors.As(err, &refusal) {
 				m.showFailure("load messages in "+m.title(c.conv), err)
@@ -173,16 +204,18 @@ func (m *model) ping() tea.Cmd {
 // openNamed opens a conversation by user or by ID. failed handles an error.
 func (m *model) openNamed(what string, failed func(*model, error) tea.Cmd) tea.Cmd {
 	return m.openFound(what, func(ctx context.Context) (*wire.Conversation, error) {
-		return m.findNamed(ctx, what)
+		return m.findNamed(ctx, what, failed)
 	}, failed)
 }
 
 // findNamed returns the conversation with an ID, or the direct conversation with a user.
-func (m *model) findNamed(ctx context.Context, what string) (*wire.Conversation, error) {
+func (m *model) findNamed(
+	ctx context.Context, what string, failed func(*model, error) tea.Cmd,
+) (*wire.Conversation, error) {
 	if conv, err := event.ParseConv(what); err == nil {
 		return m.client.Info(ctx, conv)
 	}
-	return m.client.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{what}, DisplayNames: true})
+	return m.createByName(ctx, what, wire.Create{Kind: event.ConvDM, Members: []string{what}}, failed)
 }
 
 // openFound opens a conversation when the server has returned it. Keys that are pressed meanwhile belong to it.
@@ -198,6 +231,9 @@ func (m *model) openFound(
 			if err != nil {
 				if !given {
 					m.panel = nil
+					if m.offerMatches(err) {
+						return nil
+					}
 				}
 				return failed(m, err)
 			}

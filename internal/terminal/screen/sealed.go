@@ -27,6 +27,7 @@ const (
 	// maxSearched is how many of an encrypted conversation's latest events are searched.
 	maxSearched = 5000
 
+	searchingNote = "Searching on this device…"
 	errDecrypting = userError("Decrypting…")
 )
 
@@ -261,26 +262,35 @@ func (m *model) sealNext(c *conversation) tea.Cmd {
 
 // searchSealed searches the open conversation on this device, so that the server never sees the query.
 func (m *model) searchSealed(c *conversation, words []string) tea.Cmd {
-	m.showNote("Searching on this device…")
-	return m.request(func(ctx context.Context) answerMsg {
-		var events []*event.Event
-		next, more := wire.History{Conv: c.conv, Limit: wire.MaxPage, Current: true}, true
-		for more && len(events) < maxSearched {
+	m.showNote(searchingNote)
+	title := "Results in " + m.title(c.conv) + " for " + oneLine(strings.Join(words, " "))
+
+	// A retry continues where the previous attempt has stopped.
+	var events []*event.Event
+	next := wire.History{Conv: c.conv, Limit: wire.MaxPage, Current: true}
+	return m.showResults(title, func(ctx context.Context, _ bool) (results, error) {
+		loaded := len(events)
+		more, isPartial := true, false
+		for more && !isPartial && len(events) < maxSearched {
 			page, err := m.client.History(ctx, next)
-			if err != nil {
-				return errorAnswer(err)
+			if isUnavailable(err) && len(events) > loaded {
+				isPartial = true
+				break
 			}
-			more = page.More && len(page.Events) > 0
+			if err != nil {
+				return results{}, err
+			}
+
+			more, isPartial = page.More && len(page.Events) > 0, page.OlderUnavailable
 			if more {
 				next.Before = page.Events[0].ID()
 			}
 			events = slices.Concat(page.Events, events)
 		}
+
 		slices.SortFunc(events, event.Order) // a page's changes may follow later pages
 		rows := decryptedRows(c.conv, events, m.openAll(ctx, events, 0))
-		return func(m *model) tea.Cmd {
-			query := oneLine(strings.Join(words, " "))
-			p := &panel{kind: panelText, title: "Results in " + m.title(c.conv) + " for " + query}
+		return results{isPartial: isPartial, lines: func() (lines []string) {
 			for _, r := range slices.Backward(rows) {
 				if r.has(words) && !c.hasExpired(r.Event) {
 					latest := *r.Event
@@ -288,21 +298,22 @@ func (m *model) searchSealed(c *conversation, words []string) tea.Cmd {
 					if r.remark != "" { // first, so that it is read before the text
 						latest.Text = "(" + r.remark + ") " + r.text
 					}
-					p.lines = append(p.lines, m.listLine(&latest, ""))
+					lines = append(lines, m.listLine(&latest, ""))
 				}
 			}
-			if p.lines == nil {
-				p.lines = []string{"No results"}
+			if lines == nil {
+				lines = []string{"No results"}
 			}
-			if more {
-				p.lines = append(p.lines, "Only the latest messages were searched.")
+			if isPartial {
+				lines = append(lines, "Older messages are temporarily unavailable, so results may be incomplete.")
+			} else if more {
+				lines = append(lines, "Only the latest messages were searched.")
 			}
 			if slices.ContainsFunc(rows, func(r *row) bool { return r.unreadable != nil && !r.deleted }) {
-				p.lines = append(p.lines, "Messages that this device can't read weren't searched.")
+				lines = append(lines, "Messages that this device can't read weren't searched.")
 			}
-			m.panel, m.note = p, note{}
-			return nil
-		}
+			return lines
+		}}, nil
 	})
 }
 

@@ -27,46 +27,17 @@ func (m *model) listLine(e *event.Event, where string) string {
 	return oneLine(fmt.Sprintf("%s %s%s: %s", at, where, m.name(e.From), text))
 }
 
-// showPins shows the pinned messages, the latest pinned first.
-func (m *model) showPins([]string) (tea.Cmd, error) {
-	c := m.currentConversation()
-	if c == nil {
-		return nil, errNoConversation
-	}
-	return m.request(func(ctx context.Context) answerMsg {
-		page, err := m.client.Pins(ctx, wire.ListPins{Conv: c.conv, Limit: wire.MaxPage})
-		if err != nil {
-			return errorAnswer(err)
-		}
-		if c.conv.IsEncrypted() {
-			page.Events = m.openSummaries(ctx, c.conv, page.Events)
-		}
-		profiles := m.fetchNamed(ctx, namedIn(page.Events...))
-		return func(m *model) tea.Cmd {
-			m.learn(profiles...)
-			m.panel = &panel{kind: panelText, title: "Pinned messages in " + m.title(c.conv)}
-			for _, e := range page.Events {
-				m.panel.lines = append(m.panel.lines, m.listLine(e, ""))
-			}
-			if len(page.Events) == 0 {
-				m.panel.lines = []string{"No pinned messages"}
-			}
-			return nil
-		}
-	}), nil
-}
-
 // search shows messages that match a query, the latest first.
 func (m *model) search(words []string) (tea.Cmd, error) {
 	if c := m.currentConversation(); c != nil && c.conv.IsEncrypted() {
 		return m.searchSealed(c, words), nil
 	}
 	query := strings.Join(words, " ")
-	return m.request(func(ctx context.Context) answerMsg {
+	return m.showResults("Search results for "+oneLine(query), func(ctx context.Context, _ bool) (results, error) {
 		zone := timeZoneOf(m.cfg.Location)
 		found, err := m.client.Search(ctx, wire.Search{Query: query, Limit: wire.DefaultPage, TimeZone: zone})
 		if err != nil {
-			return errorAnswer(m.offerToJoin(ctx, query, err))
+			return results{}, m.offerToJoin(ctx, query, err)
 		}
 		// Nobody has signed what the server claims to have found in an encrypted conversation.
 		found.Results = slices.DeleteFunc(found.Results, func(r wire.FoundMessage) bool {
@@ -77,27 +48,25 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 			users = append(users, namedIn(r.Event)...)
 		}
 		profiles := m.fetchNamed(ctx, users)
-		return func(m *model) tea.Cmd {
+		return results{isPartial: found.Incomplete, lines: func() (lines []string) {
 			m.learn(profiles...)
-			p := &panel{kind: panelText, title: "Search results for " + oneLine(query)}
 			for _, r := range found.Results {
-				p.lines = append(p.lines, m.listLine(r.Event, m.title(r.Event.Conv)+" "))
+				lines = append(lines, m.listLine(r.Event, m.title(r.Event.Conv)+" "))
 			}
 			switch {
 			case len(found.Results) == 0:
-				p.lines = append(p.lines, "No results")
+				lines = append(lines, "No results")
 			case found.More:
-				p.lines = append(p.lines, "Add before:DATE to your search to see older results.")
+				lines = append(lines, "Add before:DATE to your search to see older results.")
 			}
 			if found.Incomplete {
-				p.lines = append(p.lines, "Some messages can't be searched right now, so results may be incomplete.")
+				lines = append(lines, "Some messages can't be searched right now, so results may be incomplete.")
 			}
 			if slices.ContainsFunc(m.order, event.Conv.IsEncrypted) {
-				p.lines = append(p.lines, "Encrypted conversations aren't included. To search one, open it first.")
+				lines = append(lines, "Encrypted conversations aren't included. To search one, open it first.")
 			}
-			m.panel = p
-			return nil
-		}
+			return lines
+		}}, nil
 	}), nil
 }
 

@@ -166,7 +166,7 @@ func (m *model) conversationView(width, height int) []string {
 				text = " Older messages are deleted by a retention policy."
 			case c.hasFirstPage && !c.hasLeft:
 				text = " This is the start of the conversation."
-			case c.loading && m.online:
+			case c.loading && m.online && !c.isMissing(earlierPage):
 				text = " Loading older messages…"
 			}
 			out = slices.Concat(make([]string, above-1), []string{m.styles.dim.Render(text)}, out)
@@ -257,6 +257,8 @@ func (m *model) hint(width int) string {
 		case c.scroll.follow:
 			if err := c.checkWritable(event.KindMessage); err != nil && !c.hasLeft {
 				text = err.Error()
+			} else if c.keepsFailing(unreadPage) && c.hasMoreToList() {
+				text = unreadUnavailable
 			}
 		case n > 0:
 			text = fmt.Sprintf("%d unread below · End to jump to latest", n)

@@ -29,7 +29,7 @@ func (c *conversation) trimAround(limit int) {
 	}
 	at := slices.IndexFunc(c.events, func(e *event.Event) bool { return e.ID() == c.scroll.id })
 	keep := limit - limit/8
-	if at > len(c.events)/2 || !c.hasNewestPage {
+	if at > len(c.events)/2 || !c.hasNewestPage || (c.isStalled && !c.window.isCut) { // a window has no holes
 		c.trim(keep)
 		return
 	}
@@ -45,7 +45,7 @@ func (c *conversation) trimAround(limit int) {
 		}
 		c.window.addChange(e)
 	}
-	c.version++
+	c.setMissing(laterPage, false)
 }
 
 // isChange reports whether an event changes another one, and has no row of its own.
@@ -117,6 +117,13 @@ func (c *conversation) addLaterPage(events []*event.Event, more bool) {
 func (c *conversation) clear() {
 	c.forget(c.events)
 	c.events, c.window = nil, eventWindow{}
+	c.stalledAfter = event.Place{}
+	c.setMissing(laterPage, false)
+	c.restartPaging()
+}
+
+// restartPaging makes the newest page the next one to load.
+func (c *conversation) restartPaging() {
 	c.hasNewestPage, c.hasFirstPage, c.oldest = false, false, event.ID{}
-	c.version++
+	c.setMissing(earlierPage, false)
 }
