@@ -5,7 +5,7 @@ import { useMembers, useMessages } from './hooks.jsx';
 
 /** Shows the messages of an order and who has read the last one, and lets the user post. */
 export function Chat({ client, user, conversation: { id: conv, name, head } }) {
-  const { messages, authors } = useMessages(client, conv, head);
+  const { messages, authors, isIncomplete } = useMessages(client, conv, head);
   const { names, marks } = useMembers(client, conv);
   const [error, setError] = useState('');
   const nameOf = (id) => names[id] || authors[id] || id;
@@ -24,6 +24,7 @@ export function Chat({ client, user, conversation: { id: conv, name, head } }) {
   return (
     <section>
       <h2>{name}</h2>
+      <p role="status">{isIncomplete && 'Some messages are temporarily unavailable.'}</p>
       <ol aria-live="polite">
         {messages.map(({ id, from, text }) => <li key={id}><b>{nameOf(from)}:</b> {text}</li>)}
       </ol>

@@ -5,7 +5,9 @@ import { useEffect, useState } from 'react';
 
 import { api } from './api.jsx';
 
-const RETRY_AFTER = 1000; // ms
+const FIRST_RETRY = 1000; // ms
+const LONGEST_RETRY = 10_000;
+const LATEST_MESSAGES = 50;
 
 /** Keeps a client while the component is mounted. Returns the client, at first null, and its status as text. */
 export function useClient(user, urls) {
@@ -28,16 +30,19 @@ function listen(client, listeners) {
   return () => Object.entries(listeners).forEach(([name, f]) => client.off(name, f));
 }
 
-/** Sends a request that only reads, until it has a response. Resolves with null if it is refused. */
-async function read(client, frame) {
-  for (;;) {
+/** Sends a request that only reads, until it has a response. Resolves with null if it is refused or aborted. */
+async function read(client, frame, { signal, onUnavailable } = {}) {
+  for (let delay = FIRST_RETRY; !signal?.aborted; delay = Math.min(2 * delay, LONGEST_RETRY)) {
     try {
-      return await client.request(frame);
+      const response = await client.request(frame);
+      return signal?.aborted ? null : response;
     } catch ({ code }) {
-      if (code !== 'lost' && code !== 'unavailable') return null;
-      await new Promise((resolve) => { setTimeout(resolve, RETRY_AFTER); });
+      if (signal?.aborted || (code !== 'lost' && code !== 'unavailable')) break;
+      if (code === 'unavailable') onUnavailable?.();
+      await new Promise((resolve) => { setTimeout(resolve, delay * (1 - Math.random() / 2)); });
     }
   }
+  return null;
 }
 
 /** Returns the user's latest conversations, with their unread counts and last messages. */
@@ -65,47 +70,82 @@ export function useConversations(client) {
       const isOfMembers = ['join', 'leave', 'role'].includes(kind); // the list shows no members
       if (!isOfMembers || text.split(' ').includes(client.connection.welcome?.user)) reload();
     }
-    return listen(client, { welcome: reload, conversation: reload, event, mark });
+    return listen(client, { welcome: reload, conversation: reload, event, early: event, mark });
   }, [client]);
   return conversations;
 }
 
-/** Returns a conversation's latest messages and their authors' names, and marks it as read while it is visible. */
+/**
+ * Returns a conversation's latest messages, their authors' names, and whether some messages are unavailable. It marks
+ * the conversation as read while it is visible and nothing is missing.
+ */
 export function useMessages(client, conv, head) {
   const [firstHead] = useState(head);
   const [messages, setMessages] = useState([]);
   const [authors, setAuthors] = useState({});
+  const [isIncomplete, setIncomplete] = useState(false);
   useEffect(() => {
-    const events = new Map(); // by ID, because a live event can also be in the page of history
-    let upto = new Map();
-    let isMounted = true;
+    const events = new Map(); // by ID, because an event can arrive early, in order, and in a page
+    let upto = Cursor.parse(firstHead); // pages leave out events, such as replies in threads
+    let history = 'loading'; // or 'unavailable', or 'loaded'
+    let isStalled = false; // the client waits for missed events that are unavailable
+    let loading;
+
     function markRead() {
-      if (upto.size > 0 && !document.hidden) client.post({ t: 'mark', conv, upto: Cursor.format(upto) });
+      const isAllShown = history === 'loaded' && !isStalled && !document.hidden;
+      if (isAllShown && upto.size > 0) client.post({ t: 'mark', conv, upto: Cursor.format(upto) });
     }
-    function add(list) {
-      if (!isMounted) return;
-      for (const event of list) {
+
+    function show(added = []) {
+      for (const event of added) {
         events.set(idOf(event), event);
         upto = Cursor.max(upto, new Map([[event.origin, event.seq]]));
       }
       setMessages(messagesOf([...events.values()].sort(compare)));
+      setIncomplete(history === 'unavailable' || isStalled);
       markRead();
     }
-    const stop = listen(client, { event: (event) => event.conv === conv && add([event]) });
+
+    function onUnavailable() {
+      history = 'unavailable';
+      show();
+    }
+
+    // In an outage, a page ends at the first unavailable message. The next request waits for the rest.
+    async function load() {
+      loading?.abort();
+      loading = new AbortController();
+      const frame = { t: 'history', conv, current: true, room_only: true, limit: LATEST_MESSAGES };
+      do {
+        const page = await read(client, frame, { signal: loading.signal, onUnavailable });
+        if (!page) return;
+
+        const names = Object.fromEntries((page.authors ?? []).map(({ user, name }) => [user, name]));
+        setAuthors((known) => ({ ...known, ...names }));
+        history = page.older_unavailable ? 'unavailable' : 'loaded';
+        show(page.events);
+        frame.before = page.older_unavailable && idOf(page.events[0]);
+      } while (frame.before);
+    }
+
+    function stalled(stall) {
+      if (stall.conv !== conv) return;
+      isStalled = stall.stalled;
+      if (isStalled) load(); // the latest of the missed messages may be available
+      show();
+    }
+
+    const event = (event) => event.conv === conv && show([event]);
+    const stop = listen(client, { event, early: event, stalled });
     document.addEventListener('visibilitychange', markRead);
-    read(client, { t: 'history', conv, current: true, room_only: true, limit: 50 }).then((page) => {
-      if (!page) return;
-      upto = Cursor.max(upto, Cursor.parse(firstHead)); // the page leaves out events, such as replies in threads
-      add(page.events);
-      setAuthors(Object.fromEntries((page.authors ?? []).map(({ user, name }) => [user, name])));
-    });
+    load();
     return () => {
-      isMounted = false;
+      loading.abort();
       stop();
       document.removeEventListener('visibilitychange', markRead);
     };
   }, [client, conv, firstHead]);
-  return { messages, authors };
+  return { messages, authors, isIncomplete };
 }
 
 /** Applies edits and deletions to sorted events, and returns the messages that are left. */
