@@ -7,7 +7,7 @@
 //   - No cursor passes a missed event. While one is unavailable, Handlers.Early receives the live events after it.
 //   - Post and Send repeat a message, with the same idempotency key, until the server answers. Messages of one
 //     conversation are accepted in the order given. Read marks are repeated until the server has them.
-//   - A forward of an unavailable message fails with wire.ReasonHistory, so that it holds up no other message.
+//   - Only a forward whose original is unavailable lets later messages overtake it. It is sent after the outage.
 //   - A gap, repetition or wrong order on a connection is reported to Handlers.Violation and repaired from history.
 //   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that
 //     either.

@@ -102,26 +102,22 @@ func TestStalledConversationsLeaveRequestsForOthers(t *testing.T) {
 	})
 }
 
-func TestUnavailableForwardFailsAndHoldsUpNothing(t *testing.T) {
+func TestUnavailableForwardIsRepeatedAndHoldsUpNothing(t *testing.T) {
 	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
 		p, _ := s.welcome(wire.Welcome{})
-		failed := make(chan error, 2)
 		forward := wire.Send{Conv: convA, Forward: wire.Original{Conv: convB, Ref: event.ID{Origin: east, Seq: 1}}}
-		for range 2 {
-			require.NoError(t, c.Post(forward, func(_ *wire.Sent, err error) { failed <- err }))
-		}
+		require.NoError(t, c.Post(forward, func(*wire.Sent, error) {}))
 		post(t, c, convA, "later")
-		next[*wire.Send](p)
-		p.cut()
 
-		p, _ = s.welcome(wire.Welcome{})
+		first := next[*wire.Send](p)
 		start := time.Now()
-		p.send(unavailableHistory(next[*wire.Send](p).ID))
-		refusal := unavailableHistory(next[*wire.Send](p).ID)
-		p.send(refusal)
-		require.Equal(t, "later", next[*wire.Send](p).Text)
+		p.send(unavailableHistory(first.ID))
+		later := next[*wire.Send](p)
+		require.Equal(t, "later", later.Text)
 		require.Zero(t, time.Since(start))
-		require.ErrorIs(t, <-failed, ErrUnanswered, "the lost attempt may have been accepted")
-		require.Equal(t, refusal, <-failed)
+
+		p.send(&wire.Sent{Re: later.ID, Conv: convA, ID: event.ID{Origin: east, Seq: 1}, Stamp: event.Stamp{TS: 1}})
+		require.Equal(t, first.Key, next[*wire.Send](p).Key)
+		require.Positive(t, time.Since(start))
 	})
 }

@@ -38,7 +38,6 @@ type request struct {
 	isJoin      bool      // the answer may also be the announcement of a room
 	isInFlight  bool      // sent on this connection and not answered
 	wasSent     bool      // sent at least once
-	wasRepeated bool      // sent more than once
 	sentAt      time.Time // when it was last sent
 	queuedAt    time.Time
 	node        string // of the latest welcome at queuedAt
@@ -102,7 +101,6 @@ func (q *queue) next(now time.Time) (r *request, wait time.Duration) {
 		}
 
 		r.isInFlight = true
-		r.wasRepeated = r.wasSent
 		r.wasSent = true
 		r.sentAt = now
 		if r.id == 0 {
@@ -134,9 +132,16 @@ func (q *queue) pause(r *request, refusal *wire.Error) {
 	}
 }
 
+// stepAside delays a forward whose original is unavailable, by about as long as it has waited so far. Later messages
+// overtake it, or they would wait for the whole outage.
+func (r *request) stepAside(refusal *wire.Error) {
+	asked := time.Duration(refusal.RetryMS) * time.Millisecond
+	r.notBefore = time.Now().Add(max(asked, minPause) + min(time.Since(r.queuedAt), maxFailureWait))
+	r.isInFlight = false
+}
+
 // takeAnswered removes and returns the request that f answers. A message that was refused temporarily stays in the
-// queue to be sent again, and so does any request that was refused by a rate limit. A forward of an unavailable message
-// doesn't stay, because later messages would wait for the whole outage.
+// queue to be sent again, and so does any request that was refused by a rate limit.
 func (q *queue) takeAnswered(f wire.ServerFrame) *request {
 	i := slices.IndexFunc(q.list, func(r *request) bool { return r.isInFlight && r.id == f.Answers() })
 	if i < 0 {
@@ -146,8 +151,12 @@ func (q *queue) takeAnswered(f wire.ServerFrame) *request {
 	delete(q.sending, r.conv)
 
 	refusal, ok := f.(*wire.Error)
-	isTemporary := ok && refusal.Retryable() && refusal.Reason != wire.ReasonHistory
-	if isTemporary && r.isThrottled && (r.isMessage() || refusal.Code == wire.CodeRateLimited) {
+	if ok && r.isMessage() && refusal.Reason == wire.ReasonHistory {
+		if r.answer != nil {
+			r.stepAside(refusal)
+			return nil
+		}
+	} else if ok && r.isThrottled && refusal.Retryable() && (r.isMessage() || refusal.Code == wire.CodeRateLimited) {
 		q.pause(r, refusal)
 		if r.isMessage() && r.answer != nil {
 			r.isInFlight = false

@@ -97,14 +97,10 @@ func (c *Client) handleAnswer(f wire.ServerFrame) {
 	if r.answer == nil {
 		return
 	}
-
-	switch refusal, isRefused := f.(*wire.Error); {
-	case !isRefused:
-		r.answer(f, nil)
-	case refusal.Reason == wire.ReasonHistory && r.wasRepeated: // an earlier attempt may have been accepted
-		r.fail(refusal)
-	default:
+	if refusal, ok := f.(*wire.Error); ok {
 		r.answer(nil, refusal)
+	} else {
+		r.answer(f, nil)
 	}
 }
 
@@ -114,9 +110,6 @@ func (c *Client) SendFrame(msg []byte) error { return c.put(&request{msg: msg}) 
 // Post queues a message and returns at once. The goroutine that calls the handlers calls answer, unless it is nil,
 // with the result. A message without a key gets one. If the connection is lost, the message is sent again. Messages
 // of one conversation are accepted in the order given.
-//
-// A forward of an unavailable message fails with a *wire.Error whose Reason is wire.ReasonHistory. The error also wraps
-// ErrUnanswered if an earlier attempt may have been accepted. Set f.Key to be able to send it again.
 func (c *Client) Post(f wire.Send, answer func(*wire.Sent, error)) error {
 	if err := refusePlainText(&f); err != nil {
 		return err

@@ -10,6 +10,7 @@ import { SessionState } from './session_state.mjs';
 import { uuid } from './uuid.mjs';
 
 const LATER = new Set(['rate_limited', 'unavailable']);
+const LONGEST_FORWARD_PAUSE = 30_000; // ms between attempts to forward an unavailable message
 
 // system is what the client uses of a browser or of Node.js.
 const system = {
@@ -62,7 +63,7 @@ export class Client {
   #files;
   #session = new SessionState();
   #waiting = []; // {resolve, reject}: called with the next welcome, or when the client ends
-  #sends = new Map(); // conversation -> promise of the last message
+  #sends = new Map(); // conversation -> promise of the end of the last message's turn
   #ended = null; // an error
 
   constructor({ url, token, device = '', calls = false, noRoomReceipts = false, cursors, resume, env = system }) {
@@ -191,10 +192,12 @@ export class Client {
     const frame = { t: 'send', ...message, key: message.key ?? uuid() };
     const before = this.#sends.get(frame.conv) ?? Promise.resolve();
     const start = { at: this.env.now(), node: this.connection.waits.node };
-    const sent = before.catch(() => {}).then(() => this.#sendOnce(frame, start, signal));
-    this.#sends.set(frame.conv, sent);
-    const forget = () => { if (this.#sends.get(frame.conv) === sent) this.#sends.delete(frame.conv); };
-    sent.then(forget, forget);
+    let endTurn;
+    const turn = new Promise((resolve) => { endTurn = resolve; });
+    const sent = before.then(() => this.#sendOnce(frame, start, signal, endTurn));
+    sent.then(endTurn, endTurn);
+    this.#sends.set(frame.conv, turn);
+    turn.then(() => { if (this.#sends.get(frame.conv) === turn) this.#sends.delete(frame.conv); });
     return untilAborted(sent, signal, frame.key);
   }
 
@@ -208,7 +211,7 @@ export class Client {
     return this.#files.url(conv, id, options);
   }
 
-  async #sendOnce(frame, start, signal) {
+  async #sendOnce(frame, start, signal, endTurn) {
     for (;;) {
       await untilAborted(this.connected(), signal, frame.key);
       signal?.throwIfAborted();
@@ -218,8 +221,10 @@ export class Client {
         this.connection.acknowledged(this.env.now() - start.at, this.env.now() - sentAt, start.node);
         return sent;
       } catch (error) {
-        // Later messages would wait behind this forward for the whole outage.
-        if (error.reason === 'history') throw Object.assign(error, { key: frame.key });
+        if (error.reason === 'history') { // later messages would wait behind this forward for the whole outage
+          endTurn();
+          error.retry_ms = (error.retry_ms ?? 0) + Math.min(this.env.now() - start.at, LONGEST_FORWARD_PAUSE);
+        }
         if (LATER.has(error.code)) await untilAborted(this.#pause(error), signal, frame.key);
         else if (error.code !== 'lost') throw error;
       }

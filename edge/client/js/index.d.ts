@@ -254,7 +254,7 @@ export namespace Cursor {
 export class RequestError extends Error {
   /** A protocol error code, `lost`, `closed` or `aborted`. */
   code: string;
-  /** The key of an aborted message or an unavailable forward. Sending it again with this key creates no duplicate. */
+  /** With `aborted`, the message's key. Sending it again with this key can't create a duplicate. */
   key?: string;
   retry_ms?: number;
   /** With `unavailable`, what the request needs: an old message (`history`), or another region's users (`name`). */

@@ -69,18 +69,18 @@ test('stalled conversations leave requests for others', async () => {
   assert.deepEqual(socket.take('history').map(({ conv }) => conv), ['a', 'b', CONV]);
 });
 
-test('an unavailable forward or name fails with its reason, and holds up nothing', async () => {
-  const { client, socket } = await resume();
-  const forward = client.send({ conv: CONV, key: 'k', forward: { conv: CONV, ref: `${US}/1` } });
-  const failed = [
-    assert.rejects(forward, { code: 'unavailable', reason: 'history', key: 'k' }),
-    assert.rejects(client.request({ t: 'add', conv: CONV, users: ['Carol'] }), { reason: 'name' }),
-  ];
+test('an unavailable forward is repeated, an unconfirmed name fails, and neither holds up a message', async () => {
+  const { client, socket, time } = await resume();
+  client.send({ conv: CONV, key: 'k', forward: { conv: CONV, ref: `${US}/1` } });
+  const failed = assert.rejects(client.request({ t: 'add', conv: CONV, users: ['Carol'] }), { reason: 'name' });
   client.send({ conv: CONV, text: 'later' });
   await settle();
 
   await socket.answer('add', { ...UNAVAILABLE, reason: 'name' });
   await socket.answer('send', UNAVAILABLE);
   assert.deepEqual(socket.take('send').map(({ text }) => text), ['later']);
-  await Promise.all(failed);
+  await failed;
+
+  await time.pass(UNAVAILABLE.retry_ms);
+  assert.deepEqual(socket.take('send').map(({ key }) => key), ['k']);
 });
