@@ -18,14 +18,21 @@ import (
 // Newer events may still be readable.
 var ErrOutOfReach = fmt.Errorf("%w: old events are out of reach", shard.ErrUnavailable)
 
-// patience is how long a read that has something to return waits for a region or the database to make progress.
-const patience = time.Second
+// A read that has something to return has this much patience with its sources.
+const (
+	databasePatience = time.Second
+	// regionPatience is longer, because a narrow link takes over a second to report its first progress. A region that
+	// is known to be down fails at once.
+	regionPatience = 2 * time.Second
+	// transferPatience applies once bytes have arrived.
+	transferPatience = 3 * time.Second
+)
 
 // Read is Page for a person, who would rather have some events now than all of them later. The page ends before the
 // first event that is out of reach, and then has IsCut. If no event would be left, the error wraps ErrOutOfReach.
 //
-// Only a read that has nothing to return waits longer than patience. A slow source therefore shortens a page, but the
-// next page still arrives.
+// Only a read that has nothing to return waits for a source that stalls. A slow source therefore shortens a page, but
+// the next page still arrives.
 func (h *History) Read(ctx context.Context, conv event.Conv, q Query) (Page, error) {
 	src := &reachableSources{h: h}
 	page, err := src.read(ctx, conv, q)
@@ -36,14 +43,14 @@ func (h *History) Read(ctx context.Context, conv event.Conv, q Query) (Page, err
 	return page, err
 }
 
-// ReadPromptly is Read for a caller that can respond without the page, so it never waits longer than patience. Of
-// q.Messages, it returns all that are within reach, and lists the others in Page.Skipped.
+// ReadPromptly is Read for a caller that can respond without the page, so it never waits for a stalled source.
+// Of q.Messages, it returns all that are within reach, and lists the others in Page.Skipped.
 func (h *History) ReadPromptly(ctx context.Context, conv event.Conv, q Query) (Page, error) {
 	src := &reachableSources{h: h, wait: waitNever}
 	return src.read(ctx, conv, q)
 }
 
-// waitRule says when a read waits longer than patience.
+// waitRule says when a read waits for a stalled source.
 type waitRule int
 
 const (
@@ -58,7 +65,7 @@ type reachableSources struct {
 	wait waitRule
 
 	hasEvents  bool  // the read is likely to return something without any source
-	hasGivenUp bool  // a source has exceeded patience
+	hasGivenUp bool  // it has stopped waiting for a source
 	olderErr   error // why the events below the history start are out of reach
 	ownErr     error // why the region's database is
 	missingErr error // why the content that is missing from a database is
@@ -85,7 +92,7 @@ func (s *reachableSources) lacksContent() bool { return s.ownErr != nil || s.mis
 
 func (s *reachableSources) pageBelowHistoryStart(ctx context.Context, c *state.View, q Query) (Page, error) {
 	if s.olderErr == nil {
-		ctx, done := s.bound(ctx)
+		ctx, done := s.bound(ctx, regionPatience)
 		defer done()
 
 		page, err := s.h.readFromAnyReplica(ctx, c, q)
@@ -99,7 +106,7 @@ func (s *reachableSources) pageBelowHistoryStart(ctx context.Context, c *state.V
 
 func (s *reachableSources) withOwnContent(ctx context.Context, events []*event.Event) ([]*event.Event, error) {
 	if s.ownErr == nil && slices.ContainsFunc(events, isTrimmed) {
-		ctx, done := s.bound(ctx)
+		ctx, done := s.bound(ctx, databasePatience)
 		defer done()
 
 		restored, err := s.h.withOwnContent(ctx, events)
@@ -113,7 +120,7 @@ func (s *reachableSources) withOwnContent(ctx context.Context, events []*event.E
 
 func (s *reachableSources) resolveTrimmed(ctx context.Context, page Page, q Query) (Page, error) {
 	if !s.lacksContent() && slices.ContainsFunc(page.Events, isTrimmed) {
-		ctx, done := s.bound(ctx)
+		ctx, done := s.bound(ctx, regionPatience)
 		defer done()
 
 		page, s.missingErr = s.h.FindMissing(ctx, page, q)
@@ -126,7 +133,7 @@ func (s *reachableSources) resolveTrimmed(ctx context.Context, page Page, q Quer
 
 // bound returns the context for a request to a source. It is canceled instead of timing out, because the database's
 // circuit breaker must not count a reader's impatience as a failure.
-func (s *reachableSources) bound(parent context.Context) (_ context.Context, done func()) {
+func (s *reachableSources) bound(parent context.Context, patience time.Duration) (_ context.Context, done func()) {
 	if s.wait == waitAlways || (s.wait == waitIfEmpty && !s.hasEvents) {
 		return parent, func() {}
 	}
@@ -142,10 +149,10 @@ func (s *reachableSources) bound(parent context.Context) (_ context.Context, don
 	}
 }
 
-// afterStall calls f whenever the requests with the returned context have made no progress for a time.
+// afterStall calls f if the requests with the returned context show no progress within d, or stall later.
 func afterStall(ctx context.Context, d time.Duration, f func()) (_ context.Context, stop func() bool) {
 	timer := time.AfterFunc(d, f)
-	return progress.WithObserver(ctx, func() { timer.Reset(d) }), timer.Stop
+	return progress.WithObserver(ctx, func() { timer.Reset(transferPatience) }), timer.Stop
 }
 
 func isRefusal(err error) bool { return errors.As(err, new(*state.Refusal)) }

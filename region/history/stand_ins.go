@@ -20,7 +20,7 @@ import (
 // the deletions below that start, and this region has those above.
 
 // standInDelay is how long a region may stall before the next one is asked too. That one can still answer in time.
-const standInDelay = patience / 2
+const standInDelay = regionPatience / 2
 
 // readFromAnyReplica is pageBelowHistoryStart for a person. It asks the history region first, and another replica each
 // time that the previous region fails or stalls. The first page wins.

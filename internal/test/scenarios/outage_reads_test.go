@@ -216,7 +216,7 @@ func TestPeopleReadWhatTheirRegionHasInAPartition(t *testing.T) {
 
 		start := time.Now()
 		r.read(wire.History{})
-		require.Less(t, time.Since(start), 1100*time.Millisecond, "in virtual time, before the cut is noticed")
+		require.Less(t, time.Since(start), 2100*time.Millisecond, "in virtual time, before the cut is noticed")
 		r.testOutage(w.Heal)
 	})
 }
@@ -268,7 +268,7 @@ func TestPeopleReadRecentMessagesWhileTheDatabaseIsSilent(t *testing.T) {
 }
 
 func TestSlowHistoryRegionOnlyShortensAPage(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}, Delay: 600 * time.Millisecond}, func(t *testing.T, w *world) {
+	run(t, worldtest.Config{Regions: []string{"aa", "bb"}, Delay: 1100 * time.Millisecond}, func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		r.writeFresh()
 
