@@ -56,6 +56,9 @@ func WriteError(w http.ResponseWriter, e *wire.Error) { api.WriteError(w, e) }
 
 // ResolveUser implements api.Server.
 func (s *Server) ResolveUser(ctx context.Context, name string) (string, error) {
+	if home, err := s.region.Homes.KnownHome(ctx, name); err == nil && home != "" {
+		return name, nil
+	}
 	return s.region.Bindings.ResolveUser(ctx, name)
 }
 

@@ -1,6 +1,6 @@
 // Package homes decides which region serves a user.
 //
-//   - Homes signs users in, and registers new ones.
+//   - Homes signs users in, registers new ones, and finds the homes of new members.
 //   - Moves moves a user to another home while they stay connected.
 //   - FollowPolicy decides whose home moves to the region through which they connect.
 //   - Standby gives this region's standby replicas of its users' conversations.

@@ -6,11 +6,8 @@ import (
 	"errors"
 	"fmt"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -217,28 +214,6 @@ func (h *Homes) recordHome(ctx context.Context, u *logpb.UserHome) (string, erro
 	}
 	return result.Home, nil
 }
-
-// ResolveMembers returns users as members, with their home regions. If a user is unknown, the error is a Refusal.
-func (h *Homes) ResolveMembers(ctx context.Context, users []string, role string) ([]event.Member, error) {
-	members := make([]event.Member, len(users))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(maxHomeLookups)
-	for i, user := range users {
-		group.Go(func() error {
-			home, err := h.Home(ctx, user)
-			if err == nil && home == "" {
-				err = &state.Refusal{Code: state.NotFound, Message: fmt.Sprintf("user %s is not registered", user)}
-			}
-			members[i] = event.Member{User: user, Home: home, Role: role}
-			return err
-		})
-	}
-
-	return members, group.Wait()
-}
-
-// maxHomeLookups bounds parallel lookups of homes.
-const maxHomeLookups = 16
 
 // RegisterLocally registers an existing user with this region as home, without asking the other regions.
 func (h *Homes) RegisterLocally(ctx context.Context, user string) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -39,7 +40,14 @@ func refusal(code state.Code, format string, args ...any) error {
 func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error {
 	e := &wire.Error{Re: id, Conv: conv}
 	var refused *state.Refusal
+	var unconfirmed *homes.UnconfirmedError
 	switch {
+	case errors.As(err, &unconfirmed):
+		s.Log.Info("request failed temporarily", "err", err)
+		e = unavailableIn(id, conv, fmt.Sprintf(
+			"Can't look up %q while a region is unreachable. Check the username, or try again later.",
+			unconfirmed.Name))
+		e.Reason = wire.ReasonName
 	case errors.As(err, &refused) && refused.Code != state.Moved && refused.Code != state.BacklogFull:
 		e.Code = string(refused.Code)
 		e.Message = refused.Message

@@ -27,6 +27,9 @@ const maxDirectoryLookups = 20
 // Unlike Bindings.ResolveUser, it lists nobody whom the directory hides. It finds a hidden user only by their whole
 // username: as typed, in lowercase, or in the only spelling that exists.
 //
+// With isRegistered as exists, it never guesses: a name that may be a username in an unreachable region is a
+// homes.UnconfirmedError, even if it matches somebody here.
+//
 // For a service, all matching is case-sensitive.
 type nameResolver struct {
 	*Session
@@ -218,7 +221,7 @@ func (s *Session) usernames(ctx context.Context, names ...string) ([]string, err
 
 // isRegistered reports whether any region knows a user.
 func (s *Session) isRegistered(ctx context.Context, user string) (bool, error) {
-	home, err := s.Region.Homes.Home(ctx, user)
+	home, err := s.Region.Homes.Find(ctx, user)
 	return home != "", err
 }
 

@@ -1,0 +1,127 @@
+package scenarios
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// These tests ask in a region other than aa, which assigns all homes and therefore knows them.
+
+// inPartitions runs a test with a silent link between two regions, and with one that refuses connections.
+func inPartitions(t *testing.T, test func(t *testing.T, w *world, cut func())) {
+	t.Run("silent", func(t *testing.T) {
+		run(t, twoRegions, func(t *testing.T, w *world) { test(t, w, func() { w.Cut("aa", "bb") }) })
+	})
+	t.Run("refused", func(t *testing.T) {
+		run(t, twoRegions, func(t *testing.T, w *world) { test(t, w, func() { w.Split(w.aa.nodes.Nodes...) }) })
+	})
+}
+
+func TestKnownUsernamesWorkInAPartition(t *testing.T) {
+	inPartitions(t, func(t *testing.T, w *world, cut func()) {
+		ann, anna, amy := w.aa.user("ann"), w.aa.user("anna"), w.aa.user("amy")
+		abe, ada := w.aa.user("abe"), w.aa.user("ada")
+		ben, bea := w.bb.user("ben"), w.bb.user("bea")
+		ann.CreateRoom("tea", anna, amy, ada, ben)
+		abe.CreateRoom("without ben", bea)
+		create := func(f wire.Create) event.Conv {
+			c, err := ben.Create(w.ctx, f)
+			require.NoError(t, err)
+			return c.ID
+		}
+
+		cut()
+		began := time.Now()
+		direct := create(wire.Create{Kind: event.ConvDM, Members: []string{"ann"}})
+		group := create(wire.Create{Kind: event.ConvGroup, Members: []string{"anna", "bea"}})
+		room := create(wire.Create{Kind: event.ConvRoom, Name: "new", Members: []string{"amy"}})
+		require.NoError(t, ben.Add(w.ctx, room, "abe"))
+		require.Regexp(t, "^200",
+			w.bb.overHTTP("ben", http.MethodPost, "/v1/conversations/@ada/messages", map[string]any{"text": "hello"}))
+		require.Less(t, time.Since(began), 2*time.Second, "in virtual time, nothing has waited for aa")
+		for _, conv := range []event.Conv{direct, group, room} {
+			ben.Say(conv, "hello")
+		}
+
+		w.Heal()
+		ann.WaitFor(direct, "hello")
+		anna.WaitFor(group, "hello")
+		amy.WaitFor(room, "hello")
+		abe.WaitFor(room, "hello")
+		ada.WaitFor(event.Direct("ada", "ben"), "hello")
+	})
+}
+
+func TestNoNameIsGuessedInAPartition(t *testing.T) {
+	inPartitions(t, func(t *testing.T, w *world, cut func()) {
+		ben, other := w.bb.user("ben"), w.aa.nodes.SignIn("Bea")
+		room := "/v1/conversations/" + ben.CreateRoom("tea", w.bb.user("bea")).String()
+		refusal := func(method, path string, body map[string]any) string {
+			began := time.Now()
+			response := w.bb.overHTTP("ben", method, path, body)
+			require.Regexp(t, `^503 .*"reason":"name"`, response)
+			require.Less(t, time.Since(began), 3*time.Second, "in virtual time")
+			return response
+		}
+
+		cut()
+		for _, name := range []string{"Bea", "Nobody"} {
+			response := refusal(http.MethodPost, "/v1/conversations",
+				map[string]any{"kind": "dm", "members": []string{name}, "display_names": true})
+			require.Contains(t, response, `\"`+name+`\"`)
+			require.NotContains(t, response, "bea", "the directory may hide her")
+		}
+		refusal(http.MethodPost, room+"/members", map[string]any{"users": []string{"bea", "Bea"}})
+		refusal(http.MethodDelete, room+"/members/BEA", nil)
+
+		w.Heal()
+		w.WaitLinked()
+		direct, err := ben.Create(w.ctx, wire.Create{Kind: event.ConvDM, Members: []string{"Bea"}})
+		require.NoError(t, err)
+		ben.Say(direct.ID, "hello")
+		other.WaitFor(direct.ID, "hello")
+	})
+}
+
+func TestAConversationFromAPartitionFollowsItsMember(t *testing.T) {
+	for name, leave := range map[string]func(*world){
+		"move": func(w *world) {
+			go func() { _ = w.aa.tryRehome("ann", "bb") }() // ends only when cc has the new home too
+			w.bb.waitForSignIn("ann", "", "bb")
+		},
+		"failover": func(w *world) {
+			w.addStandby()
+			w.waitForStandbyOf("ann")
+			w.aa.stop()
+			w.bb.waitForSignIn("ann", "", "bb")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+				cat := w.cc.user("cat")
+				w.aa.user("ann").CreateRoom("tea", cat)
+				w.WaitLinked()
+
+				w.Isolate("cc")
+				leave(w)
+				direct, err := cat.Create(w.ctx, wire.Create{Kind: event.ConvDM, Members: []string{"ann"}})
+				require.NoError(t, err)
+				cat.Say(direct.ID, "hello")
+
+				w.Heal()
+				w.WaitLinked()
+				ann := w.bb.user("ann")
+				require.Equal(t, []string{"hello"}, ann.Messages(direct.ID))
+				ann.Say(direct.ID, "hello to you")
+				cat.WaitFor(direct.ID, "hello to you")
+			})
+		})
+	}
+}
