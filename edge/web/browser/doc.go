@@ -23,6 +23,7 @@
 //	app           the example app, built from the packed JavaScript client and on its own origin, for make check-app
 //	engines       the core in Chromium, Firefox and WebKit, for make check-engines
 //	network       distant, silent and intercepted networks, upgrades and pushes, for make check-web
+//	outage        real regions whose old messages are unavailable; in full in make check-web
 //	screens       accessibility and speed, for make check-web
 //
 // person.mjs performs what a user does. scripted.mjs is a server that tests control. Except for screens, tests compare
