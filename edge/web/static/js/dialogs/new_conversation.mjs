@@ -27,8 +27,7 @@ export function newConversation(client, onOpen, isPublic = false) {
   // A repeat of the same words, after an answer was lost, makes no second room.
   const changed = () => { key = uuid(); };
   changed();
-  const box = dialog('New conversation', form('Create', async () => {
-    const typed = await client.profiles.namesIn(whom.input.value);
+  const box = dialog('New conversation', form('Create', () => whom.withNames(async (typed) => {
     const members = typed.length > 1 ? typed.filter((user) => user !== client.me) : typed;
     const room = entered(name, 'name');
     const isEncryptedGroup = isEncrypted && !room && members.length > 1;
@@ -50,6 +49,6 @@ export function newConversation(client, onOpen, isPublic = false) {
       : await client.create({ ...fields, members, encrypted: isEncrypted || undefined });
     box.close();
     onOpen(id);
-  }, whom.el, name.el, ...toggles, client.encrypted.isAvailable && encryption, zones.length > 0 && residency.el));
+  }), whom.el, name.el, ...toggles, client.encrypted.isAvailable && encryption, zones.length > 0 && residency.el));
   box.addEventListener('input', changed);
 }

@@ -23,10 +23,10 @@ const SEARCH_FROM = 10; // members
 export function membersTab(client, c) {
   if (c.isGroup) return memberList(client, c);
   const names = people(client, 'Add people', 'Separate names with commas.', { required: true });
-  const add = form('Add', async () => {
-    await client.add(c.id, await client.profiles.namesIn(names.input.value));
+  const add = form('Add', () => names.withNames(async (typed) => {
+    await client.add(c.id, typed);
     names.input.value = '';
-  }, names.el);
+  }), names.el);
   const sections = [inviteLinks(client, c), memberList(client, c), bans(client, c)];
   return {
     el: h('div', {}, add, sections.map(({ el }) => el)),

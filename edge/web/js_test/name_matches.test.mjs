@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { nameMatches } from '../static/js/state/name_matches.mjs';
+import { Tab } from './fake.mjs';
+
+const found = (...users) => ({ t: 'profiles', users: users.map((user) => ({ user })) });
+
+for (const [what, name, directory, users, message] of [
+  ['offers the directory’s matches and fellow members', 'Bob', found('bobby'), ['bobby', 'bob'], /Select who/],
+  ['offers fellow members without a directory', 'Bob', { t: 'error', code: 'forbidden' }, ['bob'], /Select who/],
+  ['is not offered again', 'dave', found('dave'), [], /“dave” is in a region that can’t be reached/],
+  ['may have no matches', 'Zoe', found(), [], /Check the username/],
+]) {
+  test(`a name that the server can’t look up ${what}`, async () => {
+    const t = await Tab.start();
+    await t.open();
+    t.conv.listed = [{ user: 'alice' }, { user: 'bob' }];
+    const members = ['region', name];
+    const failed = t.client.create({ kind: 'group', members }).catch((error) => nameMatches(t.client, error, members));
+    await t.socket.answer('create', {
+      t: 'error', code: 'unavailable', reason: 'name', message: `Can't look up "${name}" in a region.`,
+    });
+    await t.socket.answer('find', directory);
+
+    const matches = await failed;
+    assert.equal(matches.name, name);
+    assert.deepEqual(matches.people.map(({ user }) => user), users);
+    assert.match(matches.message, message);
+    assert.deepEqual(t.socket.take('create'), [], 'only the user picks');
+  });
+}

@@ -1,0 +1,45 @@
+// While a region is unreachable, the server accepts only exact usernames that it knows. For any other name, the user
+// picks one of the people whom it may mean.
+
+import { fold } from '../shared/fold.mjs';
+
+/** @import { Client } from './client.mjs' */
+
+/** @typedef {{user: string, name?: string}} Person */
+
+const MOST = 8; // people offered
+
+/**
+ * Returns the name that the server couldn't look up, the people to offer instead, and what to tell the user. It
+ * returns null for any other failure.
+ * @param {Client} client
+ * @param {any} error of a request
+ * @param {string[]} names in that request
+ * @returns {Promise<{name: string, people: Person[], message: string} | null>}
+ */
+export async function nameMatches(client, { reason, message }, names) {
+  const name = reason === 'name' && names.find((typed) => message.includes(`"${typed}"`));
+  if (!name) return null;
+
+  /** @type {Person[]} */
+  const listed = await client.profiles.find(name).catch(() => []); // the directory may be off
+  const people = new Map([...listed, ...membersLike(client, name)].map((person) => [person.user, person]));
+  const problem = people.delete(name) ? `“${name}” is in a region that can’t be reached right now.`
+    : `Can’t look up “${name}” while a region is unreachable.`;
+  const advice = people.size > 0 ? 'Select who you meant, or try again later.'
+    : 'Check the username, or try again later.';
+  return { name, people: [...people.values()].slice(0, MOST), message: `${problem} ${advice}` };
+}
+
+/**
+ * Returns the loaded members of the user's conversations whose username, or a word of whose name, starts with a text.
+ * @param {Client} client
+ * @param {string} text
+ * @returns {Person[]}
+ */
+function membersLike(client, text) {
+  const matches = (/** @type {string} */ word) => fold(word).startsWith(fold(text));
+  const users = new Set(client.list().flatMap((c) => c.listed).map(({ user }) => user));
+  return [...users].map((user) => ({ user, ...client.profiles.known.get(user) }))
+    .filter(({ user, name = '', deactivated }) => !deactivated && [user, ...name.split(' ')].some(matches));
+}
