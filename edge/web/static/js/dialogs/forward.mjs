@@ -5,22 +5,49 @@ import { fold } from '../shared/fold.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
+import { nameMatches } from '../state/name_matches.mjs';
+import { awaitsOriginal } from '../state/outbox.mjs';
 import { KEEP_TYPING } from '../state/profiles.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { field } from './controls.mjs';
 import { remarks } from '../views/view_text.mjs';
+import { ORIGINAL_UNAVAILABLE } from '../views/view_unsent.mjs';
+
+/** @import { Client } from '../state/client.mjs' */
+/** @import { Forward } from '../state/forwards.mjs' */
 
 const MOST = 50; // conversations and people listed
 const USERNAME = /^[\w.:@-]{1,64}$/;
+const SPOKEN = { 'Sending…': 'Sending', 'Waiting…': 'Waiting to send', Retry: 'Retry sending' }; // by a button's label
 
 /**
  * A room, or a person with whom there may be no conversation yet.
  * @typedef {{key: string, title: string, conv?: string, user?: string, isEncrypted?: boolean}} Target
  */
 
+/**
+ * Returns what the row of a target says about its copy of the message.
+ * @param {Client} client
+ * @param {Forward | null | undefined} copy null until it is in the outbox, and undefined if there is none
+ * @returns {{label: string, note?: string, canSend?: boolean, canCancel?: boolean}}
+ */
+function progressOf({ connection, outbox }, copy) {
+  if (copy === undefined) return { label: 'Send', canSend: true };
+  if (copy === null) return { label: 'Sending…' };
+  if (copy.isSent) return { label: 'Sent' };
+  if (!outbox.items.includes(copy)) { // another tab has sent or canceled it
+    return { label: 'Send', note: 'Check the conversation before you send this again.', canSend: true };
+  }
+
+  if (copy.state === 'failed') return { label: 'Retry', note: `Not sent. ${copy.error}`, canSend: true };
+  if (awaitsOriginal(copy)) return { label: 'Waiting…', note: ORIGINAL_UNAVAILABLE, canCancel: true };
+  return connection.state === 'online' ? { label: 'Sending…' } : { label: 'Waiting…', note: 'Waiting for connection…' };
+}
+
 export function forward(client, c, item) {
   const { me, profiles } = client;
-  const states = new Map(); // key of a target -> "Sending…" or "Sent"
+  const copies = new Map(); // key of a target -> its copy: see progressOf
+  let offered = []; // the users whom the search may mean, if the server couldn't look it up
   const order = new Map(); // key of a target -> its place, which stays while the dialog is open
   const directory = new Lookup(client, (text) => profiles.search(text));
   const problem = h('p', { class: 'problem', role: 'alert' });
@@ -29,6 +56,7 @@ export function forward(client, c, item) {
   const search = field('To', '', {
     type: 'search', autofocus: true, placeholder: c.zone ? 'Search rooms' : 'Search rooms and people', dir: 'auto',
     oninput: () => {
+      offered = [];
       directory.search((!c.zone && !c.isEncrypted && typed()) || null);
       update();
     },
@@ -37,31 +65,52 @@ export function forward(client, c, item) {
 
   /** @param {Target} target */
   const send = async ({ key, conv, user }) => {
-    if (states.has(key)) return;
+    const copy = copies.get(key);
+    if (!progressOf(client, copy).canSend) return;
     setText(problem, '');
-    states.set(key, 'Sending…');
+    if (client.outbox.items.includes(copy)) {
+      client.retry(copy.key);
+      return;
+    }
+
+    copies.set(key, null);
     update();
     try {
-      await client.forward(c, item, conv ?? await client.create({ kind: 'dm', members: [user] }));
-      states.set(key, 'Sent');
+      copies.set(key, await client.forward(c, item, conv ?? await client.create({ kind: 'dm', members: [user] })));
     } catch (error) {
-      states.delete(key);
-      if (box.isConnected) setText(problem, error.message);
+      const matches = await nameMatches(client, error, [user]);
+      offered = matches?.people.map((match) => match.user) ?? [];
+      copies.delete(key);
+      if (box.isConnected) setText(problem, (matches ?? error).message);
       else client.on.notice(`Couldn’t forward the message. ${error.message}`);
     }
     update();
   };
+  /** @param {Target} target */
+  const cancel = ({ key }) => {
+    client.forwards.cancel(copies.get(key).key, (warning) => setText(problem, warning));
+    copies.delete(key);
+    search.input.focus();
+    update();
+  };
   const rows = new Rows(list, {
-    face: (to) => ({ ...to, picture: to.user ? profiles.of(to.user).picture : '', state: states.get(to.key) }),
-    make: ({ picture, state, ...to }) => h('li', {},
+    face: (to) => ({
+      ...to, picture: to.user ? profiles.of(to.user).picture : '', ...progressOf(client, copies.get(to.key)),
+    }),
+    make: ({ picture, label, note, canSend, canCancel, ...to }) => h('li', {},
       avatar(to.user ?? to.title, to.user ? 'person' : 'room', '', { name: to.title, picture }),
       h('span', { class: 'member' }, h('strong', { class: to.isEncrypted && 'encrypted' }, h('bdi', {}, to.title)),
         to.isEncrypted ? h('span', { class: 'meta' }, to.user ? 'Direct message' : 'Room')
-          : to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user)),
+          : to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user),
+        note && h('span', { class: 'meta', role: 'alert' }, note)),
       h('button', {
-        class: 'link', type: 'button', 'aria-disabled': String(Boolean(state)), onclick: () => send(to),
-        'aria-label': `${state === 'Sent' ? state : 'Send'} to ${to.title}${to.isEncrypted ? ', encrypted' : ''}`,
-      }, state ?? 'Send')),
+        class: 'link', type: 'button', 'aria-disabled': String(!canSend), onclick: () => send(to),
+        'aria-label': `${SPOKEN[label] ?? label} to ${to.title}${to.isEncrypted ? ', encrypted' : ''}`,
+      }, label),
+      canCancel && h('button', {
+        class: 'link', type: 'button', 'aria-label': `Cancel forwarding to ${to.title}`,
+        onclick: ({ detail }) => detail < 2 && cancel(to), // not the end of a double click on Send
+      }, 'Cancel')),
   });
 
   /** @returns {Target} */
@@ -83,7 +132,7 @@ export function forward(client, c, item) {
     if (c.zone || c.isEncrypted) return found; // a new direct conversation is in no zone, and not encrypted
     const known = new Set(client.list().filter((to) => to.member).map((to) => targetOf(to).key));
     const members = c.people.map(({ user }) => user).filter((user) => words.length > 0 && matches(person(user)));
-    const users = new Set([...members, ...directory.results.map(({ user }) => user)]);
+    const users = new Set([...members, ...offered, ...directory.results.map(({ user }) => user)]);
     // The directory may be off, or list only contacts.
     if (found.length + users.size === 0 && !directory.isLoading && USERNAME.test(typed())) users.add(typed());
     return [...found, ...[...users].map(person).filter(({ key, user }) => !known.has(key) && !profiles.of(user).bot)];
@@ -104,5 +153,8 @@ export function forward(client, c, item) {
     item.files && !c.isEncrypted && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);
   update();
   box.addEventListener('close', client.onChange(update));
+  box.addEventListener('close', client.onFrame('event', ({ from, key }) => { // also of a copy that another tab sent
+    for (const copy of copies.values()) if (copy && from === me && key === copy.key) copy.isSent = true;
+  }));
   client.directory.listAll().then(() => { if (box.isConnected) update(); });
 }

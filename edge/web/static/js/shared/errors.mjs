@@ -7,6 +7,7 @@ import { isFinalStatus } from '../../../../client/js/uploads.mjs';
  * @typedef {object} Failure an error of the client protocol, or "lost" if the connection ended first
  * @property {string} [code]
  * @property {string} [message]
+ * @property {string} [reason]
  */
 
 /**
@@ -188,8 +189,9 @@ const BY_ACTION = {
  * @param {string | null} [blocked] what to say if a direct conversation rejects the request, which means a block
  * @returns {string}
  */
-export function explain({ code = '', message = '' }, request = {}, blocked = null) {
+export function explain({ code = '', message = '', reason }, request = {}, blocked = null) {
   const action = actionOf(request);
+  if (action === 'report' && reason === 'history') return 'This message is temporarily unavailable. Report it later.';
   const canBeAboutZone = code === 'unavailable' || (code === 'forbidden' && ZONED_ACTIONS.includes(action));
   if (canBeAboutZone && isForUsers(message)) return message;
   const canBeBlocked = action !== 'delete' && ['send', 'pin', 'unpin'].includes(request.t ?? '');

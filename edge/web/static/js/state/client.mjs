@@ -14,6 +14,7 @@ import { Effects, lacksMembers, LISTED } from './effects.mjs';
 import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
 import { Files } from './files.mjs';
+import { Forwards } from './forwards.mjs';
 import { Log } from './log.mjs';
 import { ACTIVE, addressed, calls } from '../shared/mentions.mjs';
 import { Hails } from './hails.mjs';
@@ -91,6 +92,7 @@ export class Client {
     this.effects = new Effects();
     this.pages = new Pages(this);
     this.sender = new Sender(this);
+    this.forwards = new Forwards(this, env.random);
     this.marks = new Marks(this);
     this.profiles = new Profiles(this, env);
     this.files = new Files(this, env);
@@ -300,14 +302,16 @@ export class Client {
   }
 
   // forward sends a message of c to another conversation. The server names the author of the original.
-  // Into an encrypted conversation it goes as a copy.
+  // Into an encrypted conversation it goes as a copy. It returns the item of the outbox.
   async forward(c, { id, text, files, forwarded, event }, conv) {
     const message = { conv, text, files, forwarded: forwarded || event.from };
     if (isEncrypted(conv)) message.files = await (await this.encrypted.load()).files.copy(c.id, files, conv);
     else if (c.isEncrypted) throw new Error('This message can only be forwarded to encrypted conversations.');
     else message.forward = { conv: c.id, ref: id };
-    this.outbox.add(message);
+    const lacksOriginal = message.forward && this.forwards.isAwaited(message.forward);
+    const item = this.outbox.add(message, { lacksOriginal });
     this.sender.flush();
+    return item;
   }
 
   retry(key) {

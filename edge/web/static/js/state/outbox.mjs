@@ -3,7 +3,7 @@
 //
 // One send of a conversation is under way at a time, so that a refusal of one can never let
 // a later one overtake it. What may have left is sent again with the same key, so that
-// however often it is sent, it is said once.
+// however often it is sent, it is said once. Only a forward whose original is unavailable lets later messages pass.
 
 const MOST = 500;
 // A region remembers a key for 24 hours. After that a repeat could be a second message.
@@ -18,6 +18,12 @@ const byAge = (a, b) => a.at - b.at || a.n - b.n;
 
 /** Reports whether an item has files that aren't uploaded. */
 export const lacksFiles = ({ files }) => Boolean(files?.some(({ id }) => !id));
+
+/**
+ * Reports whether an item is a forward that waits until its original is available: see forwards.mjs.
+ * @param {{state: string, lacksOriginal?: boolean}} item
+ */
+export const awaitsOriginal = ({ state, lacksOriginal }) => state === 'queued' && Boolean(lacksOriginal);
 
 /** Returns the item for what is stored. Attachments finds out whether its files are still being uploaded. */
 function fromStored(stored) {
@@ -73,7 +79,7 @@ export class Outbox {
   /** Returns the item of a conversation whose turn it is. */
   #next(conv) {
     const waiting = this.waitingForUploads(conv);
-    return this.of(conv).find((item) => item.state !== 'failed' && !waiting.has(item));
+    return this.of(conv).find((item) => item.state !== 'failed' && !waiting.has(item) && !awaitsOriginal(item));
   }
 
   /**
@@ -140,6 +146,19 @@ export class Outbox {
     return item.state === 'queued' ? item : undefined;
   }
 
+  /**
+   * Returns an item as it is stored now, unless it is gone. The event for another tab's change may come late.
+   * @param {string} key
+   */
+  refresh(key) {
+    const item = this.items.find((i) => i.key === key);
+    if (!item) return undefined;
+
+    const stored = this.storeOf(item.conv).get(this.#name(key));
+    this.follow(this.#name(key), stored);
+    return stored ? item : undefined;
+  }
+
   #dropRemoved() {
     this.items = this.items.filter((item) => !this.#removed.has(item) || item.state === 'sending');
   }
@@ -169,6 +188,7 @@ export class Outbox {
       busy.add(item.conv);
       if (this.held.has(item)) continue;
       item.wait.attempt = date;
+      if (item.forward) item.attemptsInDoubt = (item.attemptsInDoubt ?? Number(item.tried > 0)) + 1;
       Object.assign(item, { state: 'sending', tried: item.tried || date, left: item.tried ? null : now });
       const { conv, key, kind, text, ref, thread, inThread, mentions, files, forward } = item;
       out.push({ t: 'send', conv, key, kind, text, ref, thread, in_thread: inThread, mentions, files: files?.map(({ id }) => ({ id })), forward });
@@ -182,6 +202,7 @@ export class Outbox {
     const { state, wait } = this.items.find((i) => i.key === key && !this.#foreign.has(i)) ?? {};
     const date = this.date();
     if (wait && state !== 'failed') this.onAcknowledged(date - wait.since, date - wait.attempt, wait.node);
+    for (const item of this.items) if (item.key === key) item.isSent = true;
     return this.settle(key);
   }
 
@@ -197,9 +218,13 @@ export class Outbox {
 
   // refused notes an error: some mean "later", the others are final until the user asks for
   // another try. It returns how long to wait before the next take. During an outage, other conversations don't wait.
-  refused(key, { code, message, retry_ms: wait = 1000 }, hasOutage = false) {
+  refused(key, { code, reason, message, retry_ms: wait = 1000 }, hasOutage = false) {
     const item = this.items.find((i) => i.key === key);
     if (item?.state !== 'sending' && item?.state !== 'queued') return 0; // another tab has got further
+    if (item.forward && code === 'unavailable' && reason === 'history') {
+      this.#awaitOriginal(item);
+      return 0;
+    }
     if (!LATER.has(code)) {
       const hasLostFiles = code === 'not_found' && Boolean(item.files) && !item.forwarded;
       Object.assign(item, { state: 'failed', tried: 0, error: message, hasLostFiles });
@@ -213,6 +238,14 @@ export class Outbox {
     }
     this.holdUntil = Math.max(this.holdUntil, this.now() + wait);
     return this.holdUntil - this.now();
+  }
+
+  /** Sets a forward aside after an attempt that had no effect. If none had any, it can wait beyond REMEMBERED. */
+  #awaitOriginal(item) {
+    item.state = 'queued';
+    this.refresh(item.key);
+    const attemptsInDoubt = Math.max(0, item.attemptsInDoubt - 1);
+    this.change(item, { lacksOriginal: true, attemptsInDoubt, tried: attemptsInDoubt > 0 ? item.tried : 0 });
   }
 
   // lost: the connection is gone, and with it the answers under way.

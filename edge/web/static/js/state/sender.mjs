@@ -13,9 +13,10 @@ export class Sender {
 
   // flush sends what may go out now.
   flush() {
-    const { attachments, connection, outbox, on } = this.client;
+    const { attachments, connection, forwards, outbox, on } = this.client;
     attachments.update();
     if (connection.state === 'online') for (const frame of outbox.take()) this.#send(frame);
+    forwards.update();
     on.changed();
   }
 
@@ -78,7 +79,7 @@ export class Sender {
       error.message = client.explain(error, { t, ...said });
       const wait = client.outbox.refused(said.key, error, client.connection.hasOutage);
       if (wait > 0) this.#flushAfter(wait);
-      else this.#strand(said.conv, error);
+      else if (error.code !== 'unavailable') this.#strand(said.conv, error);
     }
     this.flush();
   }

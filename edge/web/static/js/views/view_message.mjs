@@ -88,7 +88,7 @@ export function draw(f, on) {
   if (f.type === 'failed') return h('li', { class: 'notice' }, refused(f, on, `Couldn’t ${f.what}${f.text ? ` “${f.text}”` : ''}.`));
   const { mine, unsent } = f;
   const isEarly = unsent?.state === 'early'; // it came over a direct connection, and looks as its copy in the log will
-  const isRefused = unsent?.state === 'failed' || unsent?.state === 'unconfirmed';
+  const isRefused = unsent?.state === 'failed' || unsent?.state === 'unconfirmed' || unsent?.awaitsOriginal;
   const isPending = unsent && !isEarly;
   const classes = ['msg', mine && 'mine', !f.room && 'direct', f.group && 'group', f.followed && 'followed', f.calls && 'calls', (isPending || f.changing) && 'pale', isRefused && 'refused',
     unsent?.state === 'uploading' && 'uploading'];

@@ -3,13 +3,17 @@
 import { h, icon } from '../shared/dom.mjs';
 import { bytes, clip } from '../shared/format.mjs';
 import { needsFiles } from '../state/attachments.mjs';
-import { lacksFiles } from '../state/outbox.mjs';
+import { awaitsOriginal, lacksFiles } from '../state/outbox.mjs';
 import { measure, shownName } from './view_files.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 
 /** @typedef {ReturnType<typeof unsentFace>} Face */
 /** @typedef {ReturnType<typeof unsentHandlers>} Handlers */
+
+/** Why a forwarded message waits. */
+export const ORIGINAL_UNAVAILABLE = 'Not sent yet. The original is temporarily unavailable, '
+  + 'and will be forwarded when it’s back.';
 
 /** @type {Record<string, string>} */
 const ACTIONS = {
@@ -29,6 +33,7 @@ const link = (label, onclick) => h('button', { class: 'link unsent-action', type
 export const unsentHandlers = (client) => ({
   retry: (/** @type {string} */ key) => client.retry(key),
   discard: (/** @type {string} */ key) => client.discard(key),
+  cancelForward: (/** @type {string} */ key) => client.forwards.cancel(key),
   replaceFiles: (/** @type {string} */ key, /** @type {File[]} */ files) => {
     try {
       for (const upload of client.attachments.replace(key, files)) measure(upload);
@@ -53,6 +58,7 @@ export function unsentFace(item, client) {
     what: ACTIONS[kind],
     text: text && clip(text, 240),
     status: statusOf(item, client),
+    awaitsOriginal: awaitsOriginal(item),
     needsFiles: needsFiles(item),
     canRetry: !lacksFiles(item) || client.files.of(batch).length > 0,
   };
@@ -114,6 +120,9 @@ export function showProgress(el, { files }) {
  */
 export function sending({ at, unsent }, on) {
   if (unsent.state === 'failed') return refused(unsent, on);
+  if (unsent.awaitsOriginal) {
+    return [h('span', {}, ORIGINAL_UNAVAILABLE), link('Cancel', () => on.cancelForward(unsent.id))];
+  }
   if (unsent.state === 'early') return h('time', {}, at);
   if (unsent.state === 'unconfirmed') {
     return h('span', { class: 'problem' }, 'Not confirmed. This came directly, and isn’t in your history.');
