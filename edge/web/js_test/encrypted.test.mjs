@@ -208,6 +208,22 @@ test('forwarding encrypts a copy, and never leads out of encryption', async (t) 
   assert.deepEqual([text, forwarded], ['secret', 'carol']);
 });
 
+test('a search has the recent matches while older messages are unavailable, and then all', async (t) => {
+  const { bob, id, start } = await room(t);
+  const tab = await start();
+  const [old, recent] = [await bob.send(id, 'old tea'), await bob.send(id, 'new tea')];
+  const find = async (...responses) => {
+    const found = tab.client.request({ t: 'search', conv: id, query: 'tea', limit: 20 });
+    for (const response of responses) await tab.socket.frame({ re: (await tab.sent('history')).id, ...response });
+    const { results, incomplete = false } = await found;
+    return [results.map(({ event }) => event.text), incomplete];
+  };
+
+  const cut = { t: 'page', events: [recent], more: true, older_unavailable: true };
+  assert.deepEqual(await find(cut, { t: 'error', code: 'unavailable', message: 'down' }), [['new tea'], true]);
+  assert.deepEqual(await find({ t: 'page', events: [old], more: false }), [['new tea', 'old tea'], false]);
+});
+
 test('a search reads the history, and its words stay in the client', async (t) => {
   const { server, alice, bob, id, start } = await room(t);
   const tab = await start();

@@ -108,12 +108,14 @@ test('the keyboard reaches the filters and the entries, and keeps its place as t
 test('the view says when it is incomplete, has failed or is offline', async () => {
   const { world, alice, page, button, rows } = await start(1);
   await button('Activity, 1 unread').waitFor();
-  world.response = { t: 'error', code: 'unavailable', message: 'no leader' };
+  world.response = { t: 'error', code: 'internal', message: 'a defect' };
   await button('Activity, 1 unread').click();
   await page.getByText('Couldn’t load activity.').waitFor();
   world.response = { incomplete: true };
   await button('Retry').click();
   await page.getByText('Some activity is temporarily unavailable.').waitFor();
+  world.response = {};
+  await page.getByText('Some activity is temporarily unavailable.').waitFor({ state: 'hidden' });
   alice.cut();
   await page.getByText('Activity will update when you’re back online.').waitFor();
   assert.equal(await rows.count(), 1);

@@ -79,12 +79,15 @@ test('the directory says when a region is missing, and when a room has become pr
   await eventually(async () => assert.deepEqual(await listedRooms(), ['Secret']));
   const missing = page.getByText('Some rooms may be missing because ap-south can’t be reached.');
   await missing.waitFor();
+  await audit('an incomplete directory');
+  await tabTo('Try again');
+  await button('Try again').waitFor();
+  world.unreachable = [];
+  await missing.waitFor({ state: 'hidden' });
   world.configure('bob', secret.id, { public: false });
   await button('Join Secret').click();
   await page.getByRole('alert').filter({ hasText: 'no longer public' }).waitFor();
-  await audit('an incomplete directory');
-  world.unreachable = [];
-  await tabTo('Try again');
+  await page.getByRole('dialog').getByRole('searchbox').fill('secre');
   await page.getByText('No rooms found').waitFor();
   await button('Close').click();
 });

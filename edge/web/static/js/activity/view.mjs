@@ -120,6 +120,7 @@ export class ActivityView {
     const isUnread = this.#rows.some(({ unread }) => unread > 0) || (!this.#tab.kind && activity.unread.count > 0);
     this.#markAll.ariaDisabled = String(!isUnread || !isOnline || this.#isMarking);
     setText(this.#notice, noticeOf(feed, isOnline));
+    feed.retryMissing();
     this.#retry.hidden = !feed.error || !isOnline;
     this.#loading.hidden = !isOnline || Boolean(feed.error) || (feed.isLoaded && !feed.next);
     this.#empty.hidden = this.#rows.length > 0 || !feed.isLoaded || Boolean(feed.next) || feed.isIncomplete;

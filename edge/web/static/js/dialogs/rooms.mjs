@@ -81,6 +81,7 @@ export class RoomBrowser {
   update() {
     const { results, isLoading, hasMore, error, query } = this.#lookup;
     this.#rows.update([...new Map(results.map((room) => [room.id, room])).values()]); // a renamed one can come twice
+    this.#lookup.retryMissing();
     const missing = describeMissingRooms(this.#lookup);
     const none = query ? 'No rooms found' : 'No public rooms yet';
     const empty = results.length === 0 ? none : '';

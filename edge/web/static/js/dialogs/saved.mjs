@@ -1,6 +1,7 @@
 // The messages that the user has saved for later, the latest saved first.
 
 import { h, iconButton, Rows, setText } from '../shared/dom.mjs';
+import { UNAVAILABLE_MESSAGE } from '../shared/format.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { faceOf, row } from '../views/view_search.mjs';
 
@@ -32,7 +33,8 @@ export function savedMessages(client, go) {
   const rows = new Rows(list, {
     face(/** @type {Bookmark} */ bookmark) {
       const event = client.quotes.get(bookmark.conv, bookmark.ref);
-      const absence = event === null ? 'This message is no longer available.' : 'Loading…';
+      const pending = client.quotes.isUnavailable(bookmark.conv, bookmark.ref) ? UNAVAILABLE_MESSAGE : 'Loading…';
+      const absence = event === null ? 'This message is no longer available.' : pending;
       const message = event ? { ...faceOf(client, bookmark.conv, { event }, true), stop: true } : { absence };
       return { ...message, key: bookmark.conv + bookmark.ref, bookmark };
     },

@@ -4,6 +4,7 @@
 import { fold as foldText } from '../shared/fold.mjs';
 import { itemsOf } from '../state/items.mjs';
 import { compare, idOf } from '../state/log.mjs';
+import { isUnavailable, within } from '../state/retries.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Reader } from './reader.mjs' */
@@ -14,11 +15,13 @@ import { compare, idOf } from '../state/log.mjs';
  * @property {Map<string, any>} events by ID
  * @property {string} [oldest] the ID before which the next page ends
  * @property {boolean} more
- * @property {Promise<void>} [loading]
+ * @property {boolean} [isCut] whether the next page was unavailable
+ * @property {Promise<boolean>} [loading]
  */
 
 const PAGE = 200; // events
 const MAX_PAGES = 10; // for one request, after which the user has to ask for more
+const PATIENCE = 1000; // ms that a search waits for a page that was unavailable
 const TERM = /(?:(from|in|before|after|on|has):)?(?:["“”„«»]([^"“”„«»]*)["“”„«»]?|([^\s"“”„«»]+))/gi;
 const UNSPACED = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}]/u;
 const ROOM_LINK = /(\[#(?:[^\]\\\n]|\\.)+\])\(https?:\/\/[^\s()]+#conv=[\da-f-]{36}\)/g;
@@ -137,17 +140,30 @@ export class LocalSearch {
         const last = found.length > limit ? results[limit - 1].event : messages.at(-1);
         return { results, more: found.length > limit || history.more, after: last && idOf(last) };
       }
-      await (history.loading ??= this.#loadPage(history).finally(() => { history.loading = undefined; }));
+
+      history.loading ??= this.#loadPage(history).finally(() => { history.loading = undefined; });
+      const hasPage = await (history.isCut ? within(this.#client, PATIENCE, history.loading) : history.loading);
+      if (!hasPage) return { results: found, more: false, incomplete: true };
     }
   }
 
-  /** @param {History} history */
+  /**
+   * Adds the next page, or returns false if it is unavailable.
+   * @param {History} history
+   */
   async #loadPage(history) {
     const { conv, oldest: before } = history;
-    const { events, more } = await this.#client.request({ t: 'history', conv, before, limit: PAGE });
+    const page = await this.#client.request({ t: 'history', conv, before, limit: PAGE }).catch((error) => {
+      if (!isUnavailable(error)) throw error;
+    });
+    history.isCut = !page || page.older_unavailable;
+    if (!page) return false;
+
+    const { events, more } = page;
     for (const event of events) history.events.set(idOf(event), event);
     history.more = more && events.length > 0;
     if (history.more) history.oldest = idOf(events[0]);
+    return true;
   }
 
   /**

@@ -22,8 +22,7 @@ const PAGE = 20; // messages
  * it is unavailable or turned off.
  */
 export class FileList {
-  /** @type {'' | 'off' | 'incomplete'} why the search may have left files out */
-  shortfall = '';
+  #isSearchOff = false;
   #c;
   /** @type {Set<string | undefined>} the messages that were deleted since the list was made */
   #deleted = new Set();
@@ -40,10 +39,16 @@ export class FileList {
       const found = await client.request(frame).catch((error) => {
         if (error.code !== 'unsupported') throw error;
       });
-      if (!after || found?.incomplete) this.shortfall = found ? (found.incomplete ? 'incomplete' : '') : 'off';
+      this.#isSearchOff = !found;
       const results = (found?.results ?? []).map((/** @type {{event: Message}} */ { event }) => event);
-      return { results, next: found?.more ? found.after : undefined };
+      return { results, next: found?.more ? found.after : undefined, isDegraded: found?.incomplete };
     });
+  }
+
+  /** @returns {'' | 'off' | 'incomplete'} why the search may have left files out */
+  get shortfall() {
+    if (this.#isSearchOff) return 'off';
+    return this.lookup.isDegraded ? 'incomplete' : '';
   }
 
   /** @param {ChatEvent} event */

@@ -15,7 +15,7 @@ import { listEnd, placeholder, searchField } from './parts.mjs';
 const SHORTFALLS = {
   '': '',
   off: 'Search is turned off, so only the files in loaded messages are listed.',
-  incomplete: 'Some files may be missing. Try again later.',
+  incomplete: 'Some files may be missing. We’ll keep trying.',
 };
 
 /** @type {MakeTab} */

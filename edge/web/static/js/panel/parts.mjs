@@ -57,6 +57,7 @@ export function listEnd(lookup, onMore = () => lookup.loadMore()) {
     el: h('div', { class: 'list-end' }, status, retry, more),
     /** @param {{isEmpty: boolean, note?: string, hasMore?: boolean}} list */
     update({ isEmpty, note = '', hasMore = lookup.hasMore }) {
+      lookup.retryMissing();
       setText(status, lookup.isLoading && isEmpty ? 'Loading…' : lookup.error || note);
       retry.hidden = !lookup.error;
       more.hidden = !hasMore || Boolean(lookup.error);

@@ -1,10 +1,20 @@
 // The Pins tab: the pinned messages of a conversation. Each leads to its place.
 
-import { h, Rows } from '../shared/dom.mjs';
+import { h, Rows, setText } from '../shared/dom.mjs';
+import { unavailable } from '../shared/format.mjs';
 import { faceOf, row } from '../views/view_search.mjs';
 import { placeholder } from './parts.mjs';
 
 /** @import { MakeTab } from './details.mjs' */
+
+/**
+ * Says why the list isn't complete, or returns an empty string.
+ * @param {import('../state/conversation.mjs').Conversation} c
+ */
+function describeMissing({ pins, skippedPins, pinsRetry }) {
+  if (pinsRetry.isNeeded) return unavailable(pins.length > 0 ? 'Some pinned messages' : 'Pinned messages');
+  return pins.length === 0 && !skippedPins ? 'Loading…' : '';
+}
 
 /** @type {MakeTab} */
 export function pinsTab(client, c, on) {
@@ -12,6 +22,7 @@ export function pinsTab(client, c, on) {
   const none = placeholder('No pinned messages', `${who} pin a message from its menu, to keep it easy to find.`);
   const offline = placeholder('You’re offline', 'Pinned messages will load when you’re back online.');
   const list = h('ul', { class: 'pinned', 'aria-label': 'Pinned messages' });
+  const status = h('p', { class: 'hint', role: 'status' });
   const unpin = (/** @type {string} */ id) => client.pins.change(c, id, false)
     .catch((error) => client.on.notice(error.message));
   const rows = new Rows(list, {
@@ -29,12 +40,16 @@ export function pinsTab(client, c, on) {
     },
   });
   return {
-    el: h('div', {}, list, none, offline),
+    el: h('div', {}, list, none, offline, h('div', { class: 'list-end' }, status)),
     update() {
       const isOnline = client.connection.state === 'online';
+      const missing = isOnline && client.pins.isSupported ? describeMissing(c) : '';
+      client.pins.retryMissing(c);
+
+      setText(status, missing);
       rows.update(c.pins);
       list.hidden = c.pins.length === 0;
-      none.hidden = c.pins.length > 0 || !isOnline;
+      none.hidden = c.pins.length > 0 || !isOnline || missing !== '';
       offline.hidden = c.pins.length > 0 || isOnline;
     },
   };

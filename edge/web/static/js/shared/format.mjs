@@ -162,3 +162,12 @@ export function initials(name) {
   if (parts.length === 0) return characters(name.trim())[0] ?? '#';
   return (parts.length > 1 ? [parts[0][0], parts[1][0]] : parts[0].slice(0, 2)).join('').toUpperCase();
 }
+
+/**
+ * Says that an outage hides some things, and that the user needn't do anything.
+ * @param {string} things such as "Older messages"
+ */
+export const unavailable = (things) => `${things} are temporarily unavailable. We’ll keep trying.`;
+
+/** Takes the place of one message that an outage hides. */
+export const UNAVAILABLE_MESSAGE = 'This message is temporarily unavailable.';

@@ -1,5 +1,7 @@
 // A list of the user's activity with one filter, as far as it is loaded.
 
+import { isUnavailable, Retry } from './retries.mjs';
+
 /** @import { Activity, ActivityItem } from '../../../../client/js/index.d.ts' */
 /** @import { Client } from './client.mjs' */
 
@@ -24,6 +26,7 @@ export class Feed {
   error = null;
   #client;
   #isOutdated = false;
+  #retry = new Retry();
 
   /**
    * @param {Client} client
@@ -53,6 +56,11 @@ export class Feed {
       } while (page.next && page.items.length > 0 && items.length < wanted);
       Object.assign(this, { items, next: page.next, isIncomplete, isLoaded: true });
     });
+  }
+
+  /** Loads the items again if an outage has affected them, and that is due. */
+  retryMissing() {
+    if (!this.isLoading) this.#client.retries.run(this.#retry, () => this.refresh());
   }
 
   /** Adds the next page. */
@@ -86,6 +94,7 @@ export class Feed {
       const failure = /** @type {Error & {code: string}} */ (error);
       if (failure.code !== 'lost') this.error = failure; // the next welcome loads it again
     }
+    this.#client.retries.settle(this.#retry, this.error ? isUnavailable(this.error) : this.isIncomplete);
     this.isLoading = false;
     this.#client.on.changed();
     if (this.#isOutdated) await this.refresh();

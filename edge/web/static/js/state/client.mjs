@@ -25,6 +25,7 @@ import { Pages } from './pages.mjs';
 import { Pins } from './pins.mjs';
 import { Profiles } from './profiles.mjs';
 import { Quotes } from './quotes.mjs';
+import { Retries } from './retries.mjs';
 import { Rooms } from './rooms.mjs';
 import { Search } from './search.mjs';
 import { Sender } from './sender.mjs';
@@ -90,6 +91,11 @@ export class Client {
     this.encrypted = new Encrypted(this, env.loadEncryption);
     this.directory = new Directory(this);
     this.effects = new Effects();
+    this.retries = new Retries(this, () => {
+      const c = this.get(this.open);
+      if (c) this.pages.show(c);
+      changed();
+    });
     this.pages = new Pages(this);
     this.sender = new Sender(this);
     this.forwards = new Forwards(this, env.random);
@@ -259,6 +265,7 @@ export class Client {
     this.isLinked = isLinked;
     const c = this.get(id);
     if (c) {
+      c.blockedJump = null;
       c.newAfter = c.isUnread ? c.read : null;
       c.newFrom = this.notify.unreadFrom(c);
       c.seeksUnread = c.isUnread && !isLinked && !c.newFrom;
@@ -466,6 +473,7 @@ export class Client {
 
   #welcome(welcome) {
     this.outbox.open(welcome.user);
+    this.retries.endWaits();
     this.directory.welcome(welcome);
     for (const c of this.conversations.values()) {
       c.error = '';

@@ -5,6 +5,7 @@ import { describeCall, endsAnswered, isCall } from './calls.mjs';
 import { asReceived, isEncrypted, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
+import { Retry } from './retries.mjs';
 import { repliesTo } from './summaries.mjs';
 import { ThreadMark } from './thread_mark.mjs';
 import { Unread } from './unread.mjs';
@@ -46,6 +47,11 @@ export class Conversation {
     this.listed = [];
     this.threads = new Map(); // first message -> ThreadMark
     this.pins = []; // the pinned messages, once it has been opened
+    /** @type {string[] | null} the IDs of the other pinned messages, which are unavailable; null while unknown */
+    this.skippedPins = null;
+    this.pinsRetry = new Retry();
+    /** @type {import('./blocked_jump.mjs').BlockedJump | null} */
+    this.blockedJump = null;
     this.loading = false;
     this.waiting = []; // called when it ends
     this.error = ''; // why the last page failed

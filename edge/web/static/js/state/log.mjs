@@ -11,6 +11,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf } from '../../../../client/js/order.mjs';
+import { Retry } from './retries.mjs';
 
 export { compare, idOf };
 
@@ -39,6 +40,10 @@ export class Log {
   #crossings = new Set();
   /** @type {Map<string, any>} the dups that it has held, by ID. They are rare, and stay dups */
   #dups = new Map();
+  /** The retry of the page before the events held, or of the first page. */
+  older = new Retry();
+  /** The retry of the page after them. */
+  newer = new Retry();
 
   // A log begins after head, with no events: they are paged when somebody looks.
   constructor(head) {
@@ -54,6 +59,22 @@ export class Log {
     this.changes = []; // those of the newer ones that may change what is held
     this.isSparse = false;
     this.backlog = null; // if it was opened at the read mark: cursor of the unread events then, none of which is late
+  }
+
+  /** Whether the events before those held are temporarily unavailable. */
+  get lacksOlder() {
+    return this.older.isNeeded && (this.more || !this.loaded);
+  }
+
+  /** Whether the events after those held are temporarily unavailable. */
+  get lacksNewer() {
+    return this.newer.isNeeded && this.ahead;
+  }
+
+  /** Abandons the retries, whose pages would no longer join the events held. */
+  #resetRetries() {
+    this.older = new Retry();
+    this.newer = new Retry();
   }
 
   // deliver takes an event of the live stream. False means that one before it never came:
@@ -148,9 +169,10 @@ export class Log {
     this.asked = true;
   }
 
-  // unanswered: the page did not come. The next one is read later, and has it all.
+  // unanswered: the page did not come. The next one is read later, and has it all. In an outage, that may take
+  // long, so what was delivered stays.
   unanswered() {
-    if (this.loaded) return;
+    if (this.loaded || this.lacksOlder) return;
     this.asked = false;
     this.events = [];
   }
@@ -207,6 +229,7 @@ export class Log {
     const most = this.events.findIndex((event) => this.counts(event) && ++n > size);
     if (!this.loaded || most < 0) return;
     if (!this.ahead) this.end = new Map(this.cursor);
+    this.#resetRetries();
     const dropped = this.events.splice(most);
     for (const { origin, seq } of dropped) if (this.end.get(origin) >= seq) this.end.set(origin, seq - 1);
     this.ahead = true;
@@ -231,6 +254,7 @@ export class Log {
     for (const event of events) this.#noteDup(event);
     this.isSparse = false;
     this.backlog = null;
+    this.#resetRetries();
   }
 
   /** Replaces what is held by a current page from the middle of the history, and the events that have crossed it. */
@@ -273,6 +297,7 @@ export class Log {
     if (!this.loaded || this.size <= size) return;
     this.events = this.latest(size);
     this.more = true;
+    this.#resetRetries();
     this.#keepChanges(this.changes);
   }
 }

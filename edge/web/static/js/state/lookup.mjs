@@ -1,6 +1,7 @@
 // Searches in the server's directories, as the user types.
 
 import { retryOnReconnect } from '../shared/retry.mjs';
+import { isUnavailable, Retry } from './retries.mjs';
 
 /** @import { Client } from './client.mjs' */
 
@@ -11,6 +12,7 @@ import { retryOnReconnect } from '../shared/retry.mjs';
  * @property {string} [next] where the next page starts, if there is one
  * @property {string[]} [unreachable] the regions whose results are missing
  * @property {boolean} [isIncomplete] the server had too much to search
+ * @property {boolean} [isDegraded] an outage may have left results out
  */
 
 const DEBOUNCE = 150; // ms without a change of the query
@@ -27,11 +29,15 @@ export class Lookup {
   /** @type {string[]} */
   unreachable = [];
   isIncomplete = false;
+  isDegraded = false;
   isLoading = false;
   error = '';
   /** @type {string | undefined} */
   #next;
   #turn = 0;
+  #retry = new Retry();
+  /** How many pages the user has asked for. */
+  #pageCount = 0;
   #client;
   #fetchPage;
 
@@ -59,7 +65,7 @@ export class Lookup {
     this.isLoading = query !== null;
     this.error = '';
     this.#next = undefined;
-    if (query === null) Object.assign(this, { results: [], unreachable: [], isIncomplete: false });
+    if (query === null) this.#show([]);
     else if (query === '') this.reload();
     else this.#client.after(() => turn === this.#turn && this.reload(), DEBOUNCE);
   }
@@ -80,11 +86,51 @@ export class Lookup {
     if (this.hasMore && !this.isLoading) await this.#load(this.#next);
   }
 
+  /** Repeats a search that an outage has affected, if that is due. Its results stay until the new ones are there. */
+  retryMissing() {
+    const { query } = this;
+    if (query !== null && !this.isLoading) this.#client.retries.run(this.#retry, () => this.#loadAgain(query));
+  }
+
+  /**
+   * Replaces all pages, because the missing results may belong anywhere.
+   * @param {string} query
+   */
+  async #loadAgain(query) {
+    const turn = this.#turn;
+    /** @type {Page<T>[]} */
+    const pages = [];
+    do {
+      const page = await this.#fetchPage(query, pages.at(-1)?.next).catch(() => null);
+      if (!page || turn !== this.#turn) return;
+      pages.push(page);
+    } while (pages.at(-1)?.next !== undefined && pages.length < this.#pageCount);
+
+    this.#turn++; // a reconnect needn't repeat the failed page
+    this.error = '';
+    this.#show(pages);
+  }
+
+  /**
+   * Replaces the results with those of some pages.
+   * @param {Page<T>[]} pages
+   */
+  #show(pages) {
+    this.results = pages.flatMap((page) => page.results);
+    this.unreachable = [...new Set(pages.flatMap((page) => page.unreachable ?? []))];
+    this.isIncomplete = pages.some((page) => page.isIncomplete);
+    this.isDegraded = pages.some((page) => page.isDegraded);
+    this.#next = pages.at(-1)?.next;
+    this.#client.retries.settle(this.#retry, this.isDegraded || this.unreachable.length > 0);
+  }
+
   /** @param {string | undefined} after */
   async #load(after) {
     if (this.query === null) return;
     const turn = ++this.#turn;
     this.isLoading = true;
+    this.#retry = new Retry();
+    this.#pageCount = after === undefined ? 1 : this.#pageCount + 1;
     this.#client.on.changed();
     /** @type {Page<T>} */
     let page;
@@ -92,15 +138,11 @@ export class Lookup {
     try {
       page = await this.#fetchPage(this.query, after);
     } catch (failure) {
-      page = { results: [], next: after };
+      page = { results: [], next: after, isDegraded: isUnavailable(failure) };
       error = /** @type {Error} */ (failure).message;
     }
     if (turn !== this.#turn) return;
-    const earlier = after === undefined ? { results: [], unreachable: [], isIncomplete: false } : this;
-    this.results = [...earlier.results, ...page.results];
-    this.unreachable = [...new Set([...earlier.unreachable, ...page.unreachable ?? []])];
-    this.isIncomplete = earlier.isIncomplete || Boolean(page.isIncomplete);
-    this.#next = page.next;
+    this.#show(after === undefined ? [page] : [this, page]);
     this.error = error;
     if (error) retryOnReconnect(() => turn === this.#turn && this.#load(after));
     this.isLoading = false;

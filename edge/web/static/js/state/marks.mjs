@@ -9,7 +9,6 @@ import { CURRENT } from './pages.mjs';
 
 const EVERY = 1000; // ms
 const LOOKED_UP = 200; // events of a page
-const RETRY_AFTER = 5000; // ms after a failed lookup
 
 export class Marks {
   constructor(client) {
@@ -76,21 +75,27 @@ export class Marks {
   }
 
   /** Fetches the unread events above the loaded ones. Until they are known, they hold back the mark. */
-  async #lookUp(c) {
+  #lookUp(c) {
     const { client } = this;
     const range = c.reading.toLookUp();
     if (!range || this.lookingUp.has(c) || !c.member || client.connection.state !== 'online') return;
+    if (c.reading.retry.isNeeded) client.retries.run(c.reading.retry, () => this.#loadPage(c, range));
+    else this.#loadPage(c, range);
+  }
+
+  /** Fetches the first page of a range of unknown events. */
+  async #loadPage(c, range) {
+    const { client } = this;
     this.lookingUp.add(c);
-    let isStuck = true;
     try {
       const after = Cursor.format(range.after);
       const page = await client.request({ t: 'history', conv: c.id, ...CURRENT, after, limit: LOOKED_UP });
       c.reading.onLookedUp(range, { events: entriesOf(page), more: page.more }, client.me);
-      isStuck = page.more && page.events.length === 0;
-    } catch {
-      // It is tried again.
+      const isStuck = page.more && page.events.length === 0;
+      client.retries.settle(c.reading.retry, isStuck || page.newer_unavailable);
+    } catch (error) {
+      client.retries.postpone(c.reading.retry, error);
     }
-    if (isStuck) await new Promise((resolve) => { client.after(resolve, RETRY_AFTER); });
     this.lookingUp.delete(c);
     client.on.changed(); // the view looks again
   }

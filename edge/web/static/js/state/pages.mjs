@@ -2,17 +2,22 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { explain } from '../shared/errors.mjs';
+import { BlockedJump, blocksJump } from './blocked_jump.mjs';
 import { compare, idOf, isAside } from './log.mjs';
 import { noteMoreReactions } from './reactions.mjs';
+import { isUnavailable, within } from './retries.mjs';
 import { attachCounts } from './summaries.mjs';
 
 const PAGE = 60; // events, at first, or more if more are unread
 const FURTHER = 200; // events of each further page
 const AROUND = 100; // events before a message that is shown out of the past
 const RETRY_AFTER = 5000; // ms after a page that leads nowhere
+const MARK_WITHIN = 2000; // ms in which the read mark must be found, or a backlog opens at its end
 
 /** Asks for a room's messages in their current state. A region that isn't upgraded responds with raw events. */
 export const CURRENT = { current: true, room_only: true };
+
+const frameAround = (c, id) => ({ t: 'history', conv: c.id, ...CURRENT, around: id, limit: FURTHER });
 
 export class Pages {
   constructor(client) {
@@ -24,12 +29,50 @@ export class Pages {
     const { client } = this;
     const { log } = c;
     if (c.loading || !c.member || client.connection.state !== 'online' || (log.loaded && !log.more)) return;
-    c.loading = true;
+    await this.#extend(c, 'older', (isWanted) => this.#loadOlder(c, isWanted));
+  }
+
+  /**
+   * Loads a page at one end of the log, and records why that fails. A retry can hang for seconds, so other pages don't
+   * wait for it, and may make it obsolete.
+   * @param {'older' | 'newer'} end
+   * @param {(isWanted: () => boolean) => Promise<void>} read
+   */
+  async #extend(c, end, read) {
+    const { client } = this;
+    const { log } = c;
+    const retry = log[end];
+    const isWanted = () => c.log === log && log[end] === retry;
+    const onError = async (error) => {
+      if (isUnavailable(error)) client.retries.postpone(retry, error);
+      else if (error.retry_ms !== undefined) await new Promise((resolve) => { client.after(resolve, error.retry_ms); });
+      else if (error.code !== 'lost' && isWanted()) { // of a lost one, welcome takes it up again
+        client.retries.settle(retry);
+        c.error = explain(error, { t: 'history' });
+      }
+      log.unanswered();
+    };
+    const attempt = () => read(isWanted).catch(onError);
+
     c.error = '';
+    if (retry.isNeeded) {
+      await client.retries.run(retry, attempt);
+      return;
+    }
+
+    c.loading = true;
     client.on.changed();
+    await attempt();
+    this.#loaded(c);
+  }
+
+  /** Loads the page that `load` asks for. */
+  async #loadOlder(c, isWanted) {
+    const { client } = this;
+    const { log } = c;
     const { messages, more: isMinimum } = c.counter.total;
     const unread = isMinimum ? Cursor.count(c.read, Cursor.max(c.head, log.cursor)) : messages;
-    if (c.seeksUnread && unread + PAGE / 2 > FURTHER) {
+    if (c.seeksUnread && !log.lacksOlder && unread + PAGE / 2 > FURTHER) {
       await this.#loadBacklog(c);
       return;
     }
@@ -40,27 +83,18 @@ export class Pages {
     if (log.loaded) frame.before = idOf(log.events[0]);
     else log.ask();
     if (log.isSparse || !log.ahead) Object.assign(frame, CURRENT); // only raw pages bring the later edits of raw ones
-    try {
-      await log.during(client.connection.request(frame), (page, crossed) => {
-        const { events, more, current } = page;
-        if (!this.#accept(c, log, page)) return;
-        log.page(events, more, current);
-        log.skipped = events.every((event) => isAside(event) || event.kind === 'join') ? log.skipped + events.length : 0;
-        this.#onPage(c, page, crossed);
-        for (const event of events) {
-          c.updateLast(event); // the list may have an older wording
-          if (event.from === client.me) client.outbox.settle(event.key);
-        }
-      });
-    } catch (error) {
-      log.unanswered();
-      if (error.retry_ms !== undefined) {
-        client.after(() => this.#loaded(c), error.retry_ms);
-        return;
+    await log.during(client.connection.request(frame), (page, crossed) => {
+      const { events, more, current } = page;
+      if (!isWanted() || !this.#accept(c, log, page)) return;
+      log.page(events, more, current);
+      client.retries.settle(log.older);
+      log.skipped = events.every((event) => isAside(event) || event.kind === 'join') ? log.skipped + events.length : 0;
+      this.#onPage(c, page, crossed);
+      for (const event of events) {
+        c.updateLast(event); // the list may have an older wording
+        if (event.from === client.me) client.outbox.settle(event.key);
       }
-      if (error.code !== 'lost') c.error = explain(error, { t: 'history' }); // of a lost one, welcome takes it up again
-    }
-    this.#loaded(c);
+    });
   }
 
   /** Loads the messages around the read mark. If it can't, c is paged back from its end, which reports any error. */
@@ -68,7 +102,7 @@ export class Pages {
     const { log, read } = c;
     const head = new Map(log.cursor);
     const take = (page, crossed) => {
-      if (!page.current || !c.seeksUnread || c.log !== log) return;
+      if (!page.current || page.newer_unavailable || !c.seeksUnread || c.log !== log) return;
       log.around(read.size > 0 ? page : { ...page, more: false, newer: page.more }, crossed);
       log.backlog = head;
       for (const [origin, seq] of log.start) c.reading.seen.add(origin, 1, Math.min(seq, head.get(origin) ?? 0));
@@ -76,26 +110,26 @@ export class Pages {
     };
 
     try {
-      const place = await this.#placeOfMark(c, read);
+      const place = await within(this.client, MARK_WITHIN, this.#placeOfMark(c, read));
       const frame = { t: 'history', conv: c.id, ...CURRENT, ...place, limit: FURTHER };
       if (place) await log.during(this.client.request(frame), take);
     } catch {
       // The next page is an ordinary one.
     }
     if (c.log === log) c.seeksUnread = false;
-    this.#loaded(c);
   }
 
   /**
    * Returns the fields that request the page at a read mark, or null if there are late events. It asks for each
-   * origin's last read event: an unread one that sorts earlier would displace one of them from the page.
+   * origin's last read event: an unread one that sorts earlier would displace one of them from the page. Without a
+   * mark, it asks for the first event, to find out if that is available.
    */
   async #placeOfMark(c, read) {
-    if (read.size === 0) return { after: '' };
-
     const earlier = [...read].filter(([, seq]) => seq > 1).map(([origin, seq]) => [origin, seq - 1]);
     const after = Cursor.format(new Map(earlier));
-    const { events } = await this.client.request({ t: 'history', conv: c.id, after, limit: read.size });
+    const { events } = await this.client.request({ t: 'history', conv: c.id, after, limit: Math.max(1, read.size) });
+    if (read.size === 0) return { after };
+
     const isInOrder = events.length === read.size && events.every((event) => Cursor.has(read, event));
     const isUsable = isInOrder && events.at(-1).kind !== 'dup'; // the server would return the page around its original
     return isUsable ? { around: idOf(events.at(-1)) } : null;
@@ -106,28 +140,19 @@ export class Pages {
     const { client } = this;
     const { log } = c;
     if (c.loading || !c.member || !log.ahead || client.connection.state !== 'online') return;
-    c.loading = true;
-    const from = log.isSparse ? { ...CURRENT, since: idOf(log.events.at(-1)) } : { after: Cursor.format(log.end) };
-    try {
+    await this.#extend(c, 'newer', async (isWanted) => {
+      const from = log.isSparse ? { ...CURRENT, since: idOf(log.events.at(-1)) } : { after: Cursor.format(log.end) };
       const request = client.connection.request({ t: 'history', conv: c.id, ...from, limit: FURTHER });
       const isStuck = await log.during(request, (page, crossed) => {
-        if (!this.#accept(c, log, page)) return false;
+        if (!isWanted() || !this.#accept(c, log, page)) return false;
         log.next(page.events, page.more, crossed, page.current);
+        client.retries.settle(log.newer);
         this.#onPage(c, page, crossed);
         return page.more && page.events.length === 0;
       });
-      if (isStuck) { // the view would ask for the same page at once
-        client.after(() => this.#loaded(c), RETRY_AFTER);
-        return;
-      }
-    } catch (error) {
-      if (error.retry_ms !== undefined) {
-        client.after(() => this.#loaded(c), error.retry_ms);
-        return;
-      }
-      if (error.code !== 'lost') c.error = explain(error, { t: 'history' });
-    }
-    this.#loaded(c);
+      // The view would ask for the same page at once.
+      if (isStuck) await new Promise((resolve) => { client.after(resolve, RETRY_AFTER); });
+    });
   }
 
   /** Reports whether a page continues the log of c. If raw events follow current pages, c starts again at its end. */
@@ -138,7 +163,9 @@ export class Pages {
 
   /** Updates c after its log has taken a page. */
   #onPage(c, page, crossed = []) {
-    const { threads, me } = this.client;
+    const { threads, retries, me } = this.client;
+    if (page.older_unavailable) retries.postpone(c.log.older);
+    if (page.newer_unavailable) retries.postpone(c.log.newer);
     noteMoreReactions(page);
     this.client.profiles.noteAuthors(page);
     if (page.current) attachCounts(page, c.log.ahead);
@@ -154,7 +181,8 @@ export class Pages {
     try {
       if (await this.#currentAround(c, id)) return true;
       await this.#rawBefore(c, id);
-    } catch {
+    } catch (error) {
+      if (blocksJump(error)) c.blockedJump = new BlockedJump(this.client, id, frameAround(c, id));
       return false;
     } finally {
       this.#loaded(c);
@@ -166,7 +194,7 @@ export class Pages {
   /** Loads a message and its neighbors in their current state. It returns false if the region can't provide that. */
   #currentAround(c, id) {
     const { log } = c;
-    const request = this.client.request({ t: 'history', conv: c.id, ...CURRENT, around: id, limit: FURTHER });
+    const request = this.client.request(frameAround(c, id));
     return log.during(request, (page, crossed) => {
       if (!page.current) return false;
       if (c.log !== log) return this.#currentAround(c, id); // changes were missed meanwhile
@@ -193,7 +221,11 @@ export class Pages {
   /** Returns a message that the pages of c have left out because it stays in its thread, or undefined. */
   async omittedReply(c, id) {
     if (!c.log.isSparse || c.log.events.some((event) => idOf(event) === id)) return undefined;
-    const page = await this.client.request({ t: 'history', conv: c.id, message: id }).catch(() => null);
+    const frame = { t: 'history', conv: c.id, message: id };
+    const isReported = c.blockedJump !== null;
+    const page = await this.client.request(frame).catch((error) => {
+      if (blocksJump(error) && !isReported) c.blockedJump = new BlockedJump(this.client, id, frame);
+    });
     return page?.events.find((event) => event.in_thread);
   }
 

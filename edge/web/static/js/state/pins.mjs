@@ -13,6 +13,9 @@ export class Pins {
       const c = client.get(client.open);
       if (c) this.load(c);
     });
+    client.onFrame('gap', (_, c) => {
+      if (c && c.id === client.open) this.load(c);
+    });
     client.onFrame('event', ({ kind, ref }, c) => {
       if (!c || c.id !== client.open) return; // it is asked when it is opened
       if (kind === 'pin' || kind === 'unpin' || ((kind === 'edit' || kind === 'delete') && this.has(c, ref))) this.load(c);
@@ -25,33 +28,52 @@ export class Pins {
   }
 
   has(c, id) {
-    return c.pins.some((event) => idOf(event) === id);
+    return c.pins.some((event) => idOf(event) === id) || Boolean(c.skippedPins?.includes(id));
+  }
+
+  /** Returns the number of pinned messages, including the unavailable ones. */
+  count(c) {
+    return c.pins.length + (c.skippedPins?.length ?? 0);
+  }
+
+  /** Asks again, if that is due. Once the other pins are shown, the request can wait for a slow source. */
+  retryMissing(c) {
+    this.client.retries.run(c.pinsRetry, () => this.load(c, { skipsUnavailable: !c.skippedPins }));
   }
 
   // load asks for the pinned messages of c, the latest pinned first.
-  async load(c) {
+  async load(c, { skipsUnavailable = true } = {}) {
     const { client } = this;
     if (!this.isSupported || !c.member || client.connection.state !== 'online') return;
     const turn = c.pinsAsked = (c.pinsAsked ?? 0) + 1;
     const found = new Map();
+    const skipped = new Set();
     try {
       for (let after, more = true; more;) {
-        const page = await client.request({ t: 'pins', conv: c.id, after });
+        const page = await client.request({ t: 'pins', conv: c.id, after, skip_unavailable: skipsUnavailable });
         if (turn !== c.pinsAsked) return;
         for (const event of page.events) found.set(idOf(event), event);
-        more = page.more && page.events.length > 0;
-        after = more ? idOf(page.events.at(-1)) : undefined;
+        for (const id of page.skipped ?? []) skipped.add(id);
+        after = page.events.map(idOf).at(-1) ?? page.skipped?.at(-1);
+        more = page.more && after !== undefined;
       }
       c.pins = [...found.values()];
+      c.skippedPins = [...skipped].filter((id) => !found.has(id));
+      client.retries.settle(c.pinsRetry, c.skippedPins.length > 0);
     } catch (error) {
-      if (error.code === 'unsupported') this.isSupported = false;
+      if (turn !== c.pinsAsked) return;
+      if (skipsUnavailable) c.skippedPins = null;
+      if (error.code === 'unsupported') {
+        this.isSupported = false;
+        client.retries.settle(c.pinsRetry);
+      } else if (error.code !== 'lost') client.retries.postpone(c.pinsRetry, error);
     }
     client.on.changed();
   }
 
   // change pins a message, or ends that.
   async change(c, id, on) {
-    if (on && c.pins.length >= MOST) throw new Error(`You can pin up to ${MOST} messages here. Unpin one first.`);
+    if (on && this.count(c) >= MOST) throw new Error(`You can pin up to ${MOST} messages here. Unpin one first.`);
     await this.client.request({ t: on ? 'pin' : 'unpin', conv: c.id, ref: id });
   }
 }

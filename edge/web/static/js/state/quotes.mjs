@@ -3,13 +3,34 @@
 
 import { mayReferTo } from './encrypted.mjs';
 import { idOf } from './log.mjs';
+import { Retry, within } from './retries.mjs';
 
 /** @import { Client } from './client.mjs' */
 
-/** @typedef {{event?: any, isStale: boolean, isLoading?: boolean}} Entry a stale one is shown until it's replaced */
+/**
+ * @typedef {object} Entry
+ * @property {string} conv
+ * @property {string} id
+ * @property {any} [event]
+ * @property {boolean} isStale a stale event is shown until it's replaced
+ * @property {boolean} [isLoading] also while it waits for its turn
+ * @property {Retry} retry
+ */
 
 const MOST = 1000; // messages that are remembered
-const RETRY_AFTER = 10_000; // ms
+const TURN = 1000; // ms after which a request no longer holds up the next
+const MAX_RUNNING = 3; // requests, besides retries
+
+/**
+ * Reports whether a message is known to be older than another one, so that an outage that hides the other probably
+ * hides it too.
+ * @type {(entry: Entry, other: Entry) => boolean}
+ */
+function isOlder(entry, other) {
+  const [origin, seq] = entry.id.split('/');
+  const [otherOrigin, otherSeq] = other.id.split('/');
+  return entry.conv === other.conv && origin === otherOrigin && Number(seq) < Number(otherSeq);
+}
 
 export class Quotes {
   #client;
@@ -17,6 +38,8 @@ export class Quotes {
   #known = new Map();
   /** Requests take turns, so that a page full of links doesn't use up the user's rate limit. */
   #turn = Promise.resolve();
+  /** @type {Map<Entry, Promise<unknown>>} */
+  #running = new Map();
 
   /** @param {Client} client */
   constructor(client) {
@@ -55,18 +78,29 @@ export class Quotes {
    * @param {string} id
    */
   get(conv, id) {
-    const { connection, directory } = this.#client;
+    const { connection, directory, retries } = this.#client;
     const [c, key] = [this.#client.get(conv), `${conv} ${id}`];
     if (c ? !c.member : connection.welcome && !directory.more) return null;
     if (this.#known.size >= MOST) this.#known.clear();
-    const entry = this.#known.get(key) ?? { isStale: true };
+    const entry = this.#known.get(key) ?? { conv, id, isStale: true, retry: new Retry() };
     this.#known.set(key, entry);
-    if (entry.isStale && !entry.isLoading && connection.state === 'online') {
+    if (entry.retry.isNeeded) {
+      retries.run(entry.retry, () => this.#load(entry));
+    } else if (entry.isStale && !entry.isLoading && connection.state === 'online') {
       entry.isLoading = true;
-      this.#turn = this.#turn.then(() => this.#load(entry, conv, id));
+      this.#turn = this.#turn.then(() => this.#takeTurn(entry));
     }
     const { event } = entry;
     return event && (!c || c.hasExpired(event)) ? null : event;
+  }
+
+  /**
+   * Reports whether `get` has no message because its request has failed.
+   * @param {string} conv
+   * @param {string} id
+   */
+  isUnavailable(conv, id) {
+    return this.get(conv, id) === undefined && Boolean(this.#known.get(`${conv} ${id}`)?.retry.isNeeded);
   }
 
   /**
@@ -80,12 +114,38 @@ export class Quotes {
 
     const event = this.get(c.id, reply.ref);
     if (event === null) return { deleted: true };
+    if (this.isUnavailable(c.id, reply.ref)) return { isUnavailable: true };
     if (!event || !mayReferTo(reply, event)) return undefined;
     return { event, text: event.text, mentions: event.mentions, warning: event.warning };
   }
 
-  /** @type {(entry: Entry, conv: string, id: string) => Promise<void>} */
-  async #load(entry, conv, id) {
+  /**
+   * Requests a message, unless that would probably hang, and keep the available ones waiting.
+   * @param {Entry} entry
+   */
+  async #takeTurn(entry) {
+    const client = this.#client;
+    if (this.#running.size >= MAX_RUNNING) await Promise.race(this.#running.values());
+
+    if ([...this.#running.keys()].some((other) => isOlder(entry, other))) {
+      entry.isLoading = false; // the response to the other redraws the views, which ask again
+      return;
+    }
+    if ([...this.#known.values()].some((other) => client.retries.isPending(other.retry) && isOlder(entry, other))) {
+      Object.assign(entry, { isLoading: false, event: undefined });
+      client.retries.postpone(entry.retry);
+      client.on.changed();
+      return;
+    }
+
+    const request = this.#load(entry).then(() => this.#running.delete(entry));
+    this.#running.set(entry, request);
+    await within(client, TURN, request);
+  }
+
+  /** @param {Entry} entry */
+  async #load(entry) {
+    const { conv, id, retry } = entry;
     entry.isStale = false;
     try {
       const { events, authors } = await this.#client.request({ t: 'history', conv, message: id });
@@ -93,13 +153,10 @@ export class Quotes {
       await this.#client.directory.find(conv);
       entry.event = events.length === 1 && events[0].kind === 'message' ? events[0] : null; // an earlier server sends a page
     } catch (error) {
-      const retry = () => {
-        entry.isStale = true;
-        this.#client.on.changed();
-      };
       entry.event = /** @type {{code: string}} */ (error).code === 'not_found' ? null : undefined; // it may be deleted
-      if (entry.event === undefined) this.#client.after(retry, RETRY_AFTER);
+      if (entry.event === undefined) this.#client.retries.postpone(retry, error);
     }
+    if (entry.event !== undefined) this.#client.retries.settle(retry);
     entry.isLoading = false;
     this.#client.on.changed();
   }

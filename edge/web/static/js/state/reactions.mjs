@@ -1,6 +1,7 @@
 // A page has only the newest reactions to a message. The others are loaded when the user asks for them.
 
 import { idOf } from './log.mjs';
+import { isUnavailable, Retry } from './retries.mjs';
 
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
@@ -10,6 +11,8 @@ const PAGE = 200; // reactions
 
 /** @type {WeakSet<ChatEvent>} */
 const loading = new WeakSet();
+/** @type {WeakMap<ChatEvent, Retry>} not in the events, which are stored */
+const retries = new WeakMap();
 
 /**
  * Notes in the messages of a page where their older reactions continue.
@@ -32,7 +35,9 @@ export async function loadReactions(client, c, message) {
   if (loading.has(message)) return;
   const holders = () => [c.log, client.thread?.log].filter((log) => log?.events.includes(message));
   const frame = { t: 'history', conv: c.id, current: true, reactions: idOf(message), limit: PAGE };
+  const retry = retries.get(message) ?? new Retry();
 
+  retries.set(message, retry);
   loading.add(message);
   try {
     while (message.moreReactions && holders().length > 0) {
@@ -47,8 +52,24 @@ export async function loadReactions(client, c, message) {
       });
       client.on.changed();
     }
+    client.retries.settle(retry);
   } catch (error) {
-    client.on.notice(/** @type {Error} */ (error).message);
+    client.retries.settle(retry, isUnavailable(error));
+    if (!retry.isNeeded) client.on.notice(/** @type {Error} */ (error).message);
   }
   loading.delete(message);
+  client.on.changed();
+}
+
+/**
+ * Asks again for the reactions that the user has wanted in vain, if that is due. It returns whether there are any.
+ * @param {Client} client
+ * @param {ChatEvent} message of the open conversation
+ */
+export function retryReactions(client, message) {
+  const retry = retries.get(message);
+  if (!retry?.isNeeded) return false;
+
+  client.retries.run(retry, () => loadReactions(client, client.get(client.open), message));
+  return true;
 }

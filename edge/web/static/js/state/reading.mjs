@@ -7,6 +7,7 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf } from './log.mjs';
 import { Ranges } from './ranges.mjs';
+import { Retry } from './retries.mjs';
 import { isMessage } from './unread.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
@@ -39,6 +40,8 @@ export class Reading {
   seen = new Ranges();
   /** How many messages `look` has labeled as delayed. Their rows must be drawn again. */
   labeled = 0;
+  /** The retry of the request for `toLookUp`. */
+  retry = new Retry();
   /** @type {Map<string, {event: ChatEvent, isBelow: boolean}>} messages by ID, and their place at the last look */
   #unseen = new Map();
   /** @type {ChatEvent | null} the last event that is known to be read */
@@ -121,6 +124,8 @@ export class Reading {
 
   /** Counts the rest of a backlog as skipped on the way down, except for what the user has missed above the screen. */
   skipBacklog() {
+    if (this.#c.log.lacksNewer) return; // the user had no way to read it
+
     const { missed } = this;
     for (const [origin, seq] of this.#c.log.backlog ?? []) {
       const last = missed.findLast((event) => event.origin === origin);

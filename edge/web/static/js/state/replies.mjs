@@ -1,7 +1,9 @@
 // Replies: the thread of a message, which is the message and all that refers to it, also through others.
 
-import { compare, idOf, Log } from './log.mjs';
+import { BlockedJump } from './blocked_jump.mjs';
+import { compare, idOf, isChange, Log } from './log.mjs';
 import { noteMoreReactions } from './reactions.mjs';
+import { isUnavailable } from './retries.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
 /** @import { ChatEvent, Item } from './summaries.mjs' */
@@ -41,6 +43,7 @@ export class Thread {
   constructor(client, c, id, linked = null) {
     Object.assign(this, { client, c, id });
     this.linked = linked; // id of the reply to begin at, until it is loaded
+    this.blockedJump = null; // to that reply, if it was unavailable
     this.seen = new Set(); // ids of the replies that were on screen
     this.restart();
   }
@@ -85,26 +88,64 @@ export class Thread {
     if (this.log.ahead) await this.#request({ since: idOf(this.log.events.at(-1)) });
   }
 
+  /** Asks again for the replies that were unavailable, if that is due. */
+  retryMissing() {
+    if (this.log.lacksOlder) this.load();
+    if (this.log.lacksNewer) this.next();
+  }
+
+  /** @param {string} id of a reply that the user wants to see, and that is unavailable */
+  blockJump(id) {
+    this.blockedJump = new BlockedJump(this.client, id, this.#frameFor({ around: id }));
+    this.client.on.changed();
+  }
+
+  /** Returns the request for the page at a place. */
+  #frameFor(place) {
+    const { client, c, id } = this;
+    return { t: 'history', conv: c.id, thread: client.threads.nameOf(c, id), current: true, limit: PAGE, ...place };
+  }
+
   /** @param {{around?: string, before?: string, since?: string}} place */
   async #request(place) {
-    const { client, c, id, log } = this;
+    const { client, log } = this;
     if (this.loading === log || client.connection.state !== 'online') return;
-    this.loading = log;
-    this.error = '';
-    const thread = client.threads.nameOf(c, id);
-    log.ask();
-    try {
-      const request = client.request({ t: 'history', conv: c.id, thread, current: true, limit: PAGE, ...place });
-      await log.during(request, (page, crossed) => this.log === log && this.#take(page, place, crossed));
-    } catch (error) {
-      log.unanswered();
-      if (place.around && ['not_found', 'bad_request'].includes(error.code)) { // the thread opens without that reply
-        this.linked = null;
-        this.restart();
-      } else if (error.code !== 'lost') this.error = error.message; // of a lost one, welcome takes it up again
+    const retry = place.since ? log.newer : log.older;
+    if (retry.isNeeded) { // it can hang for seconds, so the other end doesn't wait for it
+      await client.retries.run(retry, () => this.#loadPage(place, retry));
+      return;
     }
+
+    this.loading = log;
+    await this.#loadPage(place, retry);
     if (this.loading === log) this.loading = null;
     client.on.changed();
+  }
+
+  /** Loads the page at a place, or records why that fails. */
+  async #loadPage(place, retry) {
+    const { client, log } = this;
+    this.error = '';
+    log.ask();
+
+    try {
+      await log.during(client.request(this.#frameFor(place)), (page, crossed) => {
+        client.retries.settle(retry);
+        if (this.log === log) this.#take(page, place, crossed);
+      });
+    } catch (error) {
+      if (place.around && ['not_found', 'bad_request', 'unavailable'].includes(error.code)) {
+        if (isUnavailable(error)) this.blockJump(place.around);
+        this.linked = null; // the thread opens without that reply
+        this.restart();
+      } else if (isUnavailable(error)) {
+        client.retries.postpone(retry, error);
+      } else if (error.code !== 'lost') { // of a lost one, welcome takes it up again
+        client.retries.settle(retry);
+        this.error = error.message;
+      }
+      log.unanswered();
+    }
   }
 
   /** Takes the page at a place, and the events that have crossed it. */
@@ -121,6 +162,8 @@ export class Thread {
     if (since) log.next(events, more, crossed, true);
     else if (around && current) log.around(page, log.events);
     else if (before || !log.loaded) log.page(events, more, current); // a raw page ignores `around`
+    if (page.older_unavailable) client.retries.postpone(log.older);
+    if (page.newer_unavailable) client.retries.postpone(log.newer);
     noteMoreReactions(page);
     client.profiles.noteAuthors(page);
 
@@ -141,6 +184,13 @@ export class Thread {
   // add adds a new event of the conversation, if it belongs to the thread.
   add(event) {
     if (event.thread === this.id || event.ref === this.id || this.log.all.some((e) => idOf(e) === event.ref)) this.log.put(event);
+  }
+
+  /** The events to show. Above unavailable replies, they include the first message if the conversation had it. */
+  get shown() {
+    const { log, id } = this;
+    const first = log.lacksOlder ? log.late.filter((event) => idOf(event) === id || isChange(event)) : [];
+    return first.concat(log.events);
   }
 
   get mark() {
@@ -228,9 +278,10 @@ export class Thread {
     const hasUnloaded = this.hasUnloaded(items);
     if (!this.log.loaded || (hasUnloaded && !this.log.ahead)) return;
     const unread = new Set(this.#unread(items));
-    // All unread replies are loaded, so the count can follow the mark without the server.
-    if (this.mark.counted.replies > 0 && !this.log.ahead) this.mark.recount([...unread], c.log.cursor, client.me);
-    const heldBack = hasUnloaded ? this.#originsUnreadAbove(items) : new Set();
+    const { ahead, lacksOlder } = this.log; // the server's count may leave out unavailable replies
+    // If all unread replies are loaded, the count can follow the mark without the server.
+    if (this.mark.counted.replies > 0 && !ahead && !lacksOlder) this.mark.recount([...unread], c.log.cursor, client.me);
+    const heldBack = hasUnloaded || lacksOlder ? this.#originsUnreadAbove(items) : new Set();
     const upto = new Map();
     for (const item of items) {
       const { origin, seq, from } = item.event;

@@ -6,6 +6,7 @@ import { fold } from '../shared/fold.mjs';
 import { contentOf } from './items.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
+import { isUnavailable, Retry } from './retries.mjs';
 
 const AFTER = 250; // ms without a change of the query
 const PAGE = 20; // messages
@@ -15,6 +16,10 @@ const LONGEST = 300; // characters of an excerpt
 const HAS_DATE = /(before|after|on):/i;
 
 export class Search {
+  #retry = new Retry();
+  /** How many pages of results the user has asked for. */
+  #pageCount = 0;
+
   constructor(client) {
     this.client = client;
     this.isSupported = true; // until the server refuses
@@ -73,21 +78,57 @@ export class Search {
     return [...new Set(spans.map(([start, end]) => event.text.slice(start, end)))].filter(Boolean);
   }
 
+  /** Repeats a search that an outage has affected, if that is due. Its results stay until the new ones are there. */
+  retryMissing() {
+    if (this.query && this.state !== 'waiting') this.client.retries.run(this.#retry, () => this.#askAgain());
+  }
+
+  /** Replaces all pages, because the missing results may belong anywhere. */
+  async #askAgain() {
+    const { turn } = this;
+    const pages = [];
+    do {
+      const page = await this.#request(pages.at(-1)?.after).catch(() => null);
+      if (!page || turn !== this.turn) return;
+      pages.push(page);
+    } while (pages.at(-1).more && pages.length < this.#pageCount);
+
+    this.#show(pages);
+  }
+
+  /** Requests a page of results. */
+  #request(after) {
+    const { client, query, order } = this;
+    const conv = this.conv ?? undefined;
+    const zone = HAS_DATE.test(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
+    return client.request({ t: 'search', query, conv, order, after, limit: PAGE, time_zone: zone });
+  }
+
+  /** Replaces the results with those of some pages. */
+  #show(pages) {
+    const { more, after } = pages.at(-1);
+    const results = pages.flatMap((page) => page.results);
+    const isIncomplete = pages.some((page) => page.incomplete);
+    Object.assign(this, { state: '', error: '', results, more, after, isIncomplete });
+    this.client.retries.settle(this.#retry, isIncomplete);
+  }
+
   async #ask() {
-    const { client, query, conv, order, after } = this;
+    const { client, query, conv, after } = this;
     const turn = ++this.turn;
     Object.assign(this, { state: 'waiting', joinable: null });
+    this.#retry = new Retry();
+    this.#pageCount = after ? this.#pageCount + 1 : 1;
     client.on.changed();
     try {
-      const zone = HAS_DATE.test(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
-      const frame = { t: 'search', query, conv: conv ?? undefined, order, after, limit: PAGE, time_zone: zone };
-      const found = await client.request(frame);
+      const found = await this.#request(after);
       if (turn !== this.turn) return;
-      Object.assign(this, { state: '', error: '', results: after ? [...this.results, ...found.results] : found.results, more: found.more, after: found.after, isIncomplete: found.incomplete ?? false });
+      this.#show(after ? [{ results: this.results, incomplete: this.isIncomplete }, found] : [found]);
     } catch (error) {
       const room = error.code === 'bad_request' && !conv && turn === this.turn ? await this.#findJoinable(query) : null;
       if (turn !== this.turn) return;
       if (error.code === 'unsupported') this.isSupported = false;
+      if (isUnavailable(error)) client.retries.postpone(this.#retry, error);
       this.state = error.code === 'lost' ? 'lost' : 'failed';
       this.joinable = room;
       this.error = room ? `Join “${room.name}” to search its messages.` : error.message;

@@ -3,12 +3,13 @@
 import { Announcer } from '../views/announcer.mjs';
 import { isLookingAt } from '../views/attention.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
-import { count } from '../shared/format.mjs';
+import { count, unavailable } from '../shared/format.mjs';
 import { arrange, itemsOf, unsentEvent } from '../state/items.mjs';
 import { Keys } from '../views/keys.mjs';
 import { Thread } from '../state/replies.mjs';
 import { rootOf } from '../state/summaries.mjs';
 import { Actions } from '../views/view_actions.mjs';
+import { BlockedJumpView } from '../views/view_blocked_jump.mjs';
 import { ComposerView } from '../views/view_composer.mjs';
 import { draw, face } from '../views/view_message.mjs';
 import { MissedView } from '../views/view_missed.mjs';
@@ -33,8 +34,10 @@ export class ThreadView {
     this.more = h('button', { class: 'link', type: 'button', onclick: () => this.thread.load() });
     this.later = h('button', { class: 'link', type: 'button', onclick: () => this.thread.next() });
     this.state = h('p', { class: 'edge', role: 'status' });
+    this.laterState = h('p', { class: 'later-edge', role: 'status' });
     this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Replies', tabindex: 0, onscroll: () => this.#scrolled() },
-      this.more, this.state, this.list, this.later);
+      this.more, this.state, this.list, this.laterState, this.later);
+    this.blockedJump = new BlockedJumpView(this.scroller, (id) => this.show(this.conversation, this.thread.id, id));
     this.missed = new MissedView({
       jump: () => this.#jumpTo(this.thread.unseen(this.items)[0]?.id),
       dismiss: () => {
@@ -70,6 +73,7 @@ export class ThreadView {
         h('h2', {}, 'Thread'), this.where, this.follow, iconButton('close', 'Close thread', on.close)),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
+      this.blockedJump.el,
       this.composer.el);
     this.composer.takeDrops(this.el);
     const own = {
@@ -138,7 +142,7 @@ export class ThreadView {
     const nameOf = (user) => client.profiles.name(user, c.id);
     const unsent = client.outbox.of(c.id).filter((item) => rootOf(item) === id)
       .filter(({ kind }) => !log.ahead || kind !== 'message').map((item) => unsentEvent(item, client.me));
-    const events = log.events.filter((event) => !c.hasExpired(event));
+    const events = thread.shown.filter((event) => !c.hasExpired(event));
     const shown = client.direct?.earlyIn(c)?.among(events, log, id) ?? events;
     this.items = itemsOf([...shown, ...log.changes, ...unsent], nameOf);
     for (const item of this.items) if (item.replyTo === id) item.replyTo = undefined; // the list itself says so
@@ -147,6 +151,7 @@ export class ThreadView {
     this.context = { ...context, thread: id, sharedLabel };
     if (log.loaded && (this.wanted || !this.stick || !isLookingAt(this.el))) this.firstNew ??= thread.unseen(this.items)[0]?.id;
     this.composer.show(c, id);
+    this.blockedJump.update(thread);
     this.#hold(() => {
       this.#frame();
       this.rows.update(this.#arranged());
@@ -155,6 +160,7 @@ export class ThreadView {
     this.announcer.announce(this.items, nameOf);
     this.#arrive();
     this.#look();
+    thread.retryMissing();
   }
 
   /** Draws what surrounds the replies. */
@@ -173,19 +179,20 @@ export class ThreadView {
     const missing = log.loaded ? 'Earlier replies' : 'Replies';
     if (error) setText(this.state, `Couldn’t load this thread. ${error}`);
     else if (!isOnline && !isWhole) setText(this.state, `${missing} will load when you’re back online.`);
+    else if (log.lacksOlder) setText(this.state, unavailable('Some messages in this thread'));
     else if (isWhole && this.items.length === 0) setText(this.state, 'The messages are no longer available.');
     else setText(this.state, log.loaded ? '' : 'Loading…');
-    this.more.hidden = !isOnline || isWhole || (!log.loaded && !error);
+    this.more.hidden = !isOnline || isWhole || log.lacksOlder || (!log.loaded && !error);
     setText(this.more, error ? 'Retry' : 'Show earlier replies');
-    this.later.hidden = !isOnline || !log.ahead;
+    setText(this.laterState, log.lacksNewer ? unavailable('Some newer replies') : '');
+    this.later.hidden = !isOnline || !log.ahead || log.lacksNewer;
     setText(this.later, error ? 'Retry' : 'Show later replies');
   }
 
   /** Returns the rows: the messages, the number of replies below the first one, and a line above the new ones. */
   #arranged() {
     const { id: root, log } = this.thread;
-    const { me, connection } = this.client;
-    const rows = log.loaded || connection.state !== 'online' ? arrange(this.items, me, null) : [];
+    const rows = arrange(this.items, this.client.me, null);
     const addLine = (at, key, text) => {
       if (rows[at - 1]) rows[at - 1].followed = false;
       if (rows[at]) rows[at].group = false;
@@ -194,7 +201,8 @@ export class ThreadView {
     const replies = this.items.filter(({ type, id, deleted }) => type === 'message' && id !== root && !deleted).length;
     const first = rows.findIndex(({ id }) => id === root);
     const total = replies > 0 ? count(replies, 'reply', 'replies') : 'No replies yet';
-    if (first >= 0) addLine(first + 1, 'reply-count', log.ahead ? `${replies}+ replies` : total);
+    const isPart = log.ahead || log.more;
+    if (first >= 0 && log.loaded) addLine(first + 1, 'reply-count', isPart ? `${replies}+ replies` : total);
     const news = this.firstNew ? rows.findIndex(({ id }) => id === this.firstNew) : -1;
     if (news >= 0) addLine(news, 'new', 'New replies');
     return rows;
@@ -207,14 +215,14 @@ export class ThreadView {
     const lacksLinked = thread.linked || (wanted?.message && !log.isSparse && !this.#row(wanted.message));
     const isMissing = lacksLinked || (!log.ahead && thread.hasUnloaded(this.items));
     const canLoad = log.more && log.events.length < MAX_LOADED && !thread.error && client.connection.state === 'online';
-    if (isMissing && canLoad) {
+    if (isMissing && canLoad && !log.lacksOlder) {
       if (wanted) this.firstNew = null;
       thread.load();
       return;
     }
     if (!wanted || !log.loaded) return;
     this.wanted = null;
-    if (wanted.message) this.#jumpTo(wanted.message);
+    if (wanted.message && !thread.blockedJump) this.#jumpTo(wanted.message);
     else this.list.querySelector('.new')?.scrollIntoView({ block: 'start' });
     this.stick = this.#atEnd;
   }
@@ -264,9 +272,12 @@ export class ThreadView {
 
   /** Makes a change, and keeps the end or else the first reply in view where it is. */
   #hold(change) {
-    const { top } = this.scroller.getBoundingClientRect();
+    const { top, bottom } = this.scroller.getBoundingClientRect();
     const topOf = (row) => row.getBoundingClientRect().top;
-    const anchor = !this.stick && [...this.list.querySelectorAll('[data-id]')].find((row) => topOf(row) >= top);
+    const rows = this.stick ? [] : [...this.list.querySelectorAll('[data-id]')];
+    const isShown = (row) => row && topOf(row) >= top && topOf(row) < bottom;
+    // Earlier replies may take the header of the first row, or come below it.
+    const anchor = isShown(rows[1]) ? rows[1] : rows.find((row) => topOf(row) >= top);
     const before = anchor && topOf(anchor);
     change();
     const row = anchor && this.#row(anchor.dataset.id);
@@ -276,6 +287,10 @@ export class ThreadView {
 
   #jumpTo(id) {
     const row = this.#row(id);
+    if (!row && id && this.thread.log.lacksOlder) {
+      this.thread.blockJump(id);
+      return;
+    }
     if (!row) {
       this.client.on.notice('Couldn’t find this reply. It may be further up, or may have been deleted.');
       return;

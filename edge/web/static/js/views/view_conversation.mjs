@@ -4,13 +4,14 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { Announcer } from './announcer.mjs';
 import { isLookingAt } from './attention.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
-import { count, day, when, writing } from '../shared/format.mjs';
+import { count, day, unavailable, when, writing } from '../shared/format.mjs';
 import { Keys } from './keys.mjs';
 import { arrange, itemsOf, listed, unsentEvent } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { roomItems, rootOf } from '../state/summaries.mjs';
 import { VirtualList } from './virtual_list.mjs';
 import { Actions } from './view_actions.mjs';
+import { BlockedJumpView } from './view_blocked_jump.mjs';
 import { ComposerView } from './view_composer.mjs';
 import { draw, face } from './view_message.mjs';
 import { MissedView } from './view_missed.mjs';
@@ -55,13 +56,15 @@ export class ConversationView {
     this.places = new Map(); // conversation -> {id, top}: the message at which the user has left it
     this.wanted = null; // what is to be brought into view: {new: true}, {id, top} or {message}
     this.edge = h('div', { class: 'edge', role: 'status' });
+    this.laterEdge = h('p', { class: 'later-edge', role: 'status' });
     this.list = h('ol', {});
     this.typing = h('p', { class: 'typing', 'aria-live': 'polite' });
     this.outage = h('p', { class: 'outage', role: 'status' });
     this.announcer = new Announcer();
     // Not live itself: scrolling puts old messages in, which nobody wants read out.
     this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Messages', tabindex: 0, onscroll: () => this.#scrolled() },
-      this.edge, this.list, this.typing);
+      this.edge, this.list, this.laterEdge, this.typing);
+    this.blockedJump = new BlockedJumpView(this.scroller, (id) => this.jumpTo(id));
     this.jump = h('button', { class: 'jump', type: 'button', hidden: true, onclick: () => this.toEnd() }, icon('down'), h('span', {}));
     this.missed = new MissedView({ jump: () => this.#toMissed(), dismiss: () => this.#dismissMissed() });
     this.date = h('p', { class: 'date', 'aria-hidden': 'true', hidden: true }); // of the first message in view, while the user scrolls
@@ -73,6 +76,7 @@ export class ConversationView {
       h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.details.hidden) onDetails('about'); } }, this.title, this.subtitle), callButtons, this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.details),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.scroller, this.date, this.jump, this.announcer.el, this.missed.status),
+      this.blockedJump.el,
       this.outage,
       this.composer.el);
     const on = {
@@ -114,6 +118,7 @@ export class ConversationView {
   #previewOf = ({ text }) => {
     const { conv, message } = (text && !this.conversation.isEncrypted && linkedMessage(text, this.#isOwn)) || {};
     const event = message && this.client.quotes.get(conv, message);
+    if (message && this.client.quotes.isUnavailable(conv, message)) return { isUnavailable: true };
     return event ? faceOf(this.client, conv, { event }, true) : undefined;
   };
 
@@ -156,18 +161,20 @@ export class ConversationView {
     const { wanted } = this;
     if (!wanted || !c.log.loaded) return;
     if (wanted.message) {
-      this.wanted = null;
+      const isLoaded = this.items.some(({ id }) => id === wanted.message);
+      this.wanted = isLoaded ? null : this.places.get(c.id) ?? null; // the user stays there if the jump fails
+      this.#arrive(c);
       this.jumpTo(wanted.message);
       return;
     }
     const { events, more } = c.log;
     const held = c.log.isSparse ? c.log.size : events.length;
-    if (wanted.new && more && held < FIRST_NEW && !Cursor.has(c.newAfter, events[0]) && !c.error) {
+    if (wanted.new && more && held < FIRST_NEW && !Cursor.has(c.newAfter, events[0]) && !c.error && !c.log.lacksOlder) {
       this.client.pages.load(c); // all that is here is new
       return;
     }
     const at = this.virtualList.items.findIndex(({ type, id }) => (wanted.new ? type === 'new' : id === wanted.id));
-    if (wanted.new && at < 0 && c.isInBacklog && held < FIRST_NEW && !c.error) {
+    if (wanted.new && at < 0 && c.isInBacklog && held < FIRST_NEW && !c.error && !c.log.lacksNewer) {
       this.client.pages.next(c); // only notices and the user's own messages follow the mark so far
       return;
     }
@@ -202,6 +209,7 @@ export class ConversationView {
     const { me, outbox } = this.client;
     this.#head(c);
     this.composer.show(c);
+    this.blockedJump.update(c);
     setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : this.#cut(c));
     if (!(this.isLooking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
@@ -211,8 +219,8 @@ export class ConversationView {
     this.items = roomItems(items, !c.log.ahead, c.log.loaded && !c.log.more);
     this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), client: this.client, profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf, quotedBy: (event) => this.client.quotes.quotedBy(c, event) };
     this.hasEnd = !c.log.ahead;
-    const shown = c.log.loaded || !c.member ? arrange(this.items, me, c.newAfter, c.newFrom) : [];
-    this.#hold(() => this.#edge(c), shown);
+    this.#hold(() => this.#edge(c), arrange(this.items, me, c.newAfter, c.newFrom));
+    setText(this.laterEdge, c.log.lacksNewer ? unavailable('Some newer messages') : '');
     setText(this.typing, writing([...c.typing.keys()].map((user) => this.client.profiles.name(user, c.id))));
     this.#stay();
     this.#arrive(c);
@@ -303,8 +311,10 @@ export class ConversationView {
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
     this.people.hidden = !c.member || c.isOneToOne;
     this.unreadThreads.update(c);
-    this.pins.hidden = !c.member || c.pins.length === 0;
-    this.pins.title = count(c.pins.length, 'pinned message');
+    const pinCount = this.client.pins.count(c);
+    this.pins.hidden = !c.member || pinCount === 0;
+    this.pins.title = count(pinCount, 'pinned message');
+    if (!c.skippedPins) this.client.pins.retryMissing(c); // only their number is shown here
     this.find.hidden = !c.member || !(this.client.search.isSupported || c.isEncrypted);
   }
 
@@ -339,6 +349,7 @@ export class ConversationView {
     const again = h('button', { class: 'link', type: 'button', onclick: () => this.client.pages.load(c) }, 'Retry');
     if (c.error) this.edge.replaceChildren(`Couldn’t load messages. ${c.error} `, again);
     else if (!c.member) setText(this.edge, 'You’re no longer a member. You can read these messages until you close or reload the page.');
+    else if (c.log.lacksOlder) setText(this.edge, unavailable(this.items.length > 0 ? 'Older messages' : 'Messages'));
     else if (!c.log.loaded) setText(this.edge, this.client.connection.state === 'online' ? 'Loading…' : 'Messages will load when you’re back online.');
     else if (c.log.more && c.log.skipped >= MAX_SKIPPED) this.#offerOlder();
     else if (c.log.more) setText(this.edge, 'Loading…');
@@ -429,10 +440,13 @@ export class ConversationView {
   #hold(change = () => {}, rows = this.virtualList.items) {
     const anchor = this.stick ? null : this.#anchor();
     const at = anchor && rows.findIndex(({ id }) => id === anchor.id);
+    // The first message may lose its header when older ones arrive. Its text stays in place.
+    const isFirstOf = (items) => items.find(({ type }) => type === 'message')?.id === anchor?.id;
+    const side = isFirstOf(this.virtualList.items) && !isFirstOf(rows) ? 'bottom' : 'top';
     change();
     this.virtualList.show(rows, this.stick ? Infinity : at >= 0 ? at : null);
     const row = anchor && this.#row(anchor.id);
-    const moved = row ? row.getBoundingClientRect().top - anchor.top : 0;
+    const moved = row ? row.getBoundingClientRect()[side] - anchor[side] : 0;
     if (moved !== 0) this.scroller.scrollTop += moved;
   }
 
@@ -449,7 +463,9 @@ export class ConversationView {
     if (this.scroller.scrollTop < near && c.log.more && c.log.skipped < MAX_SKIPPED) {
       if (!this.stick && !c.loading && c.log.size > HELD) c.log.drop(NEARBY);
       this.client.pages.load(c);
-    } else if (c.log.ahead && this.#below < near) {
+      if (!c.log.lacksOlder) return;
+    }
+    if (c.log.ahead && this.#below < near) {
       if (!c.loading && c.log.size > HELD) c.log.trim(NEARBY);
       this.client.pages.next(c);
     }
@@ -459,7 +475,8 @@ export class ConversationView {
   #anchor() {
     const { top } = this.scroller.getBoundingClientRect();
     const row = [...this.list.querySelectorAll('[data-id]')].find((r) => r.getBoundingClientRect().bottom > top);
-    return row && { id: row.dataset.id, top: row.getBoundingClientRect().top };
+    const box = row?.getBoundingClientRect();
+    return row && { id: row.dataset.id, top: box.top, bottom: box.bottom };
   }
 
   // place brings one of the rows into the middle of the view, and the focus to it or the next
@@ -493,18 +510,39 @@ export class ConversationView {
     this.#older(c);
   }
 
+  /** Loads the page around a message. If that fails, a view that was following new messages still does. */
+  async #loadAround(c, id) {
+    const { stick, scroller: { scrollTop } } = this;
+    this.stick = false;
+    const isLoaded = await this.client.pages.around(c, id);
+    const hasStayed = !isLoaded && this.conversation === c && this.scroller.scrollTop >= scrollTop;
+    if (stick && hasStayed) this.stick = this.hasEnd;
+  }
+
+  /** Completes a blocked jump to a reply in a thread, which needs none of the room's messages around it. */
+  async #openIfReply(c, jump) {
+    const reply = await this.client.pages.omittedReply(c, jump.id);
+    if (!reply || this.conversation !== c || c.blockedJump !== jump) return;
+
+    c.blockedJump = null;
+    this.openReply(reply);
+  }
+
   async #loadAndShow(id) {
     const c = this.conversation;
     const found = () => this.virtualList.items.findIndex((row) => row.id === id);
     const isElsewhere = () => this.conversation !== c;
+    c.blockedJump = null;
+    this.blockedJump.update(c);
     if (found() < 0) {
       await this.client.pages.idle(c);
       const isMissing = !isElsewhere() && found() < 0 && !this.#replyInThread(id);
-      if (isMissing) {
-        this.stick = false;
-        await this.client.pages.around(c, id);
-      }
+      if (isMissing) await this.#loadAround(c, id);
       if (isElsewhere()) return;
+      if (c.blockedJump?.id === id) {
+        this.#openIfReply(c, c.blockedJump);
+        return;
+      }
       const reply = this.#replyInThread(id) ?? await this.client.pages.omittedReply(c, id);
       if (isElsewhere()) return;
       if (reply) {
@@ -515,7 +553,7 @@ export class ConversationView {
       this.update();
     }
     if (found() < 0) {
-      this.client.on.notice('Couldn’t load this message. It may have been deleted.');
+      if (!c.blockedJump) this.client.on.notice('Couldn’t load this message. It may have been deleted.');
       return;
     }
     const row = this.#place(found());

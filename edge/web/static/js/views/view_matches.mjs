@@ -103,6 +103,8 @@ export class MatchesView {
       rows.update(shown.map((match, n) => ({ ...match, isTabStop: n === 0 })));
       el.hidden = shown.length === 0;
     }
+    this.#people.retryMissing();
+    this.#rooms.retryMissing();
     const hasFailed = connection.state === 'online' && (this.#people.error || this.#rooms.error);
     const missing = this.#people.isIncomplete ? KEEP_TYPING : describeMissingRooms(this.#rooms);
     setText(this.#status, hasFailed ? 'Some people or rooms may be missing. Try again in a moment.' : missing);

@@ -3,8 +3,11 @@
 import { isCall } from '../state/calls.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
-import { clip, count, day, duration, exactTime, hue, regionClass, regionOf, time } from '../shared/format.mjs';
+import {
+  clip, count, day, duration, exactTime, hue, regionClass, regionOf, time, UNAVAILABLE_MESSAGE,
+} from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
+import { retryReactions } from '../state/reactions.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { calls, mentioned, withNames } from '../shared/mentions.mjs';
 import { hasRegions } from '../state/settings.mjs';
@@ -46,6 +49,7 @@ export function face(item, { me, room, users, seenId, client, thread, threads, s
     shared: item.root && !event.in_thread && !item.deleted ? sharedLabel : undefined,
     reactions: item.deleted ? [] : [...item.reactions].map(([text, users]) => [text, clip(text, REACTION), ...reactors(item, users, nameOf), users.has(me)]),
     hasMoreReactions: !item.deleted && Boolean(event.moreReactions),
+    lacksReactions: !item.deleted && retryReactions(client, event),
     at: time(item.ts), edited: item.edited && !item.deleted, changing: item.changing, seen: item.id === seenId, delayed: event.delayed, imported: item.isFirstImported,
     region: event.unsent ? '' : regionOf(event.origin), took: event.took === undefined ? '' : duration(event.took), own: event.own,
     unsent: event.unsent ? unsentFace(event.unsent, client) : null,
@@ -55,6 +59,7 @@ export function face(item, { me, room, users, seenId, client, thread, threads, s
 // quoteFace is what a reply shows of the message that it quotes, which may be unknown.
 function quoteFace(id, quoted, nameOf) {
   if (!quoted) return { id, text: 'View original message' };
+  if (quoted.isUnavailable) return { id, text: UNAVAILABLE_MESSAGE };
   const text = (quoted.deleted ? '' : caveat(quoted)) + clip(brief(quoted, nameOf), 240);
   return { id, from: quoted.event && nameOf(quoted.event.from), text };
 }
@@ -107,14 +112,17 @@ export function draw(f, on) {
           f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author)),
           f.files && (unsent?.needsFiles ? unsentFiles(f, on) : files(f.conv, f.files, on.url, !unsent)),
-          f.preview && h('ul', { class: 'preview', 'aria-label': 'Linked message' }, row(f.preview, on.go)),
+          f.preview && h('ul', { class: 'preview', 'aria-label': 'Linked message' },
+            f.preview.isUnavailable ? h('li', { class: 'hint' }, UNAVAILABLE_MESSAGE) : row(f.preview, on.go)),
           f.doubtfulEdit && quotedEdit(f.doubtfulEdit)),
         !unsent && iconButton('more', `More actions for message from ${f.name}`, (event) => on.menu(f.id, event.currentTarget), { tabindex: -1, class: 'more-button', 'aria-haspopup': 'menu' })),
       (f.reactions.length > 0 || f.hasMoreReactions) && h('div', { class: 'reactions' }, f.reactions.map(([text, shown, users, isWarned, own]) => h('button', {
         type: 'button', class: isWarned ? 'chip warned' : 'chip', tabindex: -1, title: users.join(', '), 'aria-pressed': String(own),
         'aria-label': `${shown} ${count(users.length, 'reaction')} from ${users.join(', ')}`, onclick: () => on.react(f.id, text),
       }, h('span', { class: 'reaction', dir: 'auto' }, shown), ' ', h('span', {}, users.length, f.hasMoreReactions && '+'))),
-      f.hasMoreReactions && h('button', { type: 'button', class: 'chip', tabindex: -1, onclick: () => on.moreReactions(f.id) }, 'Show all reactions')),
+      f.hasMoreReactions && h('button',
+        { type: 'button', class: 'chip', tabindex: -1, onclick: () => on.moreReactions(f.id) },
+        f.lacksReactions ? 'Some reactions are temporarily unavailable' : 'Show all reactions')),
       h('div', { class: `meta${isPending || f.edited || f.hasUnreadableEdit || f.seen || f.delayed || f.imported || f.isSaved ? '' : ' quiet'}` }, unsent ? sending(f, on) : facts(f)),
       f.summary && drawSummary(f.summary, () => on.thread(f.id))));
 }

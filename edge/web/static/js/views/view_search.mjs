@@ -69,11 +69,13 @@ export class SearchView {
     this.el.hidden = !isSearching || (this.isAside && !isNarrow.matches);
     this.again.hidden = !isSearching || !this.el.hidden;
     if (this.el.hidden) return;
+    search.retryMissing();
     this.order.value = search.order;
     this.rows.update(results);
     const offline = connection.state !== 'online' && 'You can search messages when you’re back online.';
     const none = results.length === 0 && (state ? 'Searching…' : query && (more ? 'No results in recent messages' : 'No results'));
-    setText(this.state, (state === 'failed' && error) || offline || none || (isIncomplete && 'Some results may be missing. Try again later.') || '');
+    const missing = isIncomplete && !state && 'Some results may be missing. We’ll keep trying.';
+    setText(this.state, (state === 'failed' && error) || offline || missing || none || '');
     this.join.hidden = state !== 'failed' || !search.joinable;
     this.more.hidden = !more || state === 'failed';
   }
