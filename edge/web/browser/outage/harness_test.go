@@ -66,7 +66,7 @@ func runEach(t *testing.T, script string, sources ...source) {
 }
 
 // run starts new regions, and runs a script against them.
-func run(t *testing.T, script string, o outage, env ...string) {
+func run(t *testing.T, script string, o outage) {
 	t.Helper()
 	d := start(t, o)
 	control := httptest.NewServer(d)
@@ -78,7 +78,7 @@ func run(t *testing.T, script string, o outage, env ...string) {
 		links[user] = "http://" + d.edges[home].address() + "/#token=" + d.world.Token(user, home)
 	}
 
-	env = append(env, browser.LinksOf(t, links), "PARLEY_CONTROL="+control.URL, "PARLEY_SOURCE="+string(o.source))
+	env := []string{browser.LinksOf(t, links), "PARLEY_CONTROL=" + control.URL, "PARLEY_SOURCE=" + string(o.source)}
 	t.Logf("%s", browser.Run(t, script, env...))
 }
 

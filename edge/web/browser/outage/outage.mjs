@@ -58,15 +58,29 @@ export class Room {
     const fields = name ? { name, members: isTrimmed ? users : [] } : { kind: 'dm', members: users };
     room.id = (await call('bob', 'POST', '/conversations', fields)).id;
 
-    // A commit log keeps the message that is the last one when the database gets it.
-    if (isTrimmed) await control('hold');
-    for (const text of texts) await room.post('bob', text);
-    if (!isTrimmed) await room.call('bob', 'POST', '/members', { users });
-    await room.post('bob', 'Welcome');
-    await eventually(async () => assert.equal((await room.call('alice', 'GET')).last.text, 'Welcome'));
+    if (isTrimmed) {
+      await room.addOld(texts, 'Welcome');
+      return room;
+    }
 
-    if (isTrimmed) await control('trim', { conv: room.id, id: room.ids[texts.at(-1)] });
+    for (const text of texts) await room.post('bob', text);
+    await room.call('bob', 'POST', '/members', { users });
+    await room.#deliver('Welcome');
     return room;
+  }
+
+  /** Posts messages of bob that only the database keeps, and a last one that stays in the commit logs. */
+  async addOld(texts, last) {
+    await control('hold'); // a commit log keeps each message that is the last one when the database gets it
+    for (const text of texts) await this.post('bob', text);
+    await this.#deliver(last);
+    await control('trim', { conv: this.id, id: this.ids[texts.at(-1)] });
+  }
+
+  /** Posts a message of bob, and waits until us-east has it. */
+  async #deliver(text) {
+    await this.post('bob', text);
+    await eventually(async () => assert.equal((await this.call('alice', 'GET')).last.text, text));
   }
 
   /** Sends a user's request about this conversation. */
