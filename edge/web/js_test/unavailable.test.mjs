@@ -121,9 +121,22 @@ test('a room that is no longer open isn’t retried', async () => {
   assert.deepEqual(t.socket.take('history'), []);
 });
 
+test('a backlog opens at its read mark on a slow connection', async () => {
+  const t = await open(500, 1);
+  const [request] = t.socket.take('history');
+  await t.time.pass(4000);
+  await t.socket.frame({ ...pageOf([1]), re: request.id });
+
+  assert.deepEqual(t.socket.take('history').map(({ around }) => around), [id(1)]);
+});
+
 const BACKLOG_STARTS = {
   refused: (t) => answer(t, 'history', UNAVAILABLE),
-  silent: (t) => t.socket.take('history') && t.time.pass(2000),
+  async silent(t) {
+    t.socket.take('history');
+    await t.time.pass(2000);
+    for (const ping of t.socket.take('ping')) await t.socket.frame({ t: 'pong', re: ping.id });
+  },
   async cut(t) {
     await answer(t, 'history', pageOf([1]));
     await answer(t, 'history', pageOf([1], { newer: true, newer_unavailable: true }));

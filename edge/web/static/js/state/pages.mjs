@@ -12,7 +12,7 @@ const PAGE = 60; // events, at first, or more if more are unread
 const FURTHER = 200; // events of each further page
 const AROUND = 100; // events before a message that is shown out of the past
 const RETRY_AFTER = 5000; // ms after a page that leads nowhere
-const MARK_WITHIN = 2000; // ms in which the read mark must be found, or a backlog opens at its end
+const MARK_WITHIN = 2000; // ms in which the server must find the read mark, or a backlog opens at its end
 
 /** Asks for a room's messages in their current state. A region that isn't upgraded responds with raw events. */
 export const CURRENT = { current: true, room_only: true };
@@ -110,13 +110,28 @@ export class Pages {
     };
 
     try {
-      const place = await within(this.client, MARK_WITHIN, this.#placeOfMark(c, read));
+      const place = await this.#unlessStalled(this.#placeOfMark(c, read));
       const frame = { t: 'history', conv: c.id, ...CURRENT, ...place, limit: FURTHER };
       if (place) await log.during(this.client.request(frame), take);
     } catch {
       // The next page is an ordinary one.
     }
     if (c.log === log) c.seeksUnread = false;
+  }
+
+  /**
+   * Resolves like a read, or with null if a later ping overtakes it. A slow connection delays both alike.
+   * @template T
+   * @param {Promise<T>} read
+   * @returns {Promise<T | null>}
+   */
+  async #unlessStalled(read) {
+    const { client } = this;
+    const result = await within(client, MARK_WITHIN, read);
+    if (result !== undefined) return result;
+
+    const pong = client.request({ t: 'ping', away: client.connection.away() || undefined });
+    return Promise.race([read, pong.then(() => null)]);
   }
 
   /**
