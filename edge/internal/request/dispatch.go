@@ -28,7 +28,7 @@ type Dispatcher struct {
 
 // NewDispatcher returns the Dispatcher of a session, whose requests count toward limit.
 func NewDispatcher(s *Session, limit *limits.User) *Dispatcher {
-	s.order.slots = make(chan struct{}, maxRequests)
+	s.order = newOrdering()
 	return &Dispatcher{session: s, limit: limit}
 }
 
@@ -51,10 +51,13 @@ func (d *Dispatcher) Handle(msg []byte) error {
 		return err
 	}
 
-	if r.order == inline {
+	switch r.order {
+	case inline:
 		d.run(r, f, q, turn{})
-	} else {
-		d.start(r, f, q)
+	case parallel:
+		d.startParallel(r, f, q)
+	default:
+		d.startOrdered(r, f, q)
 	}
 	return nil
 }
@@ -117,8 +120,30 @@ func (d *Dispatcher) admit(id uint64, q request, onLimited limitedAction) (isAdm
 	}
 }
 
-// start calls run on its own goroutine, once fewer than maxRequests are in progress.
-func (d *Dispatcher) start(r *frameType, f wire.ClientFrame, q request) {
+// startParallel calls run on its own goroutine. That goroutine waits for its place, so that the session's messages and
+// changes pass slow reads.
+func (d *Dispatcher) startParallel(r *frameType, f wire.ClientFrame, q request) {
+	s := d.session
+	if !s.order.parallel.take(s.Context) {
+		return
+	}
+
+	go func() {
+		defer s.order.parallel.release()
+		if !s.order.running.take(s.Context) {
+			return
+		}
+		defer s.order.running.release()
+
+		s.Queue.WaitForSpace()
+		if s.Token.Err() == nil {
+			d.run(r, f, q, turn{})
+		}
+	}()
+}
+
+// startOrdered calls run on its own goroutine, once fewer than maxRequests ordered requests are in progress.
+func (d *Dispatcher) startOrdered(r *frameType, f wire.ClientFrame, q request) {
 	s := d.session
 	t, ok := s.order.begin(s.Context, r.order)
 	if !ok {

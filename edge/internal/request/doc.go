@@ -16,7 +16,7 @@
 //   - No handler runs before its frame is admitted: the token is valid and permits it, the node is not overloaded, and
 //     the user's rate limit is charged. HTTP requests pass the same check.
 //   - A session's messages reach the commit log in their order, and so do its changes. Slow reads delay neither,
-//     unless eight requests are in progress. With a send hook, only the messages of one conversation keep their order.
+//     unless 32 of them are unanswered. With a send hook, only the messages of one conversation keep their order.
 //
 // # Left to others
 //

@@ -31,10 +31,10 @@ func typing(_ context.Context, s *Session, f *wire.Typing) (wire.ServerFrame, er
 		return nil, nil // typing has no response
 	}
 
-	if s.order.tryBegin() {
+	if s.order.running.tryTake() {
 		n := s.typingBatch.expect(f.Conv, s.User)
 		go func() {
-			defer s.order.end(turn{})
+			defer s.order.running.release()
 			if err := signalTyping(s, n); err != nil {
 				s.Log.Debug("cannot send a typing notice", "err", err)
 			}

@@ -6,7 +6,7 @@
 
 const FIRST_DELAY = 500; // ms; short, because the source may only have been slow
 const MAX_DELAY = 10_000; // ms
-const MAX_RUNNING = 2; // each may hold one of the session's 8 request slots for seconds, and sends need those too
+const MAX_RUNNING = 2; // each may hold one of the session's 8 request slots for seconds, which other reads need
 
 /**
  * Reports whether a request has failed because of an outage. Released servers give no reason.
